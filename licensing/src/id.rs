@@ -109,8 +109,16 @@ macro_rules! id {
 }
 
 id!(
+    /// A document within its collection.
+    DocumentId, "doc", 16
+);
+id!(
     /// A cluster: one vendor's ledger.
     ClusterId, "clu", 16
+);
+id!(
+    /// An epoch of a cluster.
+    EpochId, "epo", 16
 );
 id!(
     /// A product.

@@ -9,7 +9,8 @@
 //! [`Ledger::has_reached`](ledger::Ledger::has_reached): `if self.has_reached(2) { corrected } else { as_before }`.
 //!
 //! Reading order: [`command`] (commands), [`outcome`] (their results), [`catalogue`], [`assignment`], [`session`],
-//! [`person`], [`identity`], [`retention`] and [`cluster`] (the stored types), [`ledger`] (the state and how it
+//! [`temporary`], [`person`], [`identity`], [`retention`], [`document`], [`cluster`] and [`epoch`] (the stored types),
+//! [`loan`] (borrowed seats), [`site`] (grants), [`ledger`] (the state and how it
 //! changes), `apply` (the rules, one file per family of commands, `acquire` first), `state` (the tables with their
 //! indexes), [`row`] (the encoding of rows), [`audit`] and [`merkle`] (the audit log), [`invariant`] (the invariants).
 //! The scripts in `tests/scripts` show all of it in use.
@@ -22,11 +23,15 @@ pub mod branding;
 pub mod catalogue;
 pub mod cluster;
 pub mod command;
+pub mod consistency;
 pub mod digest;
+pub mod document;
+pub mod epoch;
 pub mod id;
 pub mod identity;
 pub mod invariant;
 pub mod ledger;
+pub mod loan;
 pub mod merkle;
 pub mod meta;
 pub mod outcome;
@@ -34,7 +39,9 @@ pub mod person;
 pub mod retention;
 pub mod row;
 pub mod session;
+pub mod site;
 mod state;
+pub mod temporary;
 pub mod time;
 pub mod usage;
 

@@ -72,9 +72,13 @@ impl Frontier {
 
     /// Appends a leaf.
     pub fn append(&mut self, leaf: &[u8]) {
-        let mut hash = TreeHash::leaf(leaf);
+        self.append_subtree(0, TreeHash::leaf(leaf));
+    }
+
+    /// Appends a complete subtree of two to the power of `level` leaves. The size must be a multiple of that number.
+    pub fn append_subtree(&mut self, level: u8, mut hash: TreeHash) {
         // Each trailing one bit of the size is a complete subtree that merges with the new one.
-        for _ in 0..self.size.trailing_ones() {
+        for _ in 0..(self.size >> level).trailing_ones() {
             let left = self
                 .subtrees
                 .pop()
@@ -82,7 +86,7 @@ impl Frontier {
             hash = TreeHash::node(left, hash);
         }
         self.subtrees.push(hash);
-        self.size += 1;
+        self.size += 1 << level;
     }
 
     /// The hash of the whole tree.

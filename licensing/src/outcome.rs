@@ -307,6 +307,9 @@ pub enum Rejection {
         /// The number of assigned seats; it can exceed the seats if those were reduced.
         assigned: u32,
     },
+    /// A document has another revision than the caller read.
+    #[error("it was changed at the same time; try again")]
+    DocumentChanged,
 }
 
 fn whom(email: Option<&str>) -> &str {
@@ -333,7 +336,7 @@ impl Rejection {
             Self::NotFound { kind: Kind::License } => "LICENSE_NOT_FOUND",
             Self::NotFound { .. } => "NOT_FOUND",
             Self::AlreadyExists { .. } => "ALREADY_EXISTS",
-            Self::VersionConflict { .. } | Self::NotAllowed { .. } => "CONFLICT",
+            Self::VersionConflict { .. } | Self::NotAllowed { .. } | Self::DocumentChanged => "CONFLICT",
             Self::InvalidField { .. } => "INVALID_REQUEST",
             Self::JoinTokenInvalid => "TOKEN_INVALID",
             Self::InvitationInvalid => "INVITATION_INVALID",

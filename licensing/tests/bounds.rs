@@ -121,7 +121,7 @@ fn a_tick_ends_two_hundred_sessions_the_longest_overdue_first() {
 }
 
 fn ended(leaf: &[u8]) -> SessionNo {
-    let AuditLeaf::V1(LeafV1 { event, .. }) = AuditLeaf::decode(leaf).unwrap();
+    let (LeafV1 { event, .. }, _) = AuditLeaf::decode(leaf).unwrap().into_parts();
     let AuditEvent::Ended { no, .. } = event else {
         panic!("{event:?}")
     };

@@ -60,6 +60,11 @@ fn the_bytes_of_the_small_enums_are_frozen() {
     check_small("refusals", examples::refusals());
     check_small("histories", examples::histories());
     check_small("user_token_steps", examples::user_token_steps());
+    check_small("epoch_causes", examples::epoch_causes());
+    check_small("first_nodes", examples::first_nodes());
+    check_small("old_keys", examples::old_keys());
+    check_small("license_changes", examples::documents::license_changes());
+    check_small("license_actions", examples::documents::license_actions());
 }
 
 #[test]

@@ -261,6 +261,9 @@ fn key() -> impl Strategy<Value = RowKey> {
         bytes().prop_map(|id| RowKey::TokenUse(ApiTokenId::from_bytes(id))),
         Just(RowKey::Branding),
         Just(RowKey::Retention),
+        any::<u16>().prop_map(RowKey::Epoch),
+        any::<[u8; 16]>().prop_map(|id| RowKey::ExtraSeats(LicenseId::from_bytes(id))),
+        any::<[u8; 16]>().prop_map(|id| RowKey::PreviousKey(LicenseId::from_bytes(id))),
     ]
 }
 

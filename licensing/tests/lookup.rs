@@ -9,6 +9,7 @@ use licensing::command::{Command, Entry, Proposal, UpdateLicense};
 use licensing::id::{HolderKey, LicenseId, ProductId, SecretHash, SessionHash, SessionNo};
 use licensing::ledger::{Ledger, SessionState};
 use licensing::row::Row;
+use licensing::time::At;
 
 fn variant_name(value: &impl std::fmt::Debug) -> String {
     format!("{value:?}")
@@ -91,7 +92,7 @@ fn a_session_is_found_by_its_secret_and_its_public_name_live_or_ended() {
     assert_eq!(live.session_by_hash(&SessionHash::from_bytes(close)), None);
 
     let ended = ledger(|rows| {
-        rows.retain(|row| !matches!(row, Row::Session(_) | Row::SessionUser(_)));
+        rows.retain(|row| !matches!(row, Row::Session(_) | Row::SessionUser(_) | Row::Loan(_)));
         rows.extend(
             examples::rows()
                 .into_iter()
@@ -162,6 +163,20 @@ fn lists_go_on_after_a_cursor() {
     let seats = ledger.seats(license).unwrap();
     assert_eq!(
         (seats.in_use, seats.sessions, seats.limit, seats.overage),
-        (3, 5, 12, 2)
+        (3, 5, 22, 2)
     );
+}
+
+#[test]
+fn a_restored_ledger_is_unsettled_for_exactly_a_day() {
+    let mut ledger = ledger(|_| {});
+    let end = At::from_ms(ledger.epoch().unwrap().began_at.ms() + 24 * 3_600_000);
+    for (at, expected) in [(At::from_ms(end.ms() - 1), Some(end)), (end, None)] {
+        ledger.apply(&Entry {
+            at,
+            session_time: ledger.session_time(),
+            proposals: vec![Proposal::by_system(Command::Tick)],
+        });
+        assert_eq!(ledger.unsettled_until(), expected);
+    }
 }

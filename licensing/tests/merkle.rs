@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
+use licensing::consistency::{is_consistent, proof_ranges};
 use licensing::merkle::{Frontier, TreeHash};
 
 /// The tree of RFC 6962, section 2.1, word for word: split at the largest power of two below the size.
@@ -70,4 +71,31 @@ fn a_leaf_cannot_be_passed_off_as_a_node() {
     let (left, right) = (TreeHash::leaf(b"left"), TreeHash::leaf(b"right"));
     let both = [left.as_bytes().as_slice(), right.as_bytes()].concat();
     assert_ne!(TreeHash::leaf(&both), TreeHash::node(left, right));
+}
+
+#[test]
+fn consistency_proofs_have_the_nodes_of_the_examples_in_rfc_6962() {
+    assert_eq!(proof_ranges(3, 7), [2..3, 3..4, 0..2, 4..7]);
+    assert!(proof_ranges(4, 7).into_iter().eq(std::iter::once(4..7)));
+    assert_eq!(proof_ranges(6, 7), [4..6, 6..7, 0..4]);
+}
+
+#[test]
+fn a_consistency_proof_holds_only_with_all_of_its_hashes_and_both_roots() {
+    let hash =
+        |range: std::ops::Range<u64>| naive_root(&range.map(|leaf| leaf.to_be_bytes().into()).collect::<Vec<_>>());
+    let other = TreeHash::leaf(b"other");
+    for (old, new) in (1..=33).flat_map(|new| (1..=new).map(move |old| (old, new))) {
+        let (before, after) = ((old, hash(0..old)), (new, hash(0..new)));
+        let proof: Vec<_> = proof_ranges(old, new).into_iter().map(hash).collect();
+        assert!(is_consistent(before, after, &proof), "from {old} to {new}");
+        assert!(!is_consistent((old, other), after, &proof) && !is_consistent(before, (new, other), &proof));
+        assert!(!is_consistent(before, after, &[&proof[..], &[other]].concat()));
+        assert_eq!(is_consistent(after, before, &[]), old == new);
+        for place in 0..proof.len() {
+            let mut changed = proof.clone();
+            changed[place] = other;
+            assert!(!is_consistent(before, after, &changed) && !is_consistent(before, after, &proof[..place]));
+        }
+    }
 }

@@ -9,11 +9,13 @@ mod random;
 use std::collections::BTreeMap;
 
 use licensing::catalogue::{LicenseStatus, PlanTerms};
-use licensing::command::{Actor, Entry, Proposal};
+use licensing::command::{Actor, Command, Entry, Proposal};
+use licensing::id::SecretHash;
 use licensing::invariant::{Before, Step, check_ledger, check_step};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
-use licensing::time::At;
+use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey, SINCE};
+use licensing::time::{At, Span};
 use licensing::usage::UsageHour;
 use naive::{Model, ModelLicense, ModelPlan};
 use proptest::prelude::*;
@@ -23,6 +25,28 @@ use random::{
     Caller, Event, LICENSES, PLANS, PRODUCT, START, catalogue, config, customer_id, event, license_id, license_start,
     plan_code, plan_id, proposal, terms,
 };
+
+/// A command of cluster version 2. It is not an [`Event`], because the recorder compiles those with the first release.
+#[derive(Debug, Clone, Copy)]
+enum Temporary {
+    ExtraSeats(u32),
+    EndExtraSeats,
+    Overlap,
+    Leak,
+    EndPreviousKey,
+}
+
+/// Such a command with its license and its duration in seconds.
+fn temporary() -> impl Strategy<Value = (Temporary, u8, u64)> {
+    let command = prop_oneof![
+        5 => (1_u32..3).prop_map(Temporary::ExtraSeats),
+        1 => Just(Temporary::EndExtraSeats),
+        3 => Just(Temporary::Overlap),
+        1 => Just(Temporary::Leak),
+        1 => Just(Temporary::EndPreviousKey),
+    ];
+    (command, 0..LICENSES, 1_u64..20)
+}
 
 struct World {
     ledger: Ledger,
@@ -53,6 +77,9 @@ impl World {
                 customer: customer_id(),
                 plan: plan_id(number % PLANS),
                 seats: None,
+                extra: None,
+                key: SecretHash::from_bytes([number; 32]),
+                previous_key: None,
                 starts_at: license_start(number),
                 expires_at: None,
                 status: LicenseStatus::Active,
@@ -79,6 +106,40 @@ impl World {
         for (at, proposal) in self.caller.proposals(event) {
             self.apply(at, proposal);
         }
+    }
+
+    fn run_temporary(&mut self, (what, license, seconds): (Temporary, u8, u64), key: SecretHash) {
+        let (license, if_version) = (license_id(license), None);
+        let until = self.caller.now.after(Span::from_secs(seconds));
+        let replace = |old| {
+            Command::ReplaceKey(ReplaceKey {
+                license,
+                if_version,
+                key,
+                key_hint: "HINT".into(),
+                old,
+            })
+        };
+        let command = match what {
+            Temporary::ExtraSeats(seats) => Command::SetExtraSeats {
+                extra: ExtraSeats { license, seats, until },
+                if_version,
+            },
+            Temporary::EndExtraSeats => Command::EndExtraSeats { license },
+            Temporary::Overlap => replace(OldKey::WorksUntil(until)),
+            Temporary::Leak => replace(OldKey::EndsWithSessions),
+            Temporary::EndPreviousKey => Command::EndPreviousKey { license },
+        };
+        self.apply(self.caller.now, proposal(Actor::System, command));
+    }
+
+    /// Checks that a key finds the same license in both.
+    fn check_key(&self, key: SecretHash) {
+        let works = |(previous, until)| previous == key && until > self.model.at;
+        let mut licenses = self.model.licenses.iter();
+        let expected = licenses.find(|license| license.key == key || license.previous_key.is_some_and(works));
+        let found = self.ledger.license_by_key(&key);
+        assert_eq!(found.map(|license| license.id), expected.map(|license| license.id));
     }
 
     /// Applies to both, and checks that they agree and that every law holds.
@@ -157,6 +218,29 @@ proptest! {
         world.closed.sort_by_key(by_hour);
         world.model.closed.sort_by_key(by_hour);
         prop_assert_eq!(world.closed, world.model.closed);
+    }
+}
+
+proptest! {
+    #![proptest_config(config(64))]
+
+    #[test]
+    fn extra_seats_and_previous_keys_end_as_in_the_model(
+        terms in [terms(), terms()],
+        events in prop::collection::vec((prop::option::weighted(0.2, temporary()), event()), 1..100),
+    ) {
+        let mut world = World::new(terms);
+        world.apply(START, proposal(Actor::System, Command::RaiseClusterVersion { version: SINCE }));
+        let key = |number| SecretHash::from_bytes([number; 32]);
+        for (number, (temporary, event)) in (LICENSES..).zip(events) {
+            if let Some(temporary) = temporary {
+                world.run_temporary(temporary, key(number));
+                check_ledger(&world.ledger).unwrap();
+            }
+            world.run(event);
+            (0..=number).for_each(|number| world.check_key(key(number)));
+        }
+        check_ledger(&world.ledger).unwrap();
     }
 }
 

@@ -325,13 +325,13 @@ fn the_audit_names_the_person_and_keeps_no_hash_of_a_password() {
     checked.run(set);
     let audit = checked.ledger.take_changes().audit;
     for record in &audit {
-        let AuditLeaf::V1(LeafV1 { actor, .. }) = AuditLeaf::decode(&record.leaf).unwrap();
+        let (LeafV1 { actor, .. }, _) = AuditLeaf::decode(&record.leaf).unwrap().into_parts();
         assert_eq!(actor, Actor::Person(person_id(0)));
         for hidden in [&b"$argon2id$"[..], b"sealed secret"] {
             assert!(!record.leaf.windows(hidden.len()).any(|part| part == hidden));
         }
     }
-    let AuditLeaf::V1(LeafV1 { event, .. }) = AuditLeaf::decode(&audit.last().unwrap().leaf).unwrap();
+    let (LeafV1 { event, .. }, _) = AuditLeaf::decode(&audit.last().unwrap().leaf).unwrap().into_parts();
     assert!(matches!(
         event,
         AuditEvent::Changed {

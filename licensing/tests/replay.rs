@@ -191,7 +191,7 @@ proptest! {
         let log = record(terms, events);
         let mut frontier = Frontier::default();
         for (index, record) in (0..).zip(&log.history.audit) {
-            let AuditLeaf::V1(leaf) = AuditLeaf::decode(&record.leaf).unwrap();
+            let (leaf, _) = AuditLeaf::decode(&record.leaf).unwrap().into_parts();
             prop_assert_eq!((record.index, leaf.index), (index, index));
             frontier.append(&record.leaf);
         }

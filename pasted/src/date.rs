@@ -134,6 +134,23 @@ fn unknown(text: &str) -> Fault {
     ))
 }
 
+/// The start or end of a license: a time, or a duration from `now`.
+///
+/// # Errors
+///
+/// The fault, also for the unit `m`: licenses last for months, but `m` means minutes everywhere else.
+pub fn license_time(text: &str, edge: Edge, now: Timestamp) -> Result<Timestamp, Fault> {
+    let mut units = text.split(|character: char| !character.is_ascii_alphabetic());
+    match span(text) {
+        Some(_) if units.any(|unit| unit == "m") => Err(Fault::Date(
+            "has no clear unit: m is ambiguous; write 12mo for months, or 12min for minutes".to_owned(),
+        )),
+        Some(span) => from_now(span, now),
+        None => moment(text, edge)
+            .map_err(|fault| Fault::Date(format!("{fault}, or a duration from now such as 365d or 12mo"))),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -7,6 +7,12 @@ use super::characters::{one_line, unquoted, without_prefix};
 ///
 /// Use this only for user input. Addresses from another service are compared unchanged.
 pub fn email(text: &str) -> String {
+    // Surroundings can be nested. The limit keeps the time linear for any input.
+    const LAYERS_MAX: usize = 8;
+    (0..LAYERS_MAX).fold(text.to_owned(), |text, _| without_one_layer(&text))
+}
+
+fn without_one_layer(text: &str) -> String {
     let line = one_line(text);
     let tidy = unquoted(&line).trim_end_matches([',', ';', '.', ' ']);
     let inner = tidy.strip_suffix('>').and_then(|named| named.rsplit_once('<'));
@@ -32,6 +38,7 @@ mod tests {
             " ann@example.com\r\n",
             "ann@example.com.",
             "ann@example.com,",
+            "(ann@example.com).\"",
             "ann@example.com，",
             "（ann@example.com）",
             "'ann@example.com'",

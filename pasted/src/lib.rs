@@ -23,12 +23,12 @@ mod pem;
 mod token;
 
 pub use address::{address, addresses};
-pub use date::{Edge, from_now, moment, span};
+pub use date::{Edge, from_now, license_time, moment, span};
 pub use document::{document, straightened};
 pub use email::email;
 pub use fault::{Fault, describe};
 pub use file::{FILE_BYTES_MAX, FileError, decode, read_file};
-pub use license_key::{LicenseKey, RANDOM_BYTES, license_key};
+pub use license_key::{KEY_CHARS_MIN, LicenseKey, RANDOM_BYTES, license_key};
 pub use name::{name, trimmed};
 pub use path::path;
 pub use pem::{Wanted, pem, read_pem};

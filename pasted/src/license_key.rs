@@ -27,13 +27,16 @@ const GROUP_CHARS: usize = 5;
 /// The maximum length of a key from another system.
 const KEY_CHARS_MAX: usize = 256;
 
+/// The minimum length of a key from another system. Shorter ones are easy to guess.
+pub const KEY_CHARS_MIN: usize = 8;
+
 /// The digits of Crockford's base32.
 const DIGITS: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
 /// The number of check bits.
 const CHECK_BITS: u32 = 22;
 
-/// A license key of usher in its normal form.
+/// A license key in its normal form.
 #[derive(Clone, PartialEq, Eq)]
 pub struct LicenseKey(Zeroizing<String>);
 
@@ -71,14 +74,27 @@ impl LicenseKey {
         own(&line).ok_or_else(|| fault(&line))
     }
 
+    /// Like [`parse`](Self::parse), but any other text that can be a key from another system is accepted too.
+    ///
+    /// # Errors
+    ///
+    /// The fault, if no license can have this key.
+    pub fn parse_any(text: &str) -> Result<Self, Fault> {
+        let key = license_key(text)?;
+        if key.len() < KEY_CHARS_MIN {
+            return Err(fault(&key));
+        }
+        Ok(Self(key))
+    }
+
     /// The full key. Not `Display`, so that the secret does not get into a log line.
     pub fn reveal(&self) -> &str {
         &self.0
     }
 
-    /// The last group, for recognising the key.
+    /// The last group, for recognising the key. Never more than a third of it.
     pub fn hint(&self) -> &str {
-        &self.0[self.0.len() - GROUP_CHARS..]
+        &self.0[self.0.len() - GROUP_CHARS.min(self.0.len() / 3)..]
     }
 }
 

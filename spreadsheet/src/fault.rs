@@ -12,6 +12,12 @@ pub enum Fault {
          windows-1252 for Western Europe"
     )]
     Encoding,
+    /// The file exceeds a limit.
+    #[error("the file has more than 8 MiB or 50,000 rows; split it")]
+    TooLarge,
+    /// The file has the spreadsheet's own format.
+    #[error("the file is a workbook or an archive; save the sheet with the file type \"CSV UTF-8\"")]
+    Workbook,
     /// No row has the headings.
     #[error("no row has the headings {}", .0.join(", "))]
     NoHeadings(Vec<&'static str>),

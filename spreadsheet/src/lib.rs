@@ -7,7 +7,9 @@
 mod encoding;
 mod fault;
 mod table;
+mod write;
 
 pub use encoding::{Encoding, UnknownEncoding};
 pub use fault::Fault;
-pub use table::{Column, Row, Table, read};
+pub use table::{BYTES_MAX, Column, Row, Table, read};
+pub use write::write;

@@ -6,6 +6,7 @@ use csv::{ReaderBuilder, StringRecord};
 
 use crate::encoding::{Encoding, decode};
 use crate::fault::Fault;
+use crate::write::FORMULA;
 
 /// The separators that spreadsheets use, and their names.
 const SEPARATORS: [(u8, &str); 4] = [
@@ -17,6 +18,15 @@ const SEPARATORS: [(u8, &str); 4] = [
 
 /// How many rows of titles may stand above the headings.
 const TITLES_MAX: usize = 20;
+
+/// The maximum size of a file.
+pub const BYTES_MAX: usize = 8 << 20;
+
+/// The maximum number of rows with values below the headings.
+const ROWS_MAX: usize = 50_000;
+
+/// The most columns that a spreadsheet can have. Longer rows are not searched for headings, which would take minutes.
+const COLUMNS_MAX: usize = 16_384;
 
 /// A column that the caller knows.
 #[derive(Debug, Clone, Copy)]
@@ -68,10 +78,18 @@ impl Row {
 ///
 /// The first fault of the file.
 pub fn read(bytes: &[u8], encoding: Option<Encoding>, columns: &[Column]) -> Result<Table, Fault> {
+    if bytes.len() > BYTES_MAX {
+        return Err(Fault::TooLarge);
+    }
+    // The signatures of .xlsx and .ods, and of .xls.
+    if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
+        return Err(Fault::Workbook);
+    }
     let text = decode(bytes, encoding)?;
     let found = SEPARATORS.iter().find_map(|(separator, name)| {
         let records = records(&text, *separator);
-        let is_heading = |(_, record): &(u64, StringRecord)| has_required(record, columns);
+        let is_heading =
+            |(_, record): &(u64, StringRecord)| record.len() <= COLUMNS_MAX && has_required(record, columns);
         let heading = records.iter().take(TITLES_MAX + 1).position(is_heading)?;
         Some((records, heading, *name))
     });
@@ -79,6 +97,9 @@ pub fn read(bytes: &[u8], encoding: Option<Encoding>, columns: &[Column]) -> Res
         let required = columns.iter().filter(|column| column.is_required);
         return Err(Fault::NoHeadings(required.map(|column| column.name).collect()));
     };
+    if records.len() - heading - 1 > ROWS_MAX {
+        return Err(Fault::TooLarge);
+    }
     let (number, headings) = &records[heading];
     let known: Vec<Option<&Column>> = headings.iter().map(|text| column(text, columns)).collect();
     for (at, column) in known.iter().enumerate() {
@@ -127,9 +148,7 @@ pub fn read(bytes: &[u8], encoding: Option<Encoding>, columns: &[Column]) -> Res
 
 /// The text without the quote that keeps a spreadsheet from running it as a formula.
 fn plain(value: &str) -> &str {
-    let formula = value
-        .strip_prefix('\'')
-        .filter(|text| text.starts_with(['=', '+', '-', '@']));
+    let formula = value.strip_prefix('\'').filter(|text| text.starts_with(FORMULA));
     formula.unwrap_or(value)
 }
 
@@ -155,26 +174,32 @@ fn column<'a>(heading: &str, columns: &'a [Column]) -> Option<&'a Column> {
     })
 }
 
-/// All rows of the file with their numbers in the spreadsheet. A value can contain line breaks.
+/// The rows that have a value, with their numbers, until there are too many. A value can contain line breaks.
 fn records(text: &str, separator: u8) -> Vec<(u64, StringRecord)> {
     let mut reader = ReaderBuilder::new()
         .delimiter(separator)
         .has_headers(false)
         .flexible(true)
         .from_reader(text.as_bytes());
-    let (mut number, mut next_line) = (0, 1);
+    let mut number = 0;
     let mut found = Vec::new();
     // The text is UTF-8 and rows may have any length, so no record fails.
     for record in reader.records().flatten() {
-        let line = record.position().map_or(next_line, csv::Position::line);
-        let breaks = record
-            .iter()
-            .map(|value| value.matches('\n').count() as u64)
-            .sum::<u64>();
-        // The reader skips empty lines, which are rows too.
-        number += 1 + line.saturating_sub(next_line);
-        next_line = line + breaks + 1;
-        found.push((number, record));
+        let start = record.position().and_then(|start| usize::try_from(start.byte()).ok());
+        number += 1 + start.map_or(0, |start| empty_lines(text, start));
+        if !pasted::trimmed(record.as_slice()).is_empty() {
+            found.push((number, record));
+        }
+        if found.len() > TITLES_MAX + 1 + ROWS_MAX {
+            break;
+        }
     }
     found
+}
+
+/// The number of empty lines from the end of a record on. The reader skips them, but they are rows too.
+fn empty_lines(text: &str, start: usize) -> u64 {
+    let bytes = text.as_bytes();
+    let breaks = (start..bytes.len()).take_while(|at| matches!(bytes[*at], b'\r' | b'\n'));
+    breaks.filter(|at| !bytes[..=*at].ends_with(b"\r\n")).count() as u64
 }

@@ -98,3 +98,34 @@ fn a_fault_names_its_row_and_column() {
         "row 2, column seats: expected a number"
     );
 }
+
+#[test]
+fn empty_lines_count_as_rows_with_every_kind_of_line_end() {
+    for end in ["\n", "\r\n", "\r"] {
+        let text = "\nReference,Customer,Note\nA,a,\"two\nlines\"\n\n\nB,b\nC,c".replace('\n', end);
+        assert_eq!(
+            rows(text.as_bytes()),
+            ["3: A, a, -", "6: B, b, -", "7: C, c, -"],
+            "{end:?}"
+        );
+    }
+}
+
+#[test]
+fn a_workbook_and_too_many_rows_are_refused() {
+    assert_eq!(table(b"PK\x03\x04\x14\x00"), Err(Fault::Workbook));
+    let count =
+        |rows| table(format!("Reference,Customer\n{}", "A\n".repeat(rows)).as_bytes()).map(|table| table.rows.len());
+    assert_eq!([count(50_000), count(50_001)], [Ok(50_000), Err(Fault::TooLarge)]);
+}
+
+#[test]
+fn a_row_that_is_wider_than_any_spreadsheet_has_no_headings() {
+    let columns = [Column {
+        name: "reference",
+        also: &[],
+        is_required: true,
+    }];
+    let is_read = |more| read(format!("Reference{}", ",x".repeat(more)).as_bytes(), None, &columns).is_ok();
+    assert!(is_read(16_383) && !is_read(16_384));
+}

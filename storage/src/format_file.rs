@@ -10,9 +10,9 @@ use licensing::meta::Meta;
 
 use crate::disk::Disk;
 use crate::error::{Context, Error};
+use crate::notes;
 
 pub(crate) const FILE: &str = "FORMAT";
-const UNFINISHED: &str = "FORMAT.tmp";
 const TITLE: &str = "usher data directory";
 
 /// The format of a new directory.
@@ -105,12 +105,7 @@ pub(crate) fn parse(text: &str) -> Result<(u32, StoreId), Error> {
 }
 
 fn write(disk: &dyn Disk, format: u32, id: StoreId) -> Result<(), Error> {
-    let text = format!("{TITLE}\nformat {format}\nstore {id}\n");
-    let file = disk.open(UNFINISHED).context(UNFINISHED, "create")?;
-    file.set_len(text.len() as u64).context(UNFINISHED, "extend")?;
-    file.write_at(0, text.as_bytes()).context(UNFINISHED, "write")?;
-    file.sync().context(UNFINISHED, "sync")?;
-    disk.rename(UNFINISHED, FILE).context(UNFINISHED, "rename")
+    notes::replace(disk, FILE, &format!("{TITLE}\nformat {format}\nstore {id}\n"))
 }
 
 pub(crate) fn not_ours(what: String) -> Error {

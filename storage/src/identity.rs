@@ -10,7 +10,6 @@ use crate::snapshot::PREFIX as SNAPSHOTS;
 
 /// Reads the id of the store. An empty disk becomes the store `fresh`. [`Directory::open`] does this; it is public for
 /// disks that are not directories.
-/// public for disks that are not directories.
 ///
 /// The disk may contain other files, such as a node's keys, even before the store exists.
 ///
@@ -25,14 +24,37 @@ pub fn identify(disk: &dyn Disk, fresh: StoreId) -> Result<StoreId, Error> {
     if names.iter().any(|name| name == FILE) {
         return format_file::read(disk).map(|(_, id)| id);
     }
-    let is_ours = |name: &&String| [LOG, STATE].contains(&name.as_str()) || name.starts_with(SNAPSHOTS);
-    if let Some(part) = names.iter().find(is_ours) {
+    if let Some(part) = names.iter().find(|name| is_data(name)) {
         return Err(not_ours(format!(
             "it holds {part} but no {FILE} file, so it is incomplete; restore all files, or choose another directory"
         )));
     }
     format_file::create(disk, fresh)?;
     Ok(fresh)
+}
+
+fn is_data(name: &str) -> bool {
+    [LOG, STATE].contains(&name) || name.starts_with(SNAPSHOTS)
+}
+
+/// Deletes the log, the state and the snapshots, durably.
+///
+/// # Errors
+///
+/// A disk error.
+pub fn erase(disk: &dyn Disk) -> Result<(), Error> {
+    // A new name is durable, while a removal is not.
+    const ERASED: &str = "erased.tmp";
+    for name in disk
+        .list()
+        .context(FILE, "look for")?
+        .iter()
+        .filter(|name| is_data(name))
+    {
+        disk.rename(name, ERASED).context(name, "rename")?;
+        disk.remove(ERASED).context(ERASED, "remove")?;
+    }
+    Ok(())
 }
 
 /// Whether the store is complete.

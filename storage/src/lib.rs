@@ -6,6 +6,7 @@
 //!
 //! Reading order: [`disk`] (files), `codec` (the envelope of all stored values), [`log`], [`checkpoint`], [`snapshot`].
 
+pub mod archive;
 pub mod checkpoint;
 mod codec;
 mod directory;
@@ -22,10 +23,11 @@ mod io_threads;
 pub mod log;
 mod lost_sync;
 mod memory;
+pub mod notes;
 pub mod snapshot;
 
 pub use directory::Directory;
 pub use error::Error;
 pub use format_file::StoreId;
-pub use identity::{Contents, contents, identify};
+pub use identity::{Contents, contents, erase, identify};
 pub use memory::MemoryDisk;

@@ -68,7 +68,7 @@ impl VerifiedChain {
     }
 
     /// Whether every certificate's `iat` is before `at`, or after it by no more than the tolerance.
-    fn check_begun(&self, at: UnixSeconds) -> Result<(), VerifyError> {
+    pub(crate) fn check_begun(&self, at: UnixSeconds) -> Result<(), VerifyError> {
         match self
             .places()
             .find(|(_, certificate)| certificate.issued_at > at.after(CLOCK_TOLERANCE))
@@ -194,7 +194,7 @@ fn read_session(token: &str, certificate: &IssuerClaims) -> Result<SessionClaims
 }
 
 /// The key of the previous certificate, if the artefact names it as its signer.
-fn certified_signer<'c>(
+pub(crate) fn certified_signer<'c>(
     signed: &Unverified<'_>,
     artefact: Artefact,
     certificate: &'c IssuerClaims,

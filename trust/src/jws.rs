@@ -10,7 +10,7 @@ use crate::json::Members;
 use crate::key::{KeyId, PublicKey, SigningKey};
 use crate::verify_error::{Artefact, Part, VerifyError};
 
-/// The maximum length of any artefact in bytes.
+/// The maximum length of a certificate in bytes.
 pub const ARTEFACT_BYTES_MAX: usize = 8 * 1024;
 
 /// The maximum length of a session token or a user token in bytes.
@@ -25,6 +25,11 @@ pub(crate) enum Typ {
     Issuer,
     Session,
     User,
+    Request,
+    Grant,
+    Usage,
+    AuditCheckpoint,
+    AuditPage,
 }
 
 impl Typ {
@@ -33,13 +38,20 @@ impl Typ {
             Self::Issuer => "usher-issuer+jwt",
             Self::Session => "usher-session+jwt",
             Self::User => "usher-user+jwt",
+            Self::Request => "usher-request+jwt",
+            Self::Grant => "usher-grant+jwt",
+            Self::Usage => "usher-usage+jwt",
+            Self::AuditCheckpoint => "usher-audit-checkpoint+jwt",
+            Self::AuditPage => "usher-audit-page+jwt",
         }
     }
 
     pub(crate) const fn bytes_max(self) -> usize {
         match self {
             Self::Issuer => ARTEFACT_BYTES_MAX,
-            Self::Session | Self::User => SESSION_TOKEN_BYTES_MAX,
+            Self::Session | Self::User | Self::AuditCheckpoint | Self::AuditPage => SESSION_TOKEN_BYTES_MAX,
+            Self::Request | Self::Grant => 32 * 1024,
+            Self::Usage => 1_000_000,
         }
     }
 }
@@ -80,7 +92,7 @@ pub(crate) fn sign(typ: Typ, header: &str, claims: &impl Serialize, key: &Signin
     Ok(token)
 }
 
-/// A well-formed artefact whose signature has not been verified. It gives access to the id of its signer only.
+/// A well-formed artefact whose signature has not been verified.
 pub(crate) struct Unverified<'t> {
     artefact: Artefact,
     kid: KeyId,
@@ -125,6 +137,12 @@ impl<'t> Unverified<'t> {
         if !key.verifies(self.signed.as_bytes(), &self.signature) {
             return Err(VerifyError::BadSignature { artefact });
         }
+        self.unverified_claims()
+    }
+
+    /// The claims, which anybody may have written.
+    pub(crate) fn unverified_claims(self) -> Result<Members, VerifyError> {
+        let artefact = self.artefact;
         let claims = base64url::decode(self.claims).ok_or(VerifyError::NotBase64url {
             artefact,
             part: Part::Claims,

@@ -7,9 +7,11 @@
 //! Reading order: [`IssuerClaims`] and [`SessionClaims`] are the signed contents, `jws` is their encoding,
 //! [`verify_session`] verifies a chain from the root on, and [`issue_certificate`] and [`SessionSigner`] create what it
 //! accepts. [`UserClaims`] are separate: only the cluster that signed them reads them.
+//! `site` has the files between a vendor and a site, such as [`GrantClaims`]; clients never see them.
 //!
 //! `trust/tests/vectors/session-v1.json` contains artefacts with the expected result, for SDKs in other languages.
 
+mod audit;
 mod base64url;
 mod chain;
 mod fingerprint;
@@ -22,10 +24,12 @@ mod name;
 mod root_key_file;
 mod roots;
 mod session;
+mod site;
 mod time;
 mod user;
 mod verify_error;
 
+pub use audit::{AuditCheckpoint, AuditPage};
 pub use chain::{
     CLOCK_TOLERANCE, Expectations, VerifiedChain, VerifiedSession, verify_chain, verify_chain_undated, verify_session,
 };
@@ -39,6 +43,11 @@ pub use name::{ClusterId, CustomerId, LicenseId, NameError, PersonId, PlanCode, 
 pub use root_key_file::{RootKeyFile, RootKeyFileError};
 pub use roots::{RootSet, RootSetError};
 pub use session::{EntitlementValue, OfflineMode, SessionClaims, SessionFault};
+pub use site::{
+    AuditHash, Continuation, GRANT_LICENSES_MAX, GrantClaims, GrantedLicense, Holder, LicenseUsage, RequestClaims,
+    SiteFileError, SiteState, UsageClaims, UsedHour, VerifiedGrant, issue_grant, read_grant_unverified, sign_request,
+    sign_usage, site_file_kind, verify_grant, verify_request, verify_usage,
+};
 pub use time::{PathLength, Seconds, Seq, UnixSeconds};
 pub use user::{UserClaims, UserTokenError, sign_user, verify_user};
 pub use verify_error::{Artefact, Part, VerifyError};

@@ -233,7 +233,7 @@ impl SessionClaims {
     }
 }
 
-fn read_offline_mode(value: Json) -> Option<OfflineMode> {
+pub(crate) fn read_offline_mode(value: Json) -> Option<OfflineMode> {
     match value.text()?.as_str() {
         "strict" => Some(OfflineMode::Strict),
         "lenient" => Some(OfflineMode::Lenient),
@@ -242,7 +242,7 @@ fn read_offline_mode(value: Json) -> Option<OfflineMode> {
     }
 }
 
-fn read_entitlements(claims: &mut Members) -> Result<BTreeMap<String, EntitlementValue>, JsonError> {
+pub(crate) fn read_entitlements(claims: &mut Members) -> Result<BTreeMap<String, EntitlementValue>, JsonError> {
     const EXPECTED: &str = "an object of `true`, integers of 64 signed bits and texts";
     claims.require("ent", EXPECTED, |value| match value {
         Json::Object(members) => members

@@ -20,6 +20,16 @@ pub enum Artefact {
     Session,
     /// A user token.
     User,
+    /// A site's request for a grant.
+    Request,
+    /// A vendor's grant.
+    Grant,
+    /// A site's usage report.
+    Usage,
+    /// A checkpoint of the audit log.
+    AuditCheckpoint,
+    /// A page of an export of the audit log.
+    AuditPage,
 }
 
 impl Artefact {
@@ -28,6 +38,11 @@ impl Artefact {
             Self::Certificate(_) => Typ::Issuer,
             Self::Session => Typ::Session,
             Self::User => Typ::User,
+            Self::Request => Typ::Request,
+            Self::Grant => Typ::Grant,
+            Self::Usage => Typ::Usage,
+            Self::AuditCheckpoint => Typ::AuditCheckpoint,
+            Self::AuditPage => Typ::AuditPage,
         }
     }
 }
@@ -38,6 +53,11 @@ impl fmt::Display for Artefact {
             Self::Certificate(at) => write!(f, "certificate chain[{at}]"),
             Self::Session => f.write_str("the session token"),
             Self::User => f.write_str("the user token"),
+            Self::Request => f.write_str("the request"),
+            Self::Grant => f.write_str("the grant"),
+            Self::Usage => f.write_str("the usage report"),
+            Self::AuditCheckpoint => f.write_str("the checkpoint"),
+            Self::AuditPage => f.write_str("the page"),
         }
     }
 }

@@ -18,9 +18,9 @@ use crate::state::{Counted, Terms};
 
 /// The holder that an acquire is counted for, and the session that it replaces.
 #[derive(Debug, Clone, Copy)]
-struct Claim {
-    holder: HolderKey,
-    replaced: Option<SessionNo>,
+pub(super) struct Claim {
+    pub(super) holder: HolderKey,
+    pub(super) replaced: Option<SessionNo>,
 }
 
 impl Ledger {
@@ -47,7 +47,7 @@ impl Ledger {
             };
         }
         let claim = self.check_claim(asked)?;
-        let grant = self.take_seat(actor, ask, claim);
+        let grant = self.take_seat(actor, ask, claim, None);
         if let Some(by_user) = user {
             self.identify(actor, &grant, by_user);
         }
@@ -62,12 +62,18 @@ impl Ledger {
         let claim = self.claim(terms, asked)?;
         let sessions = self.sessions.of_holder(license, claim.holder).len();
         self.check_holder_limit(terms, claim, sessions)?;
+        self.check_room(terms, claim, sessions).map(|()| claim)
+    }
+
+    /// Rejects a holder with this many sessions if it needs a seat and none is free.
+    pub(super) fn check_room(&self, terms: Terms<'_>, claim: Claim, sessions: usize) -> Result<(), Rejection> {
         // All sessions of a holder share its seat, and a replaced session passes its seat on to the new one.
         if sessions == 0 {
             self.check_seat_limit(terms)?;
             self.check_ghost_limit(terms, claim.holder)?;
+            self.check_allotment(terms, claim.holder)?;
         }
-        Ok(claim)
+        Ok(())
     }
 
     fn claim(&self, terms: Terms<'_>, asked: Asked<'_>) -> Result<Claim, Rejection> {
@@ -83,7 +89,7 @@ impl Ledger {
         };
         Ok(Claim {
             holder,
-            replaced: ask.replaces.filter(is_own),
+            replaced: ask.replaces.filter(|no| is_own(no) && self.loan(*no).is_none()),
         })
     }
 
@@ -116,7 +122,12 @@ impl Ledger {
     fn check_holder_limit(&self, terms: Terms<'_>, claim: Claim, sessions: usize) -> Result<(), Rejection> {
         let limit = terms.plan.terms.sessions_per_holder_max;
         let in_use = u32::try_from(sessions).unwrap_or(u32::MAX);
-        let staying = in_use - u32::from(claim.replaced.is_some());
+        if in_use < limit {
+            return Ok(());
+        }
+        // Loans do not count, so that an application gets a session before its loan ends.
+        let loans = u32::try_from(self.borrowed_by(terms.license.id, claim.holder).count()).unwrap_or(0);
+        let staying = in_use - loans - u32::from(claim.replaced.is_some());
         if staying < limit {
             return Ok(());
         }
@@ -168,7 +179,8 @@ impl Ledger {
         })
     }
 
-    fn take_seat(&mut self, actor: Actor, ask: &Acquire, claim: Claim) -> Box<Grant> {
+    /// Starts a session with the given deadlines, or else with those of its plan.
+    pub(super) fn take_seat(&mut self, actor: Actor, ask: &Acquire, claim: Claim, until: Option<Until>) -> Box<Grant> {
         let license = ask.license;
         let hour = self.settle_hour(license);
         let held_before = self.sessions.seats(license);
@@ -178,7 +190,8 @@ impl Ledger {
         self.end_ghost(license, claim.holder);
         let terms = self.catalogue.known_terms(license);
         let ends_at = terms.license.expires_at;
-        let until = Until::of(&terms.plan.terms, ends_at, self.meta.at, self.meta.session_time);
+        let until =
+            until.unwrap_or_else(|| Until::of(&terms.plan.terms, ends_at, self.meta.at, self.meta.session_time));
         let session = Session {
             no: SessionNo::new(self.meta.seq.get()),
             hash: ask.session,
@@ -199,8 +212,9 @@ impl Ledger {
         self.hours.raise_peak(license, hour, grant.in_use);
         self.hours.count(license, hour, Counted::Grant);
         let (no, session, in_use) = (grant.session, grant.hash.public(), grant.in_use);
-        self.record(
+        self.record_of_client(
             actor,
+            ask.client.as_deref(),
             AuditEvent::Granted {
                 license,
                 session,

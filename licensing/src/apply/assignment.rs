@@ -26,6 +26,7 @@ impl Ledger {
             Some(_) => return Err(already_exists(Kind::Assignment, "holder")),
             None => {}
         }
+        self.end_temporary(license);
         let seats = self.catalogue.known_terms(license).seats();
         let assigned = self.assignments.count(license);
         if assigned >= seats {
@@ -51,6 +52,9 @@ impl Ledger {
     ) -> Result<Outcome, Rejection> {
         if !self.catalogue.licenses.contains(license) {
             return Err(not_found(Kind::License));
+        }
+        for session in self.sessions.of_holder(license, holder) {
+            self.check_not_borrowed(*session)?;
         }
         if self.assignments.remove(license, holder).is_none() {
             return Err(not_found(Kind::Assignment));

@@ -65,9 +65,7 @@ impl Ledger {
         if let Some(replaces) = replaces {
             self.member(replaces)?;
         }
-        if self.members.node_by_spki(&node.spki).is_some() {
-            return Err(already_exists(Kind::Node, "spki"));
-        }
+        self.check_key_is_new(node)?;
         let used_by = Some(NodeId::new(self.meta.seq.get()));
         let token = JoinToken { used_by, ..token };
         self.members.join_tokens.put(token);
@@ -153,7 +151,20 @@ impl Ledger {
         Ok(Outcome::Done)
     }
 
-    fn admit(&mut self, node: &NewNode, replaces: Option<NodeId>) -> Outcome {
+    /// Checks a node that is admitted without a token.
+    pub(super) fn check_newcomer(&self, node: &NewNode) -> Result<(), Rejection> {
+        check_node(node)?;
+        self.check_key_is_new(node)
+    }
+
+    fn check_key_is_new(&self, node: &NewNode) -> Result<(), Rejection> {
+        if self.members.node_by_spki(&node.spki).is_some() {
+            return Err(already_exists(Kind::Node, "spki"));
+        }
+        Ok(())
+    }
+
+    pub(super) fn admit(&mut self, node: &NewNode, replaces: Option<NodeId>) -> Outcome {
         let id = NodeId::new(self.meta.seq.get());
         let NewNode {
             name,

@@ -44,6 +44,16 @@ impl Until {
             deadline: now.after(hold),
         }
     }
+
+    /// The deadlines of a loan that ends at `end`. Its seat is held in session time, so no step of the clock frees it.
+    pub(crate) fn of_loan(end: At, at: At, now: SessionTime) -> Self {
+        let life = end.since(at);
+        Self {
+            token: end,
+            grace: end,
+            deadline: now.after(life).after(margin(life).max(MARGIN)),
+        }
+    }
 }
 
 /// The lifetime of a token, which is always shorter than its session.

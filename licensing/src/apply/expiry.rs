@@ -1,4 +1,4 @@
-//! Expiry of sessions, ghosts, stored results and usage hours.
+//! Expiry of sessions, ghosts, extra seats, previous keys, stored results and usage hours.
 //!
 //! A command first ends all expired sessions and ghosts of its license, so that they are not counted. Ticks end the
 //! rest, a limited number at a time, so that no entry takes long when many expire together.
@@ -40,6 +40,12 @@ impl Ledger {
             self.hours
                 .close_one(Hour::of(at), |license| self.sessions.seats(license))
         });
+        for _ in 0..ENDED_PER_TICK_MAX {
+            let Some(license) = self.catalogue.temporary.due(at) else {
+                break;
+            };
+            self.end_temporary(license);
+        }
         self.drop_history();
         Outcome::Done
     }
@@ -50,12 +56,14 @@ impl Ledger {
         self.sessions.overdue(now).is_some()
             || self.sessions.outliving(at).is_some()
             || self.ghosts.over(at).is_some()
+            || self.catalogue.temporary.due(at).is_some()
             || self.hours.over(Hour::of(at)).is_some()
     }
 
-    /// Ends every expired session and ghost of a license, and returns its seats in use. Sessions of an expired license
+    /// Ends everything of a license that has expired, and returns its seats in use. Sessions of an expired license
     /// are left to ticks and their own heartbeats, because its seats are not counted.
     pub(super) fn settle(&mut self, license: LicenseId) -> u32 {
+        self.end_temporary(license);
         self.ghosts.end_of(license, self.meta.at);
         while let Some(no) = self.sessions.overdue_of(license, self.meta.session_time) {
             self.end_session(Actor::System, no, EndCause::Expired);
@@ -87,8 +95,9 @@ impl Ledger {
             forget_at = forget_at.max(now.after(grace_until.since(at)));
         }
         let name = session.hash.public();
-        self.record(
+        self.record_of_client(
             actor,
+            session.client.as_deref(),
             AuditEvent::Ended {
                 license,
                 session: name,

@@ -39,6 +39,7 @@ impl Ledger {
         license: LicenseId,
         in_use: u32,
     ) -> Result<Box<Grant>, Rejection> {
+        self.check_not_borrowed(no)?;
         let (at, now) = (self.meta.at, self.meta.session_time);
         let terms = self.catalogue.known_terms(license);
         if let Err(rejection) = check_usable(terms, at) {

@@ -39,6 +39,8 @@ impl Ledger {
             entitlements,
             ..
         } = create.clone();
+        let granted_until = self.add_pool(plan, id);
+        let expires_at = expires_at.or(granted_until);
         self.catalogue.put_license(License {
             id,
             plan,
@@ -74,14 +76,21 @@ impl Ledger {
         let plan = self.catalogue.plans.get(license.plan).ok_or(not_found(Kind::Plan))?;
         self.check_token_text(plan, &license.entitlements)?;
         if let Some((key, hint)) = &update.key {
-            validate::key_hint(hint)?;
-            if license.key == *key {
-                return Err(not_allowed("the license has this key already; give it another"));
-            }
-            self.check_key(key)?;
-            (license.key, license.key_hint) = (*key, Arc::clone(hint));
+            self.set_key(&mut license, *key, hint)?;
         }
         Ok(self.change_license(license))
+    }
+
+    /// Checks and sets a new key, and ends the overlap of an earlier one. Nothing may be rejected after this.
+    pub(super) fn set_key(&mut self, license: &mut License, key: SecretHash, hint: &Arc<str>) -> Result<(), Rejection> {
+        validate::key_hint(hint)?;
+        if license.key == key {
+            return Err(not_allowed("the license has this key already; give it another"));
+        }
+        self.check_key(&key)?;
+        (license.key, license.key_hint) = (key, Arc::clone(hint));
+        self.catalogue.temporary.remove_key(license.id);
+        Ok(())
     }
 
     /// Live sessions continue until their next heartbeat, which is rejected, or until their ttl.
@@ -137,7 +146,7 @@ impl Ledger {
         }
     }
 
-    fn change_license(&mut self, mut license: License) -> Outcome {
+    pub(super) fn change_license(&mut self, mut license: License) -> Outcome {
         license.version += 1;
         let version = license.version;
         self.catalogue.put_license(license);
@@ -145,10 +154,10 @@ impl Ledger {
     }
 
     fn check_key(&self, key: &SecretHash) -> Result<(), Rejection> {
-        match self.catalogue.license_by_key(key) {
-            Some(_) => Err(already_exists(Kind::License, "key")),
-            None => Ok(()),
+        if self.catalogue.license_by_key(key).is_some() || self.catalogue.temporary.by_key(key).is_some() {
+            return Err(already_exists(Kind::License, "key"));
         }
+        Ok(())
     }
 
     fn check_same_product(&self, before: PlanId, after: PlanId) -> Result<(), Rejection> {

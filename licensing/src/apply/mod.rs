@@ -3,20 +3,27 @@
 mod acquire;
 mod assignment;
 mod branding;
+mod clock_back;
 mod cluster;
 mod customer;
 pub(crate) mod deadlines;
+mod document;
+mod epoch;
 mod expiry;
 mod heartbeat;
 mod identity;
 mod license;
+mod loan;
 mod login;
 mod person;
 mod plan;
+mod pools;
 mod product;
 mod release;
 mod retention;
 mod retry;
+mod site;
+mod temporary;
 mod token;
 mod usable;
 mod validate;
@@ -30,6 +37,7 @@ use crate::command::{Actor, Command, Proposal, Request};
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
+use crate::session::ClientInfo;
 use crate::state::Counted;
 use crate::time::Hour;
 use crate::usage::Refusal;
@@ -63,6 +71,7 @@ impl Ledger {
     }
 
     fn run(&mut self, actor: Actor, command: &Command) -> Result<Outcome, Rejection> {
+        self.check_grant(command)?;
         match command {
             Command::Tick => Ok(self.tick()),
             Command::Acquire(ask) => self.acquire(actor, ask.into()),
@@ -151,6 +160,15 @@ impl Ledger {
             Command::UnassignSeat { license, holder, .. } => self.unassign_seat(actor, *license, *holder),
             Command::SetRetention(set) => self.set_retention(set),
             Command::AllowUserToken(allow) => self.allow_user_token(allow),
+            Command::BeginEpochFrom(begin) => self.begin_epoch_from(begin),
+            Command::SetExtraSeats { extra, if_version } => self.set_extra_seats(*extra, *if_version),
+            Command::EndExtraSeats { license } => self.end_extra_seats(*license),
+            Command::ReplaceKey(replace) => self.replace_key(actor, replace),
+            Command::EndPreviousKey { license } => self.end_previous_key(*license),
+            Command::WriteDocuments(write) => self.write_documents(actor, write),
+            Command::InstallGrant(grant) => self.install_grant(grant),
+            Command::Borrow(borrow) => self.borrow_seat(actor, borrow),
+            Command::EndLoan { session, written_off } => self.end_loan(actor, *session, written_off.as_ref()),
         }
     }
 
@@ -164,7 +182,10 @@ impl Ledger {
             | Command::Heartbeat { .. }
             | Command::Release { .. }
             | Command::RevokeSession { .. }
+            | Command::Borrow(_)
+            | Command::EndLoan { .. }
             | Command::NoteUse { .. } => {}
+            Command::WriteDocuments(write) if write.note.is_none() => {}
             command => self.record(
                 proposal.actor,
                 AuditEvent::Changed {
@@ -182,10 +203,13 @@ impl Ledger {
         if let Some(license) = license.filter(|license| self.catalogue.licenses.contains(*license)) {
             self.count(license, Counted::Refusal(Refusal::of(&rejection)));
         }
-        if !matches!(proposal.command, Command::Heartbeat { .. }) {
+        // A write that lost a race is repeated by its sender, so it is no refusal of anybody.
+        if !matches!(proposal.command, Command::Heartbeat { .. }) && rejection != Rejection::DocumentChanged {
             let command = Arc::from(proposal.command.name());
-            self.record(
+            let client = proposal.command.acquire().and_then(|asked| asked.ask.client.as_deref());
+            self.record_of_client(
                 proposal.actor,
+                client.filter(|client| validate::client(Some(client)).is_ok()),
                 AuditEvent::Refused {
                     command,
                     license,
@@ -221,15 +245,24 @@ impl Ledger {
 
     /// Appends a leaf to the audit log.
     fn record(&mut self, actor: Actor, event: AuditEvent) {
+        self.record_of_client(actor, None, event);
+    }
+
+    /// Appends a leaf with the name of the client's computer, if it reported one.
+    fn record_of_client(&mut self, actor: Actor, client: Option<&ClientInfo>, event: AuditEvent) {
         let index = self.meta.audit.size();
-        let leaf = AuditLeaf::V1(LeafV1 {
+        let content = LeafV1 {
             index,
             seq: self.meta.seq,
             at: self.meta.at,
             actor,
             event,
-        })
-        .encode();
+        };
+        let leaf = match client.and_then(|client| client.hostname.clone()) {
+            Some(host) if self.has_reached(AuditLeaf::HOST_SINCE) => AuditLeaf::WithHost { content, host },
+            _ => AuditLeaf::V1(content),
+        };
+        let leaf = leaf.encode();
         self.meta.audit.append(&leaf);
         self.audit.push(AuditRecord { index, leaf });
     }

@@ -13,6 +13,7 @@ impl Ledger {
     /// Ends a session for its client. Releasing it again changes nothing and is not an error.
     pub(super) fn release(&mut self, actor: Actor, no: SessionNo) -> Result<Outcome, Rejection> {
         self.settle_license_of(no);
+        self.check_not_borrowed(no)?;
         match self.state(no)? {
             SessionState::Live(_) => {
                 self.end_session(actor, no, EndCause::Released);
@@ -43,6 +44,7 @@ impl Ledger {
     ) -> Result<Outcome, Rejection> {
         validate::reason(reason)?;
         self.settle_license_of(no);
+        self.check_not_borrowed(no)?;
         match self.state(no)? {
             SessionState::Live(_) => {
                 self.end_session(

@@ -32,7 +32,7 @@ impl Ledger {
     }
 
     /// The time until `beyond` + 1 of a holder's sessions have ended if all clients stay silent, without the replaced
-    /// one.
+    /// one and loans.
     pub(super) fn holder_frees_in(
         &self,
         license: LicenseId,
@@ -44,7 +44,7 @@ impl Ledger {
             .sessions
             .of_holder(license, holder)
             .iter()
-            .filter(|no| Some(**no) != replaced);
+            .filter(|no| Some(**no) != replaced && self.loan(**no).is_none());
         let mut deadlines: Vec<SessionTime> = staying
             .filter_map(|no| self.sessions.live.get(*no))
             .map(|session| session.deadline)

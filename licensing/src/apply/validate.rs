@@ -257,6 +257,11 @@ pub(super) fn seats(field: &str, seats: u32) -> Checked {
     count(field, seats, 0..=SEATS_MAX)
 }
 
+/// A number of extra seats.
+pub(super) fn extra_seats(seats: u32) -> Checked {
+    count("seats", seats, 1..=SEATS_MAX)
+}
+
 fn count(field: &str, count: u32, allowed: RangeInclusive<u32>) -> Checked {
     check(allowed.contains(&count), field, || {
         format!("give {} to {}, not {count}", allowed.start(), allowed.end())

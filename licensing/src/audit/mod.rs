@@ -34,6 +34,13 @@ pub struct AuditRecord {
 pub enum AuditLeaf {
     /// The first layout.
     V1(LeafV1),
+    /// A grant, an end or a refusal with the name of the computer.
+    WithHost {
+        /// The content, as in the first layout.
+        content: LeafV1,
+        /// The host name that the client reported.
+        host: Arc<str>,
+    },
 }
 
 /// A leaf of the first layout.
@@ -146,10 +153,21 @@ impl AuditEvent {
 }
 
 impl AuditLeaf {
+    /// The cluster version that introduced [`Self::WithHost`].
+    pub(crate) const HOST_SINCE: u32 = 2;
+
     /// The content, regardless of the layout.
     pub const fn content(&self) -> &LeafV1 {
-        let Self::V1(content) = self;
+        let (Self::V1(content) | Self::WithHost { content, .. }) = self;
         content
+    }
+
+    /// The content, and the host name if the leaf has one.
+    pub fn into_parts(self) -> (LeafV1, Option<Arc<str>>) {
+        match self {
+            Self::V1(content) => (content, None),
+            Self::WithHost { content, host } => (content, Some(host)),
+        }
     }
 
     /// The canonical bytes.

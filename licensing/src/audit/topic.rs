@@ -52,8 +52,12 @@ impl Topic {
             AuditEvent::Changed { command } => match command {
                 Command::CreateLicense(create) => vec![Self::License(create.id)],
                 Command::UpdateLicense(update) => vec![Self::License(update.id)],
+                Command::SetExtraSeats { extra, .. } => vec![Self::License(extra.license)],
+                Command::ReplaceKey(replace) => vec![Self::License(replace.license)],
                 Command::SuspendLicense { license, .. }
                 | Command::ReinstateLicense { license }
+                | Command::EndExtraSeats { license }
+                | Command::EndPreviousKey { license }
                 | Command::RevokeLicense { license, .. }
                 | Command::ExtendLicense { license, .. } => vec![Self::License(*license)],
                 Command::CreatePlan(create) => vec![Self::Plan(create.id)],

@@ -4,6 +4,7 @@
 
 pub(crate) mod actor;
 mod catalogue;
+mod document;
 mod identity;
 mod name;
 mod people;
@@ -13,6 +14,7 @@ pub use actor::Actor;
 pub use catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
 };
+pub use document::{AuditNote, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments};
 pub(crate) use identity::Asked;
 pub use identity::{AcquireByAddress, AcquireByUser, CreateIdentityProvider, SignInByProvider, UpdateIdentityProvider};
 pub use people::{AcceptInvitation, AllowUserToken, CreatePerson, NewInvitation, SignIn, UpdatePerson, UserTokenStep};
@@ -22,11 +24,15 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::Scope;
+use crate::epoch::BeginEpoch;
 use crate::id::{
     ApiTokenId, ClusterId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, ProviderId,
     RequestId, SecretHash, SessionHash, SessionNo,
 };
+use crate::loan::Borrow;
 use crate::session::ClientInfo;
+use crate::site::InstallGrant;
+use crate::temporary::{ExtraSeats, ReplaceKey};
 use crate::time::{At, SessionTime};
 
 /// A log entry: commands that share a time.
@@ -351,6 +357,40 @@ pub enum Command {
     SetRetention(SetRetention),
     /// Allow a user token for a person or their program. It is recorded in the audit log; nothing else is stored.
     AllowUserToken(AllowUserToken),
+    /// The cluster continues from a copy of its ledger with one node: restored from a backup, or after the majority was lost.
+    BeginEpochFrom(BeginEpoch),
+    /// Give a license extra seats until a date, instead of those that it has.
+    SetExtraSeats {
+        /// The seats.
+        extra: ExtraSeats,
+        /// The license's version that the caller read; the command is rejected if it has changed.
+        if_version: Option<u32>,
+    },
+    /// End a license's extra seats.
+    EndExtraSeats {
+        /// The license.
+        license: LicenseId,
+    },
+    /// Replace a license's key, with an overlap or together with its sessions.
+    ReplaceKey(ReplaceKey),
+    /// End the overlap of a license's previous key.
+    EndPreviousKey {
+        /// The license.
+        license: LicenseId,
+    },
+    /// Write documents, and perhaps change a license with them.
+    WriteDocuments(Box<WriteDocuments>),
+    /// Install a vendor's grant, which makes the cluster a site.
+    InstallGrant(InstallGrant),
+    /// Borrow a seat for a machine without a network.
+    Borrow(Box<Borrow>),
+    /// End a loan early.
+    EndLoan {
+        /// The borrowed session.
+        session: SessionNo,
+        /// The operator's reason for writing it off; `None` if the machine returned it.
+        written_off: Option<Arc<str>>,
+    },
 }
 
 /// Take a seat.

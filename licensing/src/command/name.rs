@@ -57,6 +57,15 @@ impl Command {
             Self::UnassignSeat { .. } => "unassign_seat",
             Self::SetRetention(_) => "set_retention",
             Self::AllowUserToken(_) => "allow_user_token",
+            Self::BeginEpochFrom(_) => "begin_epoch_from",
+            Self::SetExtraSeats { .. } => "set_extra_seats",
+            Self::EndExtraSeats { .. } => "end_extra_seats",
+            Self::ReplaceKey(_) => "replace_key",
+            Self::EndPreviousKey { .. } => "end_previous_key",
+            Self::WriteDocuments(_) => "write_documents",
+            Self::InstallGrant(_) => "install_grant",
+            Self::Borrow(_) => "borrow_seat",
+            Self::EndLoan { .. } => "end_loan",
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::command::{AcceptInvitation, Command, CreateIdentityProvider, UpdateIdentityProvider};
 
 impl Command {
-    /// The command without hashes of passwords and without encrypted secrets of second factors and identity providers,
+    /// The command without documents, hashes of passwords and encrypted secrets of second factors and identity providers,
     /// which readers of the audit log do not need.
     pub(crate) fn for_audit(&self) -> Self {
         let mut command = self.clone();
@@ -25,6 +25,7 @@ impl Command {
                 client_secret: Some(Some(sealed)),
                 ..
             }) => *sealed = Arc::default(),
+            Self::WriteDocuments(write) => (write.writes, write.license) = (Vec::new(), None),
             _ => {}
         }
         command

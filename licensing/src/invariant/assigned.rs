@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use crate::catalogue::HolderPolicy;
 use crate::invariant::broken::{Verdict, require};
 use crate::invariant::step::{Step, assigned};
+use crate::invariant::temporary::seats_now;
 
 /// NeverOverassigned: seats are assigned one at a time, and never more than the license has.
 pub fn never_overassigned(step: Step<'_>) -> Verdict {
     for license in step.after.licenses(None) {
         let before = step.before.assigned.get(&license.id).map_or(0, BTreeSet::len);
         let after = assigned(step.after, license.id).len();
-        let of_plan = step.after.plan(license.plan).map_or(0, |plan| plan.terms.seats);
-        let seats = license.seats.unwrap_or(of_plan) as usize;
+        let seats = seats_now(step.after, license.id) as usize;
         let is_lawful = after <= before || (after == before + 1 && after <= seats);
         require("NeverOverassigned", is_lawful, || {
             format!("{} went from {before} to {after} of {seats} seats", license.id)

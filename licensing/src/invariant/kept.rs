@@ -17,6 +17,7 @@ pub fn kept_as_said(step: Step<'_>) -> Verdict {
     let said = &before.retention;
     for history in History::ALL {
         let (was, is) = (said.kept_from.of(history), after.kept_from().of(history));
+        let was = step.set_back_to().map_or(was, |to| was.min(days_before(to, 0)));
         let is_time = after.at() >= said.drops_from && after.at().since(before.at) <= CLOCK_STEP_MAX;
         let may_drop = proposal.command == Command::Tick && is_time;
         let days = said.days(history).filter(|_| may_drop);

@@ -7,15 +7,21 @@
 mod assigned;
 mod broken;
 mod kept;
+mod loans;
+mod site;
 mod step;
+mod temporary;
 
 pub use assigned::{named_seats_are_assigned, never_overassigned, unassigned_at_once};
 pub use broken::Broken;
 pub use kept::kept_as_said;
+pub use loans::{loans_hold_a_seat, loans_outlast_their_tokens};
+pub use site::within_grant;
 pub use step::{
     Before, Step, an_owner_stays, audit_complete, clock_monotone, honest_denial, never_expired_early, never_oversold,
     released_once, token_ends_first,
 };
+pub use temporary::{ends_on_its_date, leak_is_closed};
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,6 +38,7 @@ pub fn check_ledger(ledger: &Ledger) -> Verdict {
     live_or_ended(ledger)?;
     usage_shows_held_seats(ledger)?;
     logins_are_of_enabled_people(ledger)?;
+    within_grant(ledger)?;
     indexes_follow_rows(ledger)?;
     digest_follows_rows(ledger)
 }
@@ -40,15 +47,19 @@ pub fn check_ledger(ledger: &Ledger) -> Verdict {
 pub fn check_step(step: Step<'_>) -> Verdict {
     clock_monotone(step)?;
     never_oversold(step)?;
+    loans_hold_a_seat(step)?;
     never_overassigned(step)?;
     named_seats_are_assigned(step)?;
     unassigned_at_once(step)?;
     never_expired_early(step)?;
+    loans_outlast_their_tokens(step)?;
     released_once(step)?;
     honest_denial(step)?;
     token_ends_first(step)?;
     an_owner_stays(step)?;
     kept_as_said(step)?;
+    ends_on_its_date(step)?;
+    leak_is_closed(step)?;
     audit_complete(step)
 }
 

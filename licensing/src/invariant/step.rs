@@ -7,11 +7,14 @@ use crate::catalogue::{HolderPolicy, LicenseStatus};
 use crate::command::{Asked, Command, Proposal};
 use crate::id::{HolderKey, LicenseId, RequestId, Seq, SessionNo};
 use crate::invariant::broken::{Verdict, require};
+use crate::invariant::site::{catalogue_changes, is_true_of_allotment};
+use crate::invariant::temporary::{ended_by_themselves, seats_now};
 use crate::ledger::{Ledger, Seats};
 use crate::outcome::{Applied, Kind, Outcome, Rejection};
 use crate::person::Person;
 use crate::retention::{History, Retention};
 use crate::session::{EndCause, Session};
+use crate::temporary::{ExtraSeats, OldKey, PreviousKey};
 use crate::time::{At, SESSION_TIME_STEP_MAX, SessionTime};
 
 /// The data of the ledger before a step that its checks need.
@@ -23,12 +26,16 @@ pub struct Before {
     audit_size: u64,
     seats: BTreeMap<LicenseId, Seats>,
     pub(super) sessions: BTreeMap<SessionNo, Session>,
+    pub(super) loans: Vec<SessionNo>,
     ended: BTreeSet<SessionNo>,
     answers: BTreeMap<RequestId, Answer>,
     pub(super) assigned: BTreeMap<LicenseId, BTreeSet<HolderKey>>,
     is_owned: bool,
     pub(super) retention: Retention,
     links: usize,
+    catalogue_changes: usize,
+    pub(super) extra_seats: Vec<ExtraSeats>,
+    pub(super) previous_keys: Vec<PreviousKey>,
 }
 
 impl Before {
@@ -47,6 +54,7 @@ impl Before {
                 .sessions(None)
                 .map(|session| (session.no, session.clone()))
                 .collect(),
+            loans: ledger.sessions.loans.rows.iter().map(|loan| loan.session).collect(),
             ended: ledger.sessions.ended.iter().map(|ended| ended.no).collect(),
             answers: ledger
                 .answers
@@ -61,6 +69,9 @@ impl Before {
             is_owned: ledger.people(None).any(Person::owns),
             retention: ledger.retention(),
             links: ledger.identities.links.iter().count(),
+            catalogue_changes: catalogue_changes(ledger),
+            extra_seats: ledger.catalogue.temporary.seats.iter().copied().collect(),
+            previous_keys: ledger.catalogue.temporary.keys.iter().cloned().collect(),
         }
     }
 }
@@ -90,8 +101,17 @@ pub struct Step<'a> {
 }
 
 impl Step<'_> {
+    /// The time to which this step set the clock back, if it began an epoch for that.
+    pub(super) fn set_back_to(self) -> Option<At> {
+        let begun = self
+            .after
+            .epoch()
+            .filter(|epoch| epoch.number > self.before.seq.epoch());
+        begun?.cause.set_back_to()
+    }
+
     /// Whether the result is a stored one for a repeated request.
-    fn is_remembered(self) -> bool {
+    pub(super) fn is_remembered(self) -> bool {
         let answer = self
             .proposal
             .request
@@ -102,7 +122,8 @@ impl Step<'_> {
     }
 }
 
-/// ClockMonotone: neither time goes backward. Session time advances like the clock, but at most by its limit per entry
+/// ClockMonotone: neither time goes backward within an epoch.
+/// Session time advances like the clock, but at most by its limit per entry
 /// and never beyond what the leader measured. Sequence numbers only increase.
 pub fn clock_monotone(step: Step<'_>) -> Verdict {
     let Step {
@@ -113,10 +134,12 @@ pub fn clock_monotone(step: Step<'_>) -> Verdict {
         session_time,
         ..
     } = step;
-    let passed = after.at().since(before.at).min(SESSION_TIME_STEP_MAX);
+    let passed = at.since(before.at).min(SESSION_TIME_STEP_MAX);
     let measured = session_time.since(before.session_time);
     let expected = before.session_time.after(passed.min(measured));
-    let times = after.at() == before.at.max(at) && after.session_time() == expected;
+    let reached = before.at.max(at);
+    let times =
+        after.at() == step.set_back_to().map_or(reached, |to| to.min(reached)) && after.session_time() == expected;
     require("ClockMonotone", times, || {
         format!(
             "from {:?} and {:?} to {:?} and {:?}",
@@ -140,12 +163,10 @@ pub fn never_oversold(step: Step<'_>) -> Verdict {
             continue;
         };
         let before = step.before.seats.get(&license.id).map_or(0, |seats| seats.in_use);
-        let is_lawful = is_within_limit(before, after.in_use, after.limit);
+        let limit = seats_now(step.after, license.id).saturating_add(after.overage);
+        let is_lawful = is_within_limit(before, after.in_use, limit);
         require("NeverOversold", is_lawful, || {
-            format!(
-                "{} went from {before} to {} of {} seats",
-                license.id, after.in_use, after.limit
-            )
+            format!("{} went from {before} to {} of {limit} seats", license.id, after.in_use)
         })?;
     }
     Ok(())
@@ -157,7 +178,7 @@ const fn is_within_limit(before: u32, after: u32, limit: u32) -> bool {
 }
 
 /// NeverExpiredEarly: a session ends only by a release or replacement, by an operator, by its license, by unassigning
-/// its seat, or at its deadline.
+/// its seat, together with its key, by a grant without room for it, or at its deadline.
 pub fn never_expired_early(step: Step<'_>) -> Verdict {
     for (no, session) in &step.before.sessions {
         if step.after.session(*no).is_some() {
@@ -166,10 +187,31 @@ pub fn never_expired_early(step: Step<'_>) -> Verdict {
         let cause = step.after.ended_session(*no).map(|ended| &ended.cause);
         let is_lawful = match (cause, &step.proposal.command) {
             (Some(EndCause::Expired), _) => session.deadline <= step.after.session_time(),
-            (Some(EndCause::Released), Command::Release { session })
-            | (Some(EndCause::Revoked { .. }), Command::RevokeSession { session, .. }) => session == no,
+            (
+                Some(EndCause::Released),
+                Command::Release { session }
+                | Command::EndLoan {
+                    session,
+                    written_off: None,
+                },
+            )
+            | (
+                Some(EndCause::Revoked { .. }),
+                Command::RevokeSession { session, .. }
+                | Command::EndLoan {
+                    session,
+                    written_off: Some(_),
+                },
+            ) => session == no,
             (Some(EndCause::Revoked { .. }), Command::UnassignSeat { license, holder, .. }) => {
                 (session.license, session.holder) == (*license, *holder)
+            }
+            (Some(EndCause::Revoked { .. }), Command::ReplaceKey(replace)) => {
+                (replace.license, replace.old) == (session.license, OldKey::EndsWithSessions)
+            }
+            (Some(EndCause::Revoked { .. }), Command::InstallGrant(_)) => {
+                let allotment = step.after.site().and_then(|site| site.allotment_of(session.license));
+                allotment.is_none_or(|full| full.sum(|pool| step.after.seats_in_use(pool)) == full.limit)
             }
             (Some(EndCause::Replaced), command) => {
                 command.acquire().is_some_and(|asked| asked.ask.replaces == Some(*no))
@@ -226,7 +268,9 @@ pub fn honest_denial(step: Step<'_>) -> Verdict {
     let (Some(asked), Outcome::Rejected(rejection)) = (step.proposal.command.acquire(), &step.applied.outcome) else {
         return Ok(());
     };
-    let is_honest = step.is_remembered() || is_true(step.after, asked, rejection);
+    let is_honest = step.is_remembered()
+        || is_true(step.after, asked, rejection)
+        || is_true_of_allotment(step.after, asked.ask.license, rejection);
     require("HonestDenial", is_honest, || {
         format!("{rejection:?} with {:?}", step.after.seats(asked.ask.license))
     })
@@ -336,20 +380,29 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
     let dropped = |history: &History| kept_from.of(*history) != before.retention.kept_from.of(*history);
     let said = match (&proposal.command, &applied.outcome) {
         (Command::Tick, Outcome::Done) => History::ALL.into_iter().filter(dropped).count(),
-        (Command::Heartbeat { .. } | Command::NoteUse { .. }, _) => 0,
+        (Command::Heartbeat { .. } | Command::NoteUse { .. }, _)
+        | (_, Outcome::Rejected(Rejection::DocumentChanged)) => 0,
+        (Command::WriteDocuments(write), Outcome::Done) => {
+            usize::from(write.license.is_some()) + usize::from(write.note.is_some())
+        }
         (Command::Acquire(_), Outcome::Granted(grant)) => usize::from(grant.session.get() == applied.seq.get()),
-        // The user of the session has a separate leaf.
-        (Command::AcquireByUser(_) | Command::AcquireByAddress(_), Outcome::Granted(grant)) => {
+        // The user of the session, or the loan, has a separate leaf.
+        (Command::AcquireByUser(_) | Command::AcquireByAddress(_) | Command::Borrow(_), Outcome::Granted(grant)) => {
             2 * usize::from(grant.session.get() == applied.seq.get())
         }
         (_, Outcome::Rejected(_)) => 1,
+        (Command::InstallGrant(_), _) => 1 + catalogue_changes(after) - before.catalogue_changes,
         // A new link to an account has a separate leaf too.
         (Command::SignInByProvider(_), _) => 1 + after.identities.links.iter().count().saturating_sub(before.links),
-        (Command::Release { .. } | Command::RevokeSession { .. }, _) => 0,
+        (Command::Release { .. } | Command::RevokeSession { .. } | Command::EndLoan { .. }, _) => 0,
         _ => 1,
     };
     let leaves = usize::try_from(after.audit_size() - before.audit_size).unwrap_or(usize::MAX);
-    let expected = if step.is_remembered() { 0 } else { ended + said };
+    let expected = if step.is_remembered() {
+        0
+    } else {
+        ended + said + ended_by_themselves(step).len()
+    };
     require("AuditComplete", leaves == expected, || {
         format!(
             "{leaves} leaves, not {expected}, for {:?} answered {:?}",

@@ -60,6 +60,12 @@ impl Ledger {
             Row::SessionUser(row) => self.identities.users.load(row),
             Row::Assignment(row) => self.assignments.rows.load(row),
             Row::Retention(row) => self.retention.load(row),
+            Row::Epoch(row) => self.epochs.load(row),
+            Row::ExtraSeats(row) => self.catalogue.temporary.seats.load(row),
+            Row::PreviousKey(row) => self.catalogue.temporary.keys.load(row),
+            Row::Document(row) => self.documents.load(row),
+            Row::Site(row) => self.site.load(row),
+            Row::Loan(row) => self.sessions.loans.rows.load(row),
         }
     }
 
@@ -113,6 +119,11 @@ impl Ledger {
                 return impossible(row, "its license has no open usage hour");
             }
         }
+        for loan in self.sessions.loans.rows.iter() {
+            if self.session(loan.session).map(|session| session.license) != Some(loan.license) {
+                return impossible(RowKey::Loan(loan.session), "its license has no such session");
+            }
+        }
         for ended in self.sessions.ended.iter() {
             self.check_license(RowKey::EndedSession(ended.no), ended.license)?;
         }
@@ -122,6 +133,12 @@ impl Ledger {
         for assignment in self.assignments.rows.iter() {
             let row = RowKey::Assignment(assignment.license, assignment.holder);
             self.check_license(row, assignment.license)?;
+        }
+        for row in self.catalogue.temporary.seats.iter() {
+            self.check_license(RowKey::ExtraSeats(row.license), row.license)?;
+        }
+        for row in self.catalogue.temporary.keys.iter() {
+            self.check_license(RowKey::PreviousKey(row.license), row.license)?;
         }
         for hour in self.hours.rows.iter() {
             let row = RowKey::UsageHour(hour.license, hour.hour);

@@ -6,24 +6,26 @@ use crate::assignment::Assignment;
 use crate::branding::Branding;
 use crate::catalogue::{Customer, License, Plan, Product};
 use crate::cluster::{ApiToken, JoinToken, Node};
+use crate::epoch::Epoch;
 use crate::id::{
     ApiTokenId, ClusterId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, PlanId, ProductId,
     ProviderId, SecretHash, Seq, SessionHash, SessionName, SessionNo, SubjectHash,
 };
 use crate::identity::{Identity, IdentityProvider, User};
 use crate::ledger::Ledger;
-use crate::merkle::TreeHash;
+use crate::merkle::{Frontier, TreeHash};
 use crate::person::{Invitation, Login, Person, TokenUse};
 use crate::retention::{KeptFrom, Retention};
 use crate::session::{EndedSession, Ghost, Session};
 use crate::state::{Record, Rows, SessionState};
+use crate::temporary::{ExtraSeats, PreviousKey};
 use crate::time::{At, Hour, SessionTime};
 use crate::usage::UsageHour;
 
 /// The seats of a license.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Seats {
-    /// The seat limit, including overage.
+    /// The seat limit, including overage and extra seats.
     pub limit: u32,
     /// How much of it is overage.
     pub overage: u32,
@@ -83,9 +85,24 @@ impl Ledger {
         self.retention.get(()).map(|row| row.kept_from).unwrap_or_default()
     }
 
+    /// The current epoch; `None` if the cluster has always had a majority.
+    pub fn epoch(&self) -> Option<&Epoch> {
+        self.epochs.iter().last()
+    }
+
+    /// The end of the first day of the epoch, if it has not passed. Operators have this time to repeat lost changes.
+    pub fn unsettled_until(&self) -> Option<At> {
+        Some(self.epoch()?.began_at.after(crate::epoch::UNSETTLED_FOR)).filter(|end| self.meta.at < *end)
+    }
+
     /// The number of audit leaves.
     pub const fn audit_size(&self) -> u64 {
         self.meta.audit.size()
+    }
+
+    /// The audit tree, to which later leaves can be appended.
+    pub const fn audit_tree(&self) -> &Frontier {
+        &self.meta.audit
     }
 
     /// The root of the audit tree.
@@ -149,9 +166,23 @@ impl Ledger {
         self.catalogue.licenses.get(id)
     }
 
-    /// The license with a key.
+    /// The license with a key: its current one, or the previous one during the overlap.
     pub fn license_by_key(&self, key: &SecretHash) -> Option<&License> {
-        self.catalogue.license_by_key(key)
+        self.catalogue.license_by_key(key).or_else(|| {
+            let previous = self.catalogue.temporary.by_key(key)?;
+            self.license(previous.license).filter(|_| previous.until > self.meta.at)
+        })
+    }
+
+    /// A license's previous key, while it works.
+    pub fn previous_key(&self, license: LicenseId) -> Option<&PreviousKey> {
+        let previous = self.catalogue.temporary.keys.get(license)?;
+        (previous.until > self.meta.at).then_some(previous)
+    }
+
+    /// A license's extra seats. After their time they count until a command or a tick ends them, but are never granted.
+    pub fn extra_seats(&self, license: LicenseId) -> Option<&ExtraSeats> {
+        self.catalogue.temporary.seats.get(license)
     }
 
     /// Licenses in id order, after `after`.
@@ -164,16 +195,36 @@ impl Ledger {
         self.catalogue.licenses_of(customer)
     }
 
+    /// The ids of a customer's licenses in order, without reading their rows.
+    pub fn license_ids_of(&self, customer: CustomerId) -> impl Iterator<Item = LicenseId> {
+        self.catalogue.license_ids_of(customer)
+    }
+
+    /// Whether a license belongs to a customer, without reading its row.
+    pub fn is_license_of(&self, customer: CustomerId, license: LicenseId) -> bool {
+        self.catalogue.is_license_of(customer, license)
+    }
+
+    /// A license's seats in use, without reading its row.
+    pub fn seats_in_use(&self, license: LicenseId) -> u32 {
+        self.sessions.seats(license)
+    }
+
     /// A license's seats. Expired sessions count until a command or a tick ends them.
     pub fn seats(&self, license: LicenseId) -> Option<Seats> {
-        let terms = self.catalogue.terms(license)?;
-        let held = self.sessions.held(license);
+        self.seats_of(self.license(license)?)
+    }
+
+    /// Like [`Self::seats`], for a row that was already found.
+    pub fn seats_of(&self, license: &License) -> Option<Seats> {
+        let terms = self.catalogue.terms_of(license)?;
+        let held = self.sessions.held(license.id);
         Some(Seats {
             limit: terms.limit(),
             overage: terms.plan.terms.overage_max,
             in_use: held.map_or(0, |held| held.seats),
             sessions: held.map_or(0, |held| held.sessions),
-            ghosts: self.ghosts.count(license),
+            ghosts: self.ghosts.count(license.id),
         })
     }
 

@@ -4,7 +4,9 @@
 //! changes it. [`Ledger::take_changes`] returns changed rows for writing to disk, and [`Ledger::from_rows`] loads them.
 //! Audit leaves and closed usage hours are only written, not loaded.
 
+mod documents;
 mod load;
+mod loans;
 mod lookup;
 
 pub use crate::state::{LoadError, SessionState};
@@ -14,10 +16,13 @@ use crate::audit::AuditRecord;
 use crate::branding::Branding;
 use crate::command::{Entry, Proposal};
 use crate::digest::{Digest, Sum};
+use crate::document::Document;
+use crate::epoch::Epoch;
 use crate::meta::Meta;
 use crate::outcome::Applied;
 use crate::retention::{KeptFrom, Retention};
 use crate::row::{self, Row, RowKey, Table};
+use crate::site::Site;
 use crate::state::{
     Answers, Assignments, Catalogue, Ghosts, Hours, Identities, Members, People, Rows, Sessions, Texts,
 };
@@ -39,6 +44,9 @@ pub struct Ledger {
     pub(crate) identities: Identities,
     pub(crate) assignments: Assignments,
     pub(crate) retention: Rows<Retention>,
+    pub(crate) epochs: Rows<Epoch>,
+    pub(crate) documents: Rows<Document>,
+    pub(crate) site: Rows<Site>,
     pub(crate) texts: Texts,
     /// Audit leaves since the last [`Ledger::take_changes`].
     pub(crate) audit: Vec<AuditRecord>,
@@ -131,6 +139,12 @@ impl Ledger {
         self.identities.users.take_changes(&mut rows);
         self.assignments.rows.take_changes(&mut rows);
         self.retention.take_changes(&mut rows);
+        self.epochs.take_changes(&mut rows);
+        self.catalogue.temporary.seats.take_changes(&mut rows);
+        self.catalogue.temporary.keys.take_changes(&mut rows);
+        self.documents.take_changes(&mut rows);
+        self.site.take_changes(&mut rows);
+        self.sessions.loans.rows.take_changes(&mut rows);
         Changes {
             rows,
             audit: std::mem::take(&mut self.audit),
@@ -164,6 +178,12 @@ impl Ledger {
             + self.identities.users.changed()
             + self.assignments.rows.changed()
             + self.retention.changed()
+            + self.epochs.changed()
+            + self.catalogue.temporary.seats.changed()
+            + self.catalogue.temporary.keys.changed()
+            + self.documents.changed()
+            + self.site.changed()
+            + self.sessions.loans.rows.changed()
     }
 
     /// Whether anything was applied since the last [`Ledger::take_changes`].
@@ -196,6 +216,12 @@ impl Ledger {
             .chain(self.identities.users.iter().cloned().map(Row::SessionUser))
             .chain(self.assignments.rows.iter().cloned().map(Row::Assignment))
             .chain(self.retention.iter().cloned().map(Row::Retention))
+            .chain(self.epochs.iter().cloned().map(Row::Epoch))
+            .chain(self.catalogue.temporary.seats.iter().copied().map(Row::ExtraSeats))
+            .chain(self.catalogue.temporary.keys.iter().cloned().map(Row::PreviousKey))
+            .chain(self.documents.iter().cloned().map(Row::Document))
+            .chain(self.site.iter().cloned().map(Row::Site))
+            .chain(self.sessions.loans.rows.iter().copied().map(Row::Loan))
     }
 
     /// The digest of all rows: equal exactly if the rows are equal. The cost does not depend on the size of the ledger.
@@ -224,6 +250,12 @@ impl Ledger {
             self.identities.users.sum(),
             self.assignments.rows.sum(),
             self.retention.sum(),
+            self.epochs.sum(),
+            self.catalogue.temporary.seats.sum(),
+            self.catalogue.temporary.keys.sum(),
+            self.documents.sum(),
+            self.site.sum(),
+            self.sessions.loans.rows.sum(),
         ] {
             sum += table;
         }

@@ -2,10 +2,12 @@
 
 use std::fmt;
 
+use crate::document::{Collection, DocumentKey};
 use crate::id::{
-    ApiTokenId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, PlanId, ProductId,
-    ProviderId, RequestId, SecretHash, SessionNo, SubjectHash,
+    ApiTokenId, CustomerId, DocumentId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, PlanId,
+    ProductId, ProviderId, RequestId, SecretHash, SessionNo, SubjectHash,
 };
+use crate::meta::Meta;
 use crate::row::error::RowError;
 use crate::time::Hour;
 
@@ -62,12 +64,24 @@ pub enum Table {
     Assignments = 21,
     /// The one [`Retention`](super::Row::Retention) row.
     Retention = 22,
+    /// [`Epoch`](super::Row::Epoch)s by number.
+    Epochs = 23,
+    /// [`ExtraSeats`](super::Row::ExtraSeats) rows by license.
+    ExtraSeats = 24,
+    /// [`PreviousKey`](super::Row::PreviousKey) rows by license.
+    PreviousKeys = 25,
+    /// [`Document`](super::Row::Document)s by collection and id.
+    Documents = 26,
+    /// The one [`Site`](super::Row::Site) row.
+    Site = 27,
+    /// [`Loan`](super::Row::Loan)s by session.
+    Loans = 28,
 }
 
 impl Table {
     /// Every table, in the order of its numbers. Checkpoints and snapshots use this list, so that they always include a
     /// new table.
-    pub const ALL: [Self; 23] = [
+    pub const ALL: [Self; 29] = [
         Self::Meta,
         Self::Products,
         Self::Plans,
@@ -91,6 +105,12 @@ impl Table {
         Self::SessionUsers,
         Self::Assignments,
         Self::Retention,
+        Self::Epochs,
+        Self::ExtraSeats,
+        Self::PreviousKeys,
+        Self::Documents,
+        Self::Site,
+        Self::Loans,
     ];
 
     /// The table's number in stored data.
@@ -129,6 +149,21 @@ impl Table {
             Self::SessionUsers => "session_users",
             Self::Assignments => "assignments",
             Self::Retention => "retention",
+            Self::Epochs => "epochs",
+            Self::ExtraSeats => "extra_seats",
+            Self::PreviousKeys => "previous_keys",
+            Self::Documents => "documents",
+            Self::Site => "site",
+            Self::Loans => "loans",
+        }
+    }
+
+    /// The cluster version that introduced the table. Before it is reached, the table is empty and does not exist on disk, so
+    /// that earlier releases can open the data.
+    pub const fn since(self) -> u32 {
+        match self {
+            Self::Epochs | Self::ExtraSeats | Self::PreviousKeys | Self::Documents | Self::Site | Self::Loans => 2,
+            _ => Meta::CLUSTER_VERSION_FIRST,
         }
     }
 }
@@ -188,6 +223,18 @@ pub enum RowKey {
     Assignment(LicenseId, HolderKey),
     /// The single row with the retention settings.
     Retention,
+    /// An epoch.
+    Epoch(u16),
+    /// The extra seats of a license.
+    ExtraSeats(LicenseId),
+    /// The previous key of a license.
+    PreviousKey(LicenseId),
+    /// A document.
+    Document(DocumentKey),
+    /// The installed grant.
+    Site,
+    /// The loan of a session.
+    Loan(SessionNo),
 }
 
 impl RowKey {
@@ -217,18 +264,26 @@ impl RowKey {
             Self::SessionUser(_) => Table::SessionUsers,
             Self::Assignment(..) => Table::Assignments,
             Self::Retention => Table::Retention,
+            Self::Epoch(_) => Table::Epochs,
+            Self::ExtraSeats(_) => Table::ExtraSeats,
+            Self::PreviousKey(_) => Table::PreviousKeys,
+            Self::Document(_) => Table::Documents,
+            Self::Site => Table::Site,
+            Self::Loan(_) => Table::Loans,
         }
     }
 
     /// The key within its table. The bytes sort like the keys, because numbers are big-endian.
     pub fn to_bytes(&self) -> KeyBytes {
         match self {
-            Self::Meta | Self::Branding | Self::Retention => KeyBytes::of(&[]),
+            Self::Meta | Self::Branding | Self::Retention | Self::Site => KeyBytes::of(&[]),
             Self::Product(id) => KeyBytes::of(id.as_bytes()),
             Self::Plan(id) => KeyBytes::of(id.as_bytes()),
             Self::Customer(id) => KeyBytes::of(id.as_bytes()),
-            Self::License(id) => KeyBytes::of(id.as_bytes()),
-            Self::Session(no) | Self::EndedSession(no) | Self::SessionUser(no) => KeyBytes::of(&no.get().to_be_bytes()),
+            Self::License(id) | Self::ExtraSeats(id) | Self::PreviousKey(id) => KeyBytes::of(id.as_bytes()),
+            Self::Session(no) | Self::EndedSession(no) | Self::SessionUser(no) | Self::Loan(no) => {
+                KeyBytes::of(&no.get().to_be_bytes())
+            }
             Self::Ghost(license, holder) | Self::Assignment(license, holder) => {
                 KeyBytes::of_two(license.as_bytes(), holder.as_bytes())
             }
@@ -242,6 +297,8 @@ impl RowKey {
             Self::Invitation(secret) => KeyBytes::of(secret.as_bytes()),
             Self::IdentityProvider(id) => KeyBytes::of(id.as_bytes()),
             Self::Identity(subject) => KeyBytes::of(subject.as_bytes()),
+            Self::Epoch(number) => KeyBytes::of(&number.to_be_bytes()),
+            Self::Document(key) => KeyBytes::of_two(&key.collection.0, key.id.as_bytes()),
         }
     }
 
@@ -286,6 +343,18 @@ impl RowKey {
                 Self::Assignment(license, holder)
             }
             Table::Retention => bytes.is_empty().then_some(Self::Retention)?,
+            Table::Site => bytes.is_empty().then_some(Self::Site)?,
+            Table::Loans => Self::Loan(SessionNo::new(number()?)),
+            Table::Epochs => Self::Epoch(u16::from_be_bytes(bytes.try_into().ok()?)),
+            Table::ExtraSeats => Self::ExtraSeats(LicenseId::from_bytes(bytes.try_into().ok()?)),
+            Table::PreviousKeys => Self::PreviousKey(LicenseId::from_bytes(bytes.try_into().ok()?)),
+            Table::Documents => {
+                let (collection, id) = bytes.split_first_chunk()?;
+                Self::Document(DocumentKey {
+                    collection: Collection(*collection),
+                    id: DocumentId::from_bytes(id.try_into().ok()?),
+                })
+            }
         })
     }
 }

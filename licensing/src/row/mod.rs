@@ -16,11 +16,16 @@ use crate::assignment::Assignment;
 use crate::branding::Branding;
 use crate::catalogue::{Customer, License, Plan, Product};
 use crate::cluster::{ApiToken, JoinToken, Node};
+use crate::document::Document;
+use crate::epoch::Epoch;
 use crate::identity::{Identity, IdentityProvider, SessionUser};
+use crate::loan::Loan;
 use crate::meta::Meta;
 use crate::person::{Invitation, Login, Person, TokenUse};
 use crate::retention::Retention;
 use crate::session::{EndedSession, Ghost, Session};
+use crate::site::Site;
+use crate::temporary::{ExtraSeats, PreviousKey};
 use crate::usage::UsageHour;
 use error::ROW_VERSION;
 
@@ -73,6 +78,18 @@ pub enum Row {
     Assignment(Assignment),
     /// The single row with the retention settings.
     Retention(Retention),
+    /// An epoch that began from a copy of the ledger.
+    Epoch(Epoch),
+    /// The extra seats of a license.
+    ExtraSeats(ExtraSeats),
+    /// The previous key of a license.
+    PreviousKey(PreviousKey),
+    /// A document.
+    Document(Document),
+    /// The installed grant.
+    Site(Site),
+    /// The loan of a session.
+    Loan(Loan),
 }
 
 impl Row {
@@ -102,6 +119,12 @@ impl Row {
             Self::SessionUser(row) => RowKey::SessionUser(row.session),
             Self::Assignment(row) => RowKey::Assignment(row.license, row.holder),
             Self::Retention(_) => RowKey::Retention,
+            Self::Epoch(row) => RowKey::Epoch(row.number),
+            Self::ExtraSeats(row) => RowKey::ExtraSeats(row.license),
+            Self::PreviousKey(row) => RowKey::PreviousKey(row.license),
+            Self::Document(row) => RowKey::Document(row.key),
+            Self::Site(_) => RowKey::Site,
+            Self::Loan(row) => RowKey::Loan(row.session),
         }
     }
 
@@ -131,6 +154,12 @@ impl Row {
             Self::SessionUser(row) => encode(row),
             Self::Assignment(row) => encode(row),
             Self::Retention(row) => encode(row),
+            Self::Epoch(row) => encode(row),
+            Self::ExtraSeats(row) => encode(row),
+            Self::PreviousKey(row) => encode(row),
+            Self::Document(row) => encode(row),
+            Self::Site(row) => encode(row),
+            Self::Loan(row) => encode(row),
         }
     }
 
@@ -160,13 +189,22 @@ impl Row {
             Table::SessionUsers => Self::SessionUser(decode(table, bytes)?),
             Table::Assignments => Self::Assignment(decode(table, bytes)?),
             Table::Retention => Self::Retention(decode(table, bytes)?),
+            Table::Epochs => Self::Epoch(decode(table, bytes)?),
+            Table::ExtraSeats => Self::ExtraSeats(decode(table, bytes)?),
+            Table::PreviousKeys => Self::PreviousKey(decode(table, bytes)?),
+            Table::Documents => Self::Document(decode(table, bytes)?),
+            Table::Site => Self::Site(decode(table, bytes)?),
+            Table::Loans => Self::Loan(decode(table, bytes)?),
         })
     }
 }
 
 /// Encodes a stored value: version, then postcard.
 pub(crate) fn encode<T: Serialize>(value: &T) -> Vec<u8> {
-    postcard::to_extend(value, vec![ROW_VERSION]).expect("rows are plain data of known lengths, which postcard takes")
+    // Enough for a session, so that the buffer need not grow: a start encodes each of them for the digest.
+    let mut bytes = Vec::with_capacity(256);
+    bytes.push(ROW_VERSION);
+    postcard::to_extend(value, bytes).expect("rows are plain data of known lengths, which postcard takes")
 }
 
 fn decode<T: DeserializeOwned>(table: Table, bytes: &[u8]) -> Result<T, RowError> {

@@ -10,6 +10,7 @@ use crate::state::entitlements::{json_bytes, merge};
 use crate::state::load_error::LoadError;
 use crate::state::rows::Rows;
 use crate::state::rows::record;
+use crate::state::temporary::Temporary;
 use crate::time::At;
 
 /// Products, plans, customers and licenses.
@@ -19,6 +20,7 @@ pub(crate) struct Catalogue {
     pub(crate) plans: Rows<Plan>,
     pub(crate) customers: Rows<Customer>,
     pub(crate) licenses: Rows<License>,
+    pub(crate) temporary: Temporary,
     index: Index,
 }
 
@@ -44,12 +46,16 @@ pub(crate) struct Terms<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) product: &'a Product,
     pub(crate) entitlements: &'a Arc<Entitlements>,
+    extra_seats: u32,
 }
 
 impl Terms<'_> {
-    /// The license's seats.
+    /// The license's seats, including extra seats.
     pub(crate) fn seats(&self) -> u32 {
-        self.license.seats.unwrap_or(self.plan.terms.seats)
+        self.license
+            .seats
+            .unwrap_or(self.plan.terms.seats)
+            .saturating_add(self.extra_seats)
     }
 
     /// The seat limit, including overage.
@@ -77,10 +83,20 @@ impl Catalogue {
 
     /// A customer's licenses in id order.
     pub(crate) fn licenses_of(&self, customer: CustomerId) -> impl Iterator<Item = &License> {
+        self.license_ids_of(customer)
+            .filter_map(|license| self.licenses.get(license))
+    }
+
+    /// The ids of a customer's licenses in order.
+    pub(crate) fn license_ids_of(&self, customer: CustomerId) -> impl Iterator<Item = LicenseId> {
         let first = (customer, LicenseId::from_bytes([0; 16]));
         let last = (customer, LicenseId::from_bytes([0xff; 16]));
         let found = self.index.of_customer.range(first..=last);
-        found.filter_map(|(_, license)| self.licenses.get(*license))
+        found.map(|(_, license)| *license)
+    }
+
+    pub(crate) fn is_license_of(&self, customer: CustomerId, license: LicenseId) -> bool {
+        self.index.of_customer.contains(&(customer, license))
     }
 
     /// A license's end, if it has one.
@@ -90,7 +106,11 @@ impl Catalogue {
 
     /// A license with its plan and product. A license's plan and a plan's product are never removed.
     pub(crate) fn terms(&self, license: LicenseId) -> Option<Terms<'_>> {
-        let license = self.licenses.get(license)?;
+        self.terms_of(self.licenses.get(license)?)
+    }
+
+    /// Like `terms`, for a row that was already found.
+    pub(crate) fn terms_of<'a>(&'a self, license: &'a License) -> Option<Terms<'a>> {
         let plan = self.plans.get(license.plan)?;
         let product = self.products.get(plan.product)?;
         let own = if license.entitlements.is_empty() {
@@ -104,6 +124,7 @@ impl Catalogue {
             plan,
             product,
             entitlements,
+            extra_seats: self.temporary.seats.get(license.id).map_or(0, |extra| extra.seats),
         })
     }
 
@@ -201,11 +222,11 @@ impl Catalogue {
                 return Err(LoadError::Clash { table, field });
             }
         }
-        Ok(())
+        self.temporary.build_index(|key| self.index.licenses.contains_key(key))
     }
 
     pub(crate) fn index_follows_rows(&self) -> bool {
-        self.index == self.index_of_rows()
+        self.index == self.index_of_rows() && self.temporary.index_follows_rows()
     }
 
     fn index_of_rows(&self) -> Index {

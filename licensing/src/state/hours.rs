@@ -115,6 +115,16 @@ impl Hours {
         }
     }
 
+    /// Moves open hours that are later than `now` to it, with their counts.
+    pub(crate) fn set_back(&mut self, now: Hour) {
+        while let Some((hour, license)) = self.by_hour.last().filter(|(hour, _)| *hour > now).copied() {
+            self.by_hour.remove(&(hour, license));
+            if let Some(row) = self.rows.remove((license, hour)) {
+                self.open(UsageHour { hour: now, ..row });
+            }
+        }
+    }
+
     fn open(&mut self, row: UsageHour) {
         self.by_hour.insert((row.hour, row.license));
         self.rows.put(row);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::cluster::{ApiToken, JoinToken, Node};
+use crate::epoch::Epoch;
 use crate::id::{ApiTokenId, JoinTokenId, NodeId, SecretHash};
 use crate::person::TokenUse;
 use crate::row::Table;
@@ -61,3 +62,4 @@ record!(Node by id: NodeId);
 record!(JoinToken by id: JoinTokenId);
 record!(ApiToken by id: ApiTokenId);
 record!(TokenUse by token: ApiTokenId);
+record!(Epoch by number: u16);

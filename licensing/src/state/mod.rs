@@ -6,18 +6,21 @@
 mod answers;
 mod assignments;
 mod catalogue;
+mod documents;
 mod entitlements;
 mod ghosts;
 mod holder;
 mod hours;
 mod identities;
 mod load_error;
+mod loans;
 mod members;
 mod people;
 mod rows;
 mod session_index;
 mod sessions;
 mod settings;
+mod temporary;
 mod texts;
 
 pub(crate) use answers::Answers;

@@ -7,6 +7,7 @@ use crate::row::{self, Table};
 use crate::session::{EndedSession, Session};
 use crate::state::holder::HolderSessions;
 use crate::state::load_error::LoadError;
+use crate::state::loans::Loans;
 use crate::state::rows::Rows;
 use crate::state::rows::record;
 use crate::state::session_index::{Held, Index};
@@ -36,6 +37,7 @@ impl SessionState<'_> {
 pub(crate) struct Sessions {
     pub(crate) live: Rows<Session>,
     pub(crate) ended: Rows<EndedSession>,
+    pub(crate) loans: Loans,
     index: Index,
 }
 
@@ -96,10 +98,16 @@ impl Sessions {
         (*due <= now).then(|| self.overdue_of(*license, now))?
     }
 
-    /// A session whose license has expired.
+    /// A session whose license has expired, unless it is borrowed: the license may be extended again.
     pub(crate) fn outliving(&self, at: At) -> Option<SessionNo> {
-        let (ends_at, license) = self.index.ending.first()?;
-        (*ends_at <= at).then(|| self.by_deadline(*license).next().map(|session| session.no))?
+        let has_others = |license| {
+            self.held(license)
+                .is_some_and(|held| held.sessions as usize > self.loans.count(license))
+        };
+        let mut expired = self.index.ending.iter().take_while(|(ends_at, _)| *ends_at <= at);
+        let (_, license) = expired.find(|(_, license)| has_others(*license))?;
+        let mut sessions = self.by_deadline(*license).map(|session| session.no);
+        sessions.find(|no| !self.loans.rows.contains(*no))
     }
 
     /// The session with the hash of this secret, live or ended.
@@ -155,6 +163,7 @@ impl Sessions {
     pub(crate) fn remove(&mut self, no: SessionNo) -> Option<Session> {
         let session = self.live.remove(no)?;
         self.index.remove_live(&session);
+        self.loans.remove(no);
         Some(session)
     }
 
@@ -208,6 +217,7 @@ impl Sessions {
     /// Builds the indexes from loaded rows.
     pub(crate) fn build_index(&mut self, ends_at: impl Fn(LicenseId) -> Option<At>) -> Result<(), LoadError> {
         self.index = self.index_of_rows(ends_at);
+        self.loans.build_index();
         let sessions = self.live.len() + self.ended.len();
         if self.index.by_hash.len() == sessions {
             Ok(())
@@ -221,7 +231,7 @@ impl Sessions {
 
     /// Whether the indexes match the rows.
     pub(crate) fn index_follows_rows(&self, ends_at: impl Fn(LicenseId) -> Option<At>) -> bool {
-        self.index == self.index_of_rows(ends_at)
+        self.index == self.index_of_rows(ends_at) && self.loans.index_follows_rows()
     }
 
     fn index_of_rows(&self, ends_at: impl Fn(LicenseId) -> Option<At>) -> Index {

@@ -1,5 +1,9 @@
 //! One example of everything that is stored or sent. Their bytes are frozen, so an example is never changed either.
 
+pub(crate) mod documents;
+mod loans;
+mod site;
+
 use std::sync::Arc;
 
 use licensing::answer::Answer;
@@ -16,9 +20,10 @@ use licensing::command::{
     Proposal, Request, SetBranding, SetRetention, SignIn, SignInByProvider, UpdateCustomer, UpdateIdentityProvider,
     UpdateLicense, UpdatePerson, UpdatePlan, UpdateProduct, UserTokenStep,
 };
+use licensing::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode};
 use licensing::id::{
-    ApiTokenId, ClusterId, CustomerId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId,
-    PlanId, ProductId, ProviderId, RequestId, SecretHash, Seq, SessionHash, SessionNo, SubjectHash,
+    ApiTokenId, ClusterId, CustomerId, EpochId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId,
+    PersonId, PlanId, ProductId, ProviderId, RequestId, SecretHash, Seq, SessionHash, SessionNo, SubjectHash,
 };
 use licensing::identity::{Identity, IdentityProvider, ProviderKind, ProviderTerms, SessionUser, User};
 use licensing::merkle::Frontier;
@@ -28,6 +33,7 @@ use licensing::person::{Invitation, Login, Person, Role, TokenUse, Totp};
 use licensing::retention::{History, KeptFrom, Retention};
 use licensing::row::Row;
 use licensing::session::{ClientInfo, EndCause, EndedSession, Ghost, Session};
+use licensing::temporary::{ExtraSeats, OldKey, PreviousKey, ReplaceKey};
 use licensing::time::{At, Hour, SessionTime, Span};
 use licensing::usage::{Refusal, UsageHour};
 
@@ -47,6 +53,12 @@ const KEY: SecretHash = SecretHash::from_bytes([0x19; 32]);
 const API_TOKEN: ApiTokenId = ApiTokenId::from_bytes([0x1a; 10]);
 const JOIN_TOKEN: JoinTokenId = JoinTokenId::from_bytes([0x1b; 10]);
 const CLUSTER: ClusterId = ClusterId::from_bytes([0x1c; 16]);
+const EPOCH: EpochId = EpochId::from_bytes([0x27; 16]);
+const EXTRA_SEATS: ExtraSeats = ExtraSeats {
+    license: LICENSE,
+    seats: 10,
+    until: LATER,
+};
 const REQUEST: Request = Request {
     id: RequestId::from_bytes([0x1d; 16]),
     content: [0x1e; 8],
@@ -441,7 +453,48 @@ fn identity_commands() -> Vec<Command> {
             agent: Some(text("usher/0.1.0")),
             address: Some(text("10.0.0.7")),
         }),
+        Command::BeginEpochFrom(BeginEpoch {
+            number: 1,
+            id: EPOCH,
+            cause: EpochCause::Restored,
+            continues_from: AT,
+            node: FirstNode::New(new_node()),
+            cluster: Some(CLUSTER),
+        }),
+        Command::SetExtraSeats {
+            extra: EXTRA_SEATS,
+            if_version: Some(3),
+        },
+        Command::EndExtraSeats { license: LICENSE },
+        Command::ReplaceKey(ReplaceKey {
+            license: LICENSE,
+            if_version: Some(3),
+            key: SecretHash::from_bytes([0x29; 32]),
+            key_hint: text("NEW99"),
+            old: OldKey::WorksUntil(LATER),
+        }),
+        Command::EndPreviousKey { license: LICENSE },
+        documents::command(),
+        site::command(),
+        loans::borrow(),
+        loans::end(),
     ]
+}
+
+pub(crate) fn old_keys() -> Vec<OldKey> {
+    vec![OldKey::WorksUntil(LATER), OldKey::EndsWithSessions]
+}
+
+pub(crate) fn epoch_causes() -> Vec<EpochCause> {
+    vec![
+        EpochCause::Restored,
+        EpochCause::MajorityLost,
+        EpochCause::ClockSetBack { to: AT },
+    ]
+}
+
+pub(crate) fn first_nodes() -> Vec<FirstNode> {
+    vec![FirstNode::Survivor(NODE), FirstNode::New(new_node())]
 }
 
 fn by_user() -> AcquireByUser {
@@ -623,6 +676,7 @@ pub(crate) fn rejections() -> Vec<(String, Rejection)> {
             assigned: 3,
         },
         Rejection::SeatsAllAssigned { seats: 3, assigned: 4 },
+        Rejection::DocumentChanged,
     ];
     rejections
         .into_iter()
@@ -787,7 +841,11 @@ pub(crate) fn audit_leaves() -> Vec<(&'static str, AuditLeaf)> {
         actor: Actor::Token(API_TOKEN),
         event,
     };
-    vec![("v1", AuditLeaf::V1(leaf))]
+    let with_host = AuditLeaf::WithHost {
+        content: leaf.clone(),
+        host: text("laptop"),
+    };
+    vec![("v1", AuditLeaf::V1(leaf)), ("with_host", with_host)]
 }
 
 pub(crate) fn rows() -> Vec<Row> {
@@ -823,6 +881,24 @@ pub(crate) fn rows() -> Vec<Row> {
         drops_from: LATER,
         version: 1,
     }));
+    rows.push(Row::Epoch(Epoch {
+        number: 1,
+        id: EPOCH,
+        cause: EpochCause::Restored,
+        continues_from: AT,
+        began_at: LATER,
+        node: NODE,
+    }));
+    rows.push(Row::ExtraSeats(EXTRA_SEATS));
+    rows.push(Row::PreviousKey(PreviousKey {
+        license: LICENSE,
+        key: SecretHash::from_bytes([0x28; 32]),
+        key_hint: text("OLD11"),
+        until: LATER,
+    }));
+    rows.push(documents::row());
+    rows.push(site::row());
+    rows.push(loans::row());
     rows
 }
 

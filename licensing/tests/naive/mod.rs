@@ -1,13 +1,15 @@
 //! The rules once more, as plainly as they can be said: lists that are searched from end to end, every count counted
 //! anew. It knows nothing of the ledger's code and is far too slow to run a cluster; it only has to be right.
 
+mod temporary;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use licensing::REMEMBERED_FOR;
 use licensing::catalogue::{Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
 use licensing::command::{Acquire, AcquireByAddress, AcquireByUser, Command, Proposal, Request};
-use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, SessionHash, SessionNo};
+use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, SecretHash, SessionHash, SessionNo};
 use licensing::outcome::{Grant, Kind, Outcome, Rejection};
 use licensing::session::EndCause;
 use licensing::time::{At, Hour, SessionTime, Span};
@@ -19,6 +21,9 @@ pub(crate) struct ModelLicense {
     pub(crate) customer: CustomerId,
     pub(crate) plan: PlanId,
     pub(crate) seats: Option<u32>,
+    pub(crate) extra: Option<(u32, At)>,
+    pub(crate) key: SecretHash,
+    pub(crate) previous_key: Option<(SecretHash, At)>,
     pub(crate) starts_at: At,
     pub(crate) expires_at: Option<At>,
     pub(crate) status: LicenseStatus,
@@ -179,7 +184,8 @@ impl Model {
                     Ok(())
                 })
             }
-            other => panic!("the model does not know {other:?}"),
+            Command::RaiseClusterVersion { .. } => Ok(Outcome::Done),
+            other => self.temporary(other),
         }
     }
 
@@ -268,7 +274,7 @@ impl Model {
 
     pub(crate) fn limit(&self, license: LicenseId) -> u32 {
         let terms = self.terms(license);
-        self.license(license).seats.unwrap_or(terms.seats) + terms.overage_max
+        self.seats(license) + terms.overage_max
     }
 
     /// The hour that is running for a license, with the hours before it closed.
@@ -311,6 +317,7 @@ impl Model {
         self.ghosts.retain(|ghost| ghost.until > self.at);
         for license in self.licenses.clone() {
             self.close_hours(license.id);
+            self.end_temporary(license.id);
         }
         Outcome::Done
     }
@@ -327,6 +334,7 @@ impl Model {
     }
 
     fn settle(&mut self, license: LicenseId) {
+        self.end_temporary(license);
         self.expire(|session| session.license == license);
         self.ghosts
             .retain(|ghost| ghost.license != license || ghost.until > self.at);
@@ -468,7 +476,7 @@ impl Model {
             offline: terms.offline,
             heartbeat: terms.heartbeat,
             license_until: license.expires_at,
-            seats: license.seats.unwrap_or(terms.seats),
+            seats: self.seats(license.id),
             in_use: self.held(license.id),
             entitlements: Arc::new(Entitlements::new()),
         })
@@ -499,7 +507,7 @@ impl Model {
 
     /// Seats of a license, and how many are assigned.
     pub(crate) fn assigned(&self, license: LicenseId) -> (u32, u32) {
-        let seats = self.license(license).seats.unwrap_or(self.terms(license).seats);
+        let seats = self.seats(license);
         let assigned = self.assignments.iter().filter(|(of, _)| *of == license).count();
         (seats, number(assigned))
     }
@@ -510,8 +518,9 @@ impl Model {
                 problem: "the license was revoked, which is final; create a new one".into(),
             });
         }
-        let (seats, assigned) = self.assigned(license);
         if !self.is_assigned(license, holder) {
+            self.end_temporary(license);
+            let (seats, assigned) = self.assigned(license);
             if assigned >= seats {
                 return Err(Rejection::SeatsAllAssigned { seats, assigned });
             }

@@ -103,7 +103,8 @@ pub(crate) fn usage(hour: &UsageHour, first_hour: u32) -> String {
 }
 
 pub(crate) fn leaf(leaf: &AuditLeaf, start: At) -> String {
-    let AuditLeaf::V1(leaf) = leaf;
+    let (leaf, host) = leaf.clone().into_parts();
+    let host = host.map_or(String::new(), |host| format!(" on {host}"));
     let actor = match leaf.actor {
         Actor::System => "system",
         Actor::Client => "client",
@@ -125,5 +126,5 @@ pub(crate) fn leaf(leaf: &AuditLeaf, start: At) -> String {
             None => format!("an account is known to be {person}'s"),
         },
     };
-    format!("{} {} {actor}: {event}", leaf.index, distance(leaf.at, start))
+    format!("{} {} {actor}: {event}{host}", leaf.index, distance(leaf.at, start))
 }

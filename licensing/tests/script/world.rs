@@ -10,15 +10,18 @@ use licensing::command::{
     Acquire, AcquireByAddress, AcquireByUser, Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct,
     Entry, NewNode, Proposal, Request, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
 };
+use licensing::epoch::{BeginEpoch, EpochCause, FirstNode};
 use licensing::id::{
-    ApiTokenId, ClusterId, CustomerId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, NodeId, PlanId, ProductId,
-    RequestId, SecretHash, SessionHash, SessionNo,
+    ApiTokenId, ClusterId, CustomerId, EpochId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, NodeId, PlanId,
+    ProductId, RequestId, SecretHash, SessionHash, SessionNo,
 };
 use licensing::identity::User;
 use licensing::invariant::{Before, Step, check_ledger, check_step};
 use licensing::ledger::{Ledger, SessionState};
+use licensing::loan::Borrow;
 use licensing::outcome::{Applied, Grant, Outcome, Rejection};
 use licensing::session::{ClientInfo, EndCause};
+use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey};
 use licensing::time::{At, Span};
 use licensing::usage::UsageHour;
 use sha2::{Digest as _, Sha256};
@@ -76,6 +79,12 @@ impl World {
             "show" => self.show(words.plain(1)),
             "seats" => self.seats(words),
             "usage" => self.usage(words),
+            "try-key" => {
+                let found = self
+                    .ledger
+                    .license_by_key(&SecretHash::from_bytes(hash(words.plain(1))));
+                vec![found.map_or("unknown", |_| "works").into()]
+            }
             "audit" => self.audit(),
             "nodes" => self.list_nodes(),
             "ledger" => self.describe(),
@@ -147,6 +156,7 @@ impl World {
         };
         check_step(step).unwrap();
         check_ledger(&self.ledger).unwrap();
+        self.now = self.now.min(self.ledger.at());
         self.collect();
         applied
     }
@@ -230,7 +240,11 @@ impl World {
             replaces: words.value("replaces").map(|name| self.sessions[name]),
             client,
         };
-        let outcome = self.propose(Actor::Client, words, by(ask, words));
+        let command = match words.value("borrow") {
+            Some(until) => borrow(ask, date(until, self.now).unwrap(), words),
+            None => by(ask, words),
+        };
+        let outcome = self.propose(Actor::Client, words, command);
         if let (Some(name), Outcome::Granted(grant)) = (words.after("as"), &outcome) {
             self.sessions.insert(name.to_owned(), grant.session);
         }
@@ -377,6 +391,13 @@ impl World {
                     session: self.session(words.plain(1)),
                 },
             ),
+            "end-loan" => (
+                actor,
+                Command::EndLoan {
+                    session: self.session(words.plain(1)),
+                    written_off: words.maybe_plain(2).map(Arc::from),
+                },
+            ),
             "admit" => (Actor::System, self.admit(words)),
             "found" => (Actor::System, found(words)),
             "step-clock" => (
@@ -386,6 +407,9 @@ impl World {
                     to: self.now,
                 },
             ),
+            "extra-seats" | "end-extra-seats" | "replace-key" | "end-previous-key" => {
+                (actor, temporary(words, self.now))
+            }
             _ => (actor, self.admin_command(words)),
         };
         let is_creation = matches!(
@@ -393,7 +417,8 @@ impl World {
             Command::CreatePlan(_) | Command::CreateLicense(_) | Command::CreateCustomer(_) | Command::CreateProduct(_)
         );
         let outcome = self.propose(actor, words, command);
-        if let (Some(name), Outcome::Admitted { node }) = (words.maybe_plain(1), &outcome) {
+        let name = words.after("with").or(words.maybe_plain(1));
+        if let (Some(name), Outcome::Admitted { node }) = (name, &outcome) {
             self.nodes.insert(name.to_owned(), *node);
         }
         // What every script begins with says nothing if it succeeds.
@@ -512,6 +537,29 @@ impl World {
             "epoch" => Command::BeginEpoch {
                 epoch: words.plain(1).parse().unwrap(),
             },
+            "continue" => {
+                let name = words.after("with").unwrap();
+                let known = self.nodes.get(name).copied();
+                let new = || {
+                    FirstNode::New(NewNode {
+                        name: name.into(),
+                        peer_address: format!("{name}.example:7443").into(),
+                        api_url: format!("https://{name}.example").into(),
+                        spki: SecretHash::from_bytes(hash(name)),
+                    })
+                };
+                let back = words.value("back").map(|back| EpochCause::ClockSetBack {
+                    to: At::from_ms(self.now.ms() - span(back).ms()),
+                });
+                Command::BeginEpochFrom(BeginEpoch {
+                    number: words.plain(1).parse().unwrap(),
+                    id: EpochId::from_bytes([1; 16]),
+                    cause: back.unwrap_or(known.map_or(EpochCause::Restored, |_| EpochCause::MajorityLost)),
+                    continues_from: self.ledger.at(),
+                    node: known.map_or_else(new, FirstNode::Survivor),
+                    cluster: None,
+                })
+            }
             other => panic!("no command {other}"),
         }
     }
@@ -607,6 +655,18 @@ fn named(name: &str) -> HolderKey {
     HolderKey::from_bytes(hash(name)[..16].try_into().unwrap())
 }
 
+fn borrow(ask: Acquire, until: At, words: &Words) -> Command {
+    Command::Borrow(Box::new(Borrow {
+        license: ask.license,
+        session: ask.session,
+        by_fingerprint: ask.by_fingerprint,
+        by_address: words.value("email").map(named),
+        fingerprint: ask.fingerprint,
+        client: ask.client,
+        until,
+    }))
+}
+
 fn license(words: &Words) -> LicenseId {
     LicenseId::from_bytes(bytes(words.plain(1)))
 }
@@ -622,6 +682,27 @@ fn update_license(words: &Words) -> Command {
             .value("key")
             .map(|key| (SecretHash::from_bytes(hash(key)), "NEW99".into())),
     })
+}
+
+fn temporary(words: &Words, now: At) -> Command {
+    let (license, if_version) = (license(words), words.number("if"));
+    let until = words.value("until").and_then(|text| date(text, now));
+    match words.command() {
+        "extra-seats" => {
+            let (seats, until) = (words.number("seats").unwrap(), until.unwrap());
+            let extra = ExtraSeats { license, seats, until };
+            Command::SetExtraSeats { extra, if_version }
+        }
+        "replace-key" => Command::ReplaceKey(ReplaceKey {
+            license,
+            if_version,
+            key: SecretHash::from_bytes(hash(words.value("key").unwrap())),
+            key_hint: "NEW99".into(),
+            old: until.map_or(OldKey::EndsWithSessions, OldKey::WorksUntil),
+        }),
+        "end-extra-seats" => Command::EndExtraSeats { license },
+        _ => Command::EndPreviousKey { license },
+    }
 }
 
 fn found(words: &Words) -> Command {

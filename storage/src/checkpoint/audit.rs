@@ -18,7 +18,7 @@ const EXTENT: &str = "audit";
 
 /// Which records were written. A format is never changed; a new one gets the next version of its envelope.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct Extent {
+pub(super) struct Extent {
     /// The index after the last record.
     end: u64,
     /// Ranges of missing records below that, which a snapshot skipped on this node: start and end, in order.
@@ -28,10 +28,29 @@ struct Extent {
 impl Extent {
     /// Adds a new record. If there are missing records before it, they become a gap.
     fn add(&mut self, index: u64) {
-        if index > self.end {
-            self.gaps.push((self.end, index));
+        self.cover(index..index + 1);
+    }
+
+    /// Adds records anywhere: in a gap, or after the last one.
+    pub(super) fn cover(&mut self, range: Range<u64>) {
+        if range.start > self.end {
+            self.gaps.push((self.end, range.start));
+        } else if range.start < self.end {
+            let rests = |&(from, to): &(u64, u64)| [(from, to.min(range.start)), (from.max(range.end), to)];
+            self.gaps = self
+                .gaps
+                .iter()
+                .flat_map(rests)
+                .filter(|(from, to)| from < to)
+                .collect();
         }
-        self.end = index + 1;
+        self.end = self.end.max(range.end);
+    }
+
+    /// The missing records of an audit log with `size` records, in order.
+    pub(super) fn missing(&self, size: u64) -> impl Iterator<Item = Range<u64>> {
+        let gaps = self.gaps.iter().copied().chain([(self.end, size)]);
+        gaps.map(|(from, to)| from..to).filter(|gap| !gap.is_empty())
     }
 
     /// The first record of a range that must exist, if there is one.
@@ -104,7 +123,7 @@ pub(super) fn end(tx: &WriteTransaction) -> Result<u64, Error> {
     stored_or_found(tx).map(|extent| extent.end)
 }
 
-fn stored_or_found(tx: &WriteTransaction) -> Result<Extent, Error> {
+pub(super) fn stored_or_found(tx: &WriteTransaction) -> Result<Extent, Error> {
     if let Some(extent) = stored(&tx.open_table(MARKS).context(FILE, "read")?)? {
         return Ok(extent);
     }
@@ -127,7 +146,7 @@ fn stored(marks: &impl ReadableTable<&'static str, &'static [u8]>) -> Result<Opt
         .map_err(|error| Error::corrupt(FILE, format!("the mark of the audit: {error}")))
 }
 
-fn store(tx: &WriteTransaction, extent: &Extent) -> Result<(), Error> {
+pub(super) fn store(tx: &WriteTransaction, extent: &Extent) -> Result<(), Error> {
     let payload = postcard::to_stdvec(extent).expect("the extent is plain data, which postcard takes");
     let sealed = codec::seal(Kind::AuditExtent, EXTENT.as_bytes(), &payload);
     let mut marks = tx.open_table(MARKS).context(FILE, "write")?;
@@ -160,7 +179,7 @@ impl View {
         })
     }
 
-    fn extent(&self) -> Result<Extent, Error> {
+    pub(super) fn extent(&self) -> Result<Extent, Error> {
         stored(&self.tx.open_table(MARKS).context(FILE, "read")?)?
             .ok_or_else(|| Error::corrupt(FILE, "the mark of the audit is missing"))
     }
@@ -215,7 +234,7 @@ impl View {
     }
 
     /// Visits the records of a range, or the hashes in their place, until `take` returns false. None may be missing.
-    fn walk(&self, range: &Range<u64>, mut take: impl FnMut(Stored) -> bool) -> Result<(), Error> {
+    pub(super) fn walk(&self, range: &Range<u64>, mut take: impl FnMut(Stored) -> bool) -> Result<(), Error> {
         if range.is_empty() {
             return Ok(());
         }

@@ -10,11 +10,11 @@ use std::ops::Range;
 use licensing::audit::{AuditLeaf, AuditRecord, Topic};
 use licensing::id::Seq;
 use licensing::time::At;
-use redb::{ReadOnlyTable, ReadableTable, TableDefinition, WriteTransaction};
+use redb::{ReadableTable, TableDefinition, WriteTransaction};
 
 use super::audit_leaves::{TABLE, decode, first_leaf};
 use super::pruned_hashes::{Stored, opened};
-use super::view::{FILE, View};
+use super::view::{Bytes, FILE, View};
 use crate::codec::{self, Kind};
 use crate::error::{Context, Error};
 
@@ -43,12 +43,7 @@ pub(super) fn append<'a>(
     tx: &WriteTransaction,
     leaves: impl IntoIterator<Item = &'a AuditRecord>,
 ) -> Result<(), Error> {
-    let mut fresh: BTreeMap<TopicKey, Vec<u64>> = BTreeMap::new();
-    for AuditRecord { index, leaf } in leaves {
-        for topic in topics(leaf) {
-            fresh.entry(topic.to_bytes()).or_default().push(*index);
-        }
-    }
+    let fresh = by_topic(leaves);
     if fresh.is_empty() {
         return Ok(());
     }
@@ -58,15 +53,79 @@ pub(super) fn append<'a>(
         let before = ends.get(&topic[..]).context(FILE, "read")?;
         let mut place = before.map_or(Ok(0), |sealed| number(Kind::TopicEnd, &topic, sealed.value()))?;
         for index in indexes {
-            let key = key(&topic, index);
-            let sealed = Place::behind(place).seal(&key);
-            entries.insert(&key[..], &sealed[..]).context(FILE, "write")?;
+            write(&mut entries, &key(&topic, index), Place::behind(place))?;
             place += 1;
         }
         ends.insert(&topic[..], &seal(Kind::TopicEnd, &topic, place)[..])
             .context(FILE, "write")?;
     }
     Ok(())
+}
+
+/// The indexes of the records of each topic.
+fn by_topic<'a>(leaves: impl IntoIterator<Item = &'a AuditRecord>) -> BTreeMap<TopicKey, Vec<u64>> {
+    let mut found: BTreeMap<TopicKey, Vec<u64>> = BTreeMap::new();
+    for AuditRecord { index, leaf } in leaves {
+        for topic in topics(leaf) {
+            found.entry(topic.to_bytes()).or_default().push(*index);
+        }
+    }
+    found
+}
+
+/// Adds records that were missing between others. They are in order, and no indexed record is between two of them.
+pub(super) fn insert(tx: &WriteTransaction, leaves: &[AuditRecord]) -> Result<(), Error> {
+    let mut entries = tx.open_table(ENTRIES).context(FILE, "write")?;
+    let mut ends = tx.open_table(ENDS).context(FILE, "write")?;
+    for (topic, indexes) in by_topic(leaves) {
+        let mut last = indexes[0];
+        let mut place = if let Some((_, next)) = entry_behind(&entries, &topic, last)? {
+            next.before
+        } else {
+            let end = ends.get(&topic[..]).context(FILE, "read")?;
+            end.map_or(Ok(0), |sealed| number(Kind::TopicEnd, &topic, sealed.value()))?
+        };
+        for index in indexes {
+            write(&mut entries, &key(&topic, index), Place::behind(place))?;
+            (place, last) = (place + 1, index);
+        }
+        if let Some(end) = link_behind(&mut entries, &topic, last, place)? {
+            ends.insert(&topic[..], &seal(Kind::TopicEnd, &topic, end)[..])
+                .context(FILE, "write")?;
+        }
+    }
+    Ok(())
+}
+
+/// Links the entries after `index` to the one with the number `before`. Returns the topic's last number if it changed.
+///
+/// An entry whose number is too low gets its record's index plus one. No topic has more entries up to that record, so this
+/// leaves room for everything that is inserted later, and no entry is renumbered twice.
+fn link_behind(
+    entries: &mut Entries<'_>,
+    topic: &TopicKey,
+    mut index: u64,
+    mut before: u64,
+) -> Result<Option<u64>, Error> {
+    while let Some((next, known)) = entry_behind(entries, topic, index)? {
+        let has_room = known.place > before;
+        let place = if has_room { known.place } else { next + 1 };
+        write(entries, &key(topic, next), Place { place, before })?;
+        if has_room {
+            return Ok(None);
+        }
+        (index, before) = (next, place);
+    }
+    Ok(Some(before))
+}
+
+type Entries<'tx> = redb::Table<'tx, &'static [u8], &'static [u8]>;
+
+fn write(entries: &mut Entries<'_>, key: &Key, place: Place) -> Result<(), Error> {
+    entries
+        .insert(&key[..], &place.seal(key)[..])
+        .map(drop)
+        .context(FILE, "write")
 }
 
 /// Removes deleted records from the index.
@@ -79,14 +138,13 @@ pub(super) fn drop_entries(tx: &WriteTransaction, leaves: &[AuditRecord]) -> Res
     for AuditRecord { index, leaf } in leaves {
         for topic in topics(leaf) {
             let topic = topic.to_bytes();
-            let key = key(&topic, *index);
-            let taken = entries.remove(&key[..]).context(FILE, "write")?;
-            let before = taken.map(|sealed| Place::open(&key, sealed.value())).transpose()?;
+            let own = key(&topic, *index);
+            let taken = entries.remove(&own[..]).context(FILE, "write")?;
+            let before = taken.map(|sealed| Place::open(&own, sealed.value())).transpose()?;
             let before = before.ok_or_else(holed)?.before;
             let next = entry_behind(&entries, &topic, *index)?;
-            if let Some((key, place)) = next {
-                let sealed = Place { before, ..place }.seal(&key);
-                entries.insert(&key[..], &sealed[..]).context(FILE, "write")?;
+            if let Some((next, place)) = next {
+                write(&mut entries, &key(&topic, next), Place { before, ..place })?;
             } else if before == 0 {
                 ends.remove(&topic[..]).context(FILE, "write")?;
             } else {
@@ -103,12 +161,11 @@ fn entry_behind(
     entries: &impl ReadableTable<&'static [u8], &'static [u8]>,
     topic: &TopicKey,
     index: u64,
-) -> Result<Option<(Key, Place)>, Error> {
+) -> Result<Option<(u64, Place)>, Error> {
     let (from, before) = (key(topic, index + 1), key(topic, u64::MAX));
     let mut later = entries.range::<&[u8]>(&from[..]..&before[..]).context(FILE, "read")?;
     let Some(entry) = later.next() else { return Ok(None) };
-    let (index, place) = within(&entry.context(FILE, "read")?, &from, &before)?;
-    Ok(Some((key(topic, index), place)))
+    within(&entry.context(FILE, "read")?, &from, &before).map(Some)
 }
 
 /// Builds the index in a file that does not have it yet.
@@ -204,8 +261,6 @@ fn misshapen() -> Error {
 fn holed() -> Error {
     Error::corrupt(FILE, "the index of the audit lacks entries")
 }
-
-type Bytes = ReadOnlyTable<&'static [u8], &'static [u8]>;
 
 type Key = [u8; KEY_BYTES];
 
@@ -344,7 +399,8 @@ impl View {
 
     /// The index of the first record from this time on, or the one that the next record will get.
     pub(super) fn first_at(&self, at: At) -> Result<u64, Error> {
-        self.first(|leaf| leaf.content().at >= at)
+        let corrections = self.clock_corrections()?;
+        self.first(|leaf| corrections.time_of(leaf.content()) >= at)
     }
 
     /// The records of these commands.

@@ -5,6 +5,7 @@
 //! therefore has its start, and nothing of a live session is deleted, however old it is.
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};
+use licensing::epoch::ClockCorrections;
 use licensing::id::{Seq, SessionNo};
 use licensing::retention::KeptFrom;
 use licensing::time::{At, Hour};
@@ -29,13 +30,17 @@ struct Progress {
 }
 
 /// Deletes a part of the old history.
-pub(super) fn advance(tx: &WriteTransaction, kept_from: &KeptFrom) -> Result<(), Error> {
+pub(super) fn advance(
+    tx: &WriteTransaction,
+    kept_from: &KeptFrom,
+    corrections: &ClockCorrections,
+) -> Result<(), Error> {
     if *kept_from == KeptFrom::default() {
         return Ok(());
     }
     let before: Progress = stored(tx, PROGRESS)?.unwrap_or_default();
     let mut progress = before.clone();
-    drop_leaves(tx, &mut progress.leaves, kept_from.sessions)?;
+    drop_leaves(tx, &mut progress.leaves, kept_from.sessions, corrections)?;
     unfinished_sessions::advance(tx, progress.leaves)?;
     progress.usage.advance(tx, Hour::of(kept_from.usage))?;
     if progress == before {
@@ -52,8 +57,20 @@ pub(super) fn usage_was_replaced(tx: &WriteTransaction) -> Result<(), Error> {
     store(tx, PROGRESS, &progress)
 }
 
+/// Records were added from this index on, so old ones may exist again.
+pub(super) fn examine_again(tx: &WriteTransaction, from: u64) -> Result<(), Error> {
+    let mut progress: Progress = stored(tx, PROGRESS)?.unwrap_or_default();
+    progress.leaves = progress.leaves.min(from);
+    store(tx, PROGRESS, &progress)
+}
+
 /// Continues from `next` with the records that are older than `kept_from`.
-fn drop_leaves(tx: &WriteTransaction, next: &mut u64, kept_from: At) -> Result<(), Error> {
+fn drop_leaves(
+    tx: &WriteTransaction,
+    next: &mut u64,
+    kept_from: At,
+    corrections: &ClockCorrections,
+) -> Result<(), Error> {
     let mut table = tx.open_table(TABLE).context(FILE, "write")?;
     let mut old = Vec::new();
     for row in table.range(*next..).context(FILE, "read")?.take(LEAVES_AT_ONCE) {
@@ -62,7 +79,7 @@ fn drop_leaves(tx: &WriteTransaction, next: &mut u64, kept_from: At) -> Result<(
         if let Some(record) = row.leaf() {
             // Records that this release cannot decode are kept, like everything that it was not told to delete.
             if let Ok(leaf) = AuditLeaf::decode(&record.leaf) {
-                if leaf.content().at >= kept_from {
+                if corrections.time_of(leaf.content()) >= kept_from {
                     break;
                 }
                 old.push((record, leaf));

@@ -5,12 +5,14 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use licensing::audit::{AuditRecord, Topic};
+use licensing::epoch::ClockCorrections;
 use licensing::id::{LicenseId, Seq};
 use licensing::time::{At, Hour};
 use licensing::usage::UsageHour;
 
 use super::audit::Kept;
 use super::audit_index::Order;
+use super::audit_segment::Segment;
 use super::pruned_hashes::Gone;
 use super::view::{FILE, View};
 use super::{StateFile, run};
@@ -18,7 +20,7 @@ use crate::disk::Lane;
 use crate::error::Error;
 
 impl StateFile {
-    /// The audit records in a range of indexes, from its start, at most `limit`. A node that received a snapshot lacks
+    /// The audit records in a range of indexes, from its start, at most `limit`. A node that received a snapshot may lack
     /// the records before it, so the first one may have a later index than the start. Deleted records are left out.
     ///
     /// # Errors
@@ -90,6 +92,24 @@ impl StateFile {
         self.read(View::kept).await
     }
 
+    /// The first consecutive records that this node has of a range, for a node that lacks them.
+    ///
+    /// # Errors
+    ///
+    /// As [`StateFile::audit`].
+    pub async fn audit_segment(&self, range: Range<u64>) -> Result<Segment, Error> {
+        self.read(move |view| view.segment(&range)).await
+    }
+
+    /// When the cluster clock was set back.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Corrupt`] if a row is damaged.
+    pub async fn clock_corrections(&self) -> Result<ClockCorrections, Error> {
+        self.read(View::clock_corrections).await
+    }
+
     /// A license's closed hours in a range of hours, in order, at most `limit` of them. Hours without usage have no
     /// record.
     ///
@@ -100,7 +120,7 @@ impl StateFile {
         self.read(move |view| view.usage(license, &hours, limit)).await
     }
 
-    async fn read<T: Send + 'static>(
+    pub(super) async fn read<T: Send + 'static>(
         &self,
         read: impl FnOnce(&View) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {

@@ -10,9 +10,12 @@
 mod audit;
 mod audit_index;
 mod audit_leaves;
+mod audit_segment;
 mod dropping;
 mod history;
+mod paced;
 mod progress;
+mod proofs;
 mod pruned_hashes;
 mod section;
 mod table;
@@ -20,11 +23,14 @@ mod unfinished_sessions;
 mod usage;
 mod view;
 
+use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use licensing::digest::Digest;
 use licensing::ledger::{Changes, Ledger};
+use licensing::merkle::TreeHash;
 use licensing::row::Row;
 
 use crate::disk::{Disk, Lane, guarded, open_or_create, run};
@@ -34,6 +40,7 @@ pub use audit::Kept;
 #[cfg(feature = "fuzzing")]
 pub(crate) use audit::extent_again;
 pub use audit_index::Order;
+pub use audit_segment::Segment;
 pub use pruned_hashes::Gone;
 pub(crate) use section::Section;
 use table::StateTables;
@@ -89,6 +96,10 @@ struct Held {
     applied_index: Option<u64>,
     /// The format of the disk, as far as it was checked; 0 before the first check.
     format: u32,
+    /// The audit records that the file lacks.
+    audit_gaps: Vec<Range<u64>>,
+    /// The hashes of blocks of audit records that were read for proofs, by their first index.
+    audit_blocks: BTreeMap<u64, TreeHash>,
     /// The error that closed the file.
     failed: Option<Error>,
 }
@@ -154,7 +165,7 @@ impl StateFile {
     ///
     /// Any error closes the file: later writes fail, and the node must stop.
     pub async fn write(&self, checkpoint: Checkpoint) -> Result<(), Error> {
-        self.change(checkpoint.applied_index, move |shared| {
+        self.change(Some(checkpoint.applied_index), move |shared| {
             let (changes, mark) = checkpoint.split();
             if let Some(version) = cluster_version(&changes) {
                 shared.raise_format(version)?;
@@ -195,14 +206,45 @@ impl StateFile {
         mark: Mark,
         rows: impl Iterator<Item = Result<SealedRows, Error>> + Send + 'static,
     ) -> Result<(), Error> {
-        self.change(mark.applied_index, move |shared| shared.tables.replace(rows, &mark))
-            .await
+        self.change(Some(mark.applied_index), move |shared| {
+            shared.tables.replace(rows, &mark)?;
+            shared.find_gaps()
+        })
+        .await
     }
 
-    /// Writes to the file. The applied index must not go back, because the log before it may have been purged.
+    /// Adds the records of a segment that are missing here. They are durable when this returns.
+    ///
+    /// # Errors
+    ///
+    /// As [`StateFile::write`].
+    pub async fn fill_audit(&self, segment: Segment) -> Result<(), Error> {
+        self.change(None, move |shared| {
+            shared.tables.fill(segment)?;
+            shared.find_gaps()
+        })
+        .await
+    }
+
+    /// The audit records that snapshots skipped and that were not added since, in order. Known after [`StateFile::load`].
+    pub fn audit_gaps(&self) -> Vec<Range<u64>> {
+        self.shared.held().audit_gaps.clone()
+    }
+
+    /// The number of these records.
+    pub fn audit_missing(&self) -> u64 {
+        self.audit_gaps().iter().map(|gap| gap.end - gap.start).sum()
+    }
+
+    /// The disk that the file is on.
+    pub(crate) fn disk(&self) -> &Arc<dyn Disk> {
+        &self.shared.disk
+    }
+
+    /// Writes to the file. A new applied index must not go back, because the log before it may have been purged.
     async fn change(
         &self,
-        applied_index: u64,
+        applied_index: Option<u64>,
         work: impl FnOnce(&Shared) -> Result<(), Error> + Send + 'static,
     ) -> Result<(), Error> {
         let shared = Arc::clone(&self.shared);
@@ -211,7 +253,8 @@ impl StateFile {
             let outcome = guarded(FILE, || work(&shared));
             // Recorded before the next task starts, so that nothing is written after a failure.
             match &outcome {
-                Ok(()) => shared.held().applied_index = Some(applied_index),
+                Ok(()) if applied_index.is_some() => shared.held().applied_index = applied_index,
+                Ok(()) => {}
                 Err(error) => shared.held().failed = Some(error.clone()),
             }
             outcome
@@ -221,12 +264,12 @@ impl StateFile {
 }
 
 impl Held {
-    fn check(&self, applied_index: u64) -> Result<(), Error> {
+    fn check(&self, applied_index: Option<u64>) -> Result<(), Error> {
         if let Some(error) = &self.failed {
             return Err(error.stopped());
         }
-        match self.applied_index {
-            Some(held) if applied_index < held => {
+        match self.applied_index.zip(applied_index) {
+            Some((held, applied_index)) if applied_index < held => {
                 let what = format!("a checkpoint at {applied_index} must not replace the one at {held}");
                 Err(Error::Refused {
                     file: FILE.to_owned(),
@@ -252,6 +295,12 @@ impl Shared {
         Ok(())
     }
 
+    fn find_gaps(&self) -> Result<(), Error> {
+        let gaps = self.tables.view()?.audit_gaps()?;
+        self.held().audit_gaps = gaps;
+        Ok(())
+    }
+
     fn load(&self) -> Result<Option<Loaded>, Error> {
         let view = self.tables.view()?;
         let Some(mark) = view.mark()? else {
@@ -260,6 +309,7 @@ impl Shared {
         };
         let ledger = ledger(FILE, &mark, view.ledger_rows()?)?;
         self.raise_format(ledger.cluster_version())?;
+        self.find_gaps()?;
         Ok(Some(Loaded {
             ledger,
             applied_index: mark.applied_index,
@@ -309,8 +359,11 @@ pub(crate) fn ledger(file: &str, mark: &Mark, rows: impl Iterator<Item = Result<
 
 #[cfg(test)]
 mod tests {
+    use licensing::epoch::{Epoch, EpochCause};
+    use licensing::id::{EpochId, NodeId};
     use licensing::meta::Meta;
     use licensing::row::RowKey;
+    use licensing::time::At;
 
     use super::*;
     use crate::memory::MemoryDisk;
@@ -341,6 +394,49 @@ mod tests {
         let state = StateFile::open(disk.clone()).await.expect("a new file opens");
         let snapshots = Snapshots::open(disk, &state).await.expect("there are none");
         (state, snapshots)
+    }
+
+    /// The first release refuses a file with a table that it does not know.
+    #[tokio::test]
+    async fn a_table_of_a_later_version_exists_only_with_rows() {
+        let (state, snapshots) = empty().await;
+        let names = async || -> Vec<String> {
+            let view = state.view().await.expect("the file is open");
+            let tables = view.tx.list_tables().expect("they can be listed");
+            tables.map(|table| redb::TableHandle::name(&table).to_owned()).collect()
+        };
+        assert!(!names().await.iter().any(|name| name == "epochs"));
+        let epoch = Row::Epoch(Epoch {
+            number: 1,
+            id: EpochId::from_bytes([1; 16]),
+            cause: EpochCause::Restored,
+            continues_from: At::default(),
+            began_at: At::default(),
+            node: NodeId::new(1),
+        });
+        let meta = Row::Meta(Meta {
+            cluster_version: 2,
+            ..Meta::default()
+        });
+        let ledger = Ledger::from_rows([meta.clone(), epoch.clone()]).expect("they are enough");
+        let rows = vec![(RowKey::Meta, Some(meta)), (epoch.key(), Some(epoch))];
+        let checkpoint = Checkpoint {
+            changes: Changes {
+                rows,
+                ..Changes::default()
+            },
+            applied_index: 1,
+            applied: Vec::new(),
+            membership: Vec::new(),
+            digest: ledger.digest(),
+        };
+        state.write(checkpoint).await.expect("the version is supported");
+        assert!(names().await.iter().any(|name| name == "epochs"));
+        let loaded = state.load().await.expect("it is sound").expect("it was written");
+        assert_eq!(loaded.ledger.epoch(), ledger.epoch());
+        // Other nodes get the row in a snapshot.
+        let snapshot = snapshots.build(&state).await.expect("it is sound");
+        assert_eq!(snapshot.digest(), ledger.digest());
     }
 
     fn is_newer(error: &Error) -> bool {

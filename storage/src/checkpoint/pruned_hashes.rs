@@ -74,6 +74,14 @@ impl Stored {
         }
     }
 
+    /// The value in its envelope.
+    pub(super) fn seal(&self) -> Vec<u8> {
+        match self {
+            Self::Leaf(record) => codec::seal(Kind::AuditLeaf, &record.index.to_be_bytes(), &record.leaf),
+            Self::Gone(gone) => gone.seal(),
+        }
+    }
+
     /// The record, if it is one.
     pub(super) fn leaf(self) -> Option<AuditRecord> {
         match self {
@@ -123,7 +131,11 @@ pub(super) fn covering(table: &impl ReadableTable<u64, &'static [u8]>, index: u6
 /// Replaces a record with its hash.
 pub(super) fn drop_leaf(table: &mut Table<'_, u64, &'static [u8]>, record: &AuditRecord) -> Result<(), Error> {
     let (first, hash) = (record.index, TreeHash::leaf(&record.leaf));
-    let mut gone = Gone { first, level: 0, hash };
+    put(table, Gone { first, level: 0, hash })
+}
+
+/// Stores a hash, merged with its neighbours.
+pub(super) fn put(table: &mut Table<'_, u64, &'static [u8]>, mut gone: Gone) -> Result<(), Error> {
     while let Some(other) = gone_at(table, gone.other())?.filter(|other| other.level == gone.level) {
         let (left, right) = if other.first < gone.first {
             (other, gone)

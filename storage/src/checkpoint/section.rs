@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use licensing::meta::Meta;
 use licensing::row::{Row, RowError, RowKey, Table};
 use licensing::usage::UsageHour;
 use redb::TableDefinition;
@@ -26,6 +27,20 @@ impl Section {
     /// one is included in every checkpoint and snapshot.
     pub(crate) fn all() -> impl Iterator<Item = Self> {
         Table::ALL.into_iter().map(Self::Ledger).chain([Self::ClosedUsage])
+    }
+
+    /// The sections that every store has. Others exist on disk only while they have rows, so that earlier releases can open
+    /// the store until the cluster version is raised.
+    pub(crate) fn always() -> impl Iterator<Item = Self> {
+        Self::all().filter(|section| !section.is_optional())
+    }
+
+    /// Whether a store can lack the section.
+    pub(crate) const fn is_optional(self) -> bool {
+        match self {
+            Self::Ledger(table) => table.since() > Meta::CLUSTER_VERSION_FIRST,
+            Self::ClosedUsage => false,
+        }
     }
 
     /// The section's number in stored data.

@@ -7,9 +7,13 @@
 use std::collections::BTreeSet;
 
 use licensing::ledger::Changes;
+use licensing::row::Row;
+use licensing::time::{At, Hour};
 use licensing::usage::UsageHour;
 use redb::{Database, ReadableDatabase, TableHandle, WriteTransaction};
 
+use super::audit_segment::{self, Segment};
+use super::paced::Paced;
 use super::section::{Section, closed};
 use super::view::{FILE, MARK, MARKS, Mark, SealedRows, View, seal_mark};
 use super::{audit, audit_index, audit_leaves, dropping, unfinished_sessions, usage};
@@ -46,7 +50,7 @@ impl StateTables {
         let db = Database::builder()
             .set_cache_size(CACHE_BYTES)
             .set_check_integrity_on_open(is_checked)
-            .create_with_backend(Backend(file))
+            .create_with_backend(Backend(Box::new(Paced::new(file))))
             .context(FILE, "open")?;
         let tables = Self { db: Some(db) };
         tables.transact(|tx| {
@@ -54,7 +58,8 @@ impl StateTables {
             // A new file has no tables, and one of an older version may lack some.
             tx.open_table(MARKS).context(FILE, "write")?;
             tx.open_table(audit_leaves::TABLE).context(FILE, "write")?;
-            Section::all().try_for_each(|section| tx.open_table(section.table()).map(drop).context(FILE, "write"))?;
+            Section::always()
+                .try_for_each(|section| tx.open_table(section.table()).map(drop).context(FILE, "write"))?;
             audit::prepare(tx)?;
             if !found.contains(usage::INDEX.name()) {
                 usage::prepare(tx)?;
@@ -74,13 +79,24 @@ impl StateTables {
 
     /// Writes changes with their position.
     pub(super) fn write(&self, changes: &Changes, mark: &Mark) -> Result<(), Error> {
+        let corrections = self.view()?.clock_corrections()?;
         self.transact(|tx| {
             write_rows(tx, changes)?;
             audit::append(tx, &changes.audit)?;
             write_usage(tx, &changes.usage)?;
-            dropping::advance(tx, &changes.kept_from)?;
+            if let Some(to) = clock_set_back(changes) {
+                usage::drop_after(tx, Hour::of(to))?;
+                dropping::usage_was_replaced(tx)?;
+            }
+            dropping::advance(tx, &changes.kept_from, &corrections)?;
             write_mark(tx, mark)
         })
+    }
+
+    /// Adds audit records that are missing.
+    pub(super) fn fill(&self, segment: Segment) -> Result<(), Error> {
+        let size = self.view()?.audit_size()?;
+        self.transact(|tx| audit_segment::fill(tx, segment, size))
     }
 
     /// Replaces all rows. The audit records remain, because snapshots do not contain them.
@@ -92,6 +108,8 @@ impl StateTables {
         self.transact(|tx| {
             for section in Section::all() {
                 tx.delete_table(section.table()).context(FILE, "write")?;
+            }
+            for section in Section::always() {
                 tx.open_table(section.table()).context(FILE, "write")?;
             }
             tx.delete_table(usage::INDEX).context(FILE, "write")?;
@@ -125,7 +143,7 @@ impl StateTables {
 /// An unknown table contains rows that would be lost silently. A newer version created it, unless a known table is
 /// missing: then it is that one with a damaged name. Returns the names of all tables.
 fn check_known(tx: &WriteTransaction) -> Result<BTreeSet<String>, Error> {
-    let known: BTreeSet<String> = Section::all()
+    let expected: BTreeSet<String> = Section::always()
         .map(|section| section.table().name().to_owned())
         .chain([MARKS.name(), audit_leaves::TABLE.name()].map(str::to_owned))
         .chain(
@@ -142,10 +160,12 @@ fn check_known(tx: &WriteTransaction) -> Result<BTreeSet<String>, Error> {
         .context(FILE, "read")?
         .map(|table| table.name().to_owned())
         .collect();
-    let Some(unknown) = found.difference(&known).next() else {
+    let optional: Vec<_> = Section::all().filter(|section| section.is_optional()).collect();
+    let is_optional = |name: &str| optional.iter().any(|section| section.table().name() == name);
+    let Some(unknown) = found.difference(&expected).find(|name| !is_optional(name)) else {
         return Ok(found);
     };
-    if found.is_superset(&known) {
+    if found.is_superset(&expected) {
         return Err(Error::NewerFormat {
             file: FILE.to_owned(),
             what: format!("the table {unknown}"),
@@ -155,6 +175,14 @@ fn check_known(tx: &WriteTransaction) -> Result<BTreeSet<String>, Error> {
         FILE,
         format!("it has a table {unknown:?} and lacks one that it should have"),
     ))
+}
+
+/// The time to which these changes set the clock back, if they do.
+fn clock_set_back(changes: &Changes) -> Option<At> {
+    changes.rows.iter().find_map(|(_, row)| match row {
+        Some(Row::Epoch(epoch)) => epoch.cause.set_back_to(),
+        _ => None,
+    })
 }
 
 /// Changed rows are in key order, so every table is opened once.

@@ -22,6 +22,9 @@ use crate::error::{Context, Error};
 
 const SWEEPS: &str = "orphans";
 
+/// The name of the index up to which gaps were filled.
+const FILLED: &str = "filled";
+
 /// The maximum number of scheduled sweeps. With one more, the newest two are merged into one, at the later of their
 /// times.
 const SWEEPS_MAX: usize = 32;
@@ -71,11 +74,17 @@ pub(super) fn note_live(tx: &WriteTransaction) -> Result<(), Error> {
     store(tx, SWEEPS, &sweeps)
 }
 
+/// Postpones all sweeps until the records before `end` are old enough: they fill a gap, and contain ends of sessions.
+pub(super) fn wait_for(tx: &WriteTransaction, end: u64) -> Result<(), Error> {
+    store(tx, FILLED, &stored::<u64>(tx, FILLED)?.unwrap_or(0).max(end))
+}
+
 /// Deletes some of the starts without an end, once every record before `behind` was examined. Everything that ended
 /// before the first record after a snapshot is old enough by then.
 pub(super) fn advance(tx: &WriteTransaction, behind: u64) -> Result<(), Error> {
     let mut sweeps: Vec<Sweep> = stored(tx, SWEEPS)?.unwrap_or_default();
-    let Some(sweep) = sweeps.first_mut().filter(|sweep| behind > sweep.before) else {
+    let filled: u64 = stored(tx, FILLED)?.unwrap_or(0);
+    let Some(sweep) = sweeps.first_mut().filter(|sweep| behind > sweep.before.max(filled)) else {
         return Ok(());
     };
     let name = sweep.live();

@@ -89,6 +89,22 @@ pub(super) fn prepare(tx: &WriteTransaction) -> Result<(), Error> {
     index.finish()
 }
 
+/// Deletes the hours after `now`, which a wrong clock dated. They would count as usage once their date is reached.
+pub(super) fn drop_after(tx: &WriteTransaction, now: Hour) -> Result<(), Error> {
+    let mut table = tx.open_table(Section::ClosedUsage.table()).context(FILE, "write")?;
+    let mut index = Index::open(tx)?;
+    let mut behind = Vec::new();
+    while let Some(key) = key_behind(&table, &behind)? {
+        let (license, hour) = parse(&key)?;
+        if hour > now.get() {
+            table.remove(&key[..]).context(FILE, "write")?;
+            index.set(&key, false)?;
+        }
+        behind = RowKey::UsageHour(license, now).to_bytes().to_vec();
+    }
+    index.finish()
+}
+
 /// The first key after another.
 fn key_behind(
     table: &impl ReadableTable<&'static [u8], &'static [u8]>,

@@ -2,8 +2,10 @@
 
 use std::ops::Bound;
 
-use licensing::row::Row;
-use redb::{ReadOnlyTable, ReadTransaction, ReadableTableMetadata, TableDefinition};
+use licensing::epoch::ClockCorrections;
+use licensing::meta::Meta;
+use licensing::row::{Row, Table};
+use redb::{ReadOnlyTable, ReadTransaction, ReadableTableMetadata, TableDefinition, TableError};
 use serde::{Deserialize, Serialize};
 
 use super::section::Section;
@@ -41,6 +43,9 @@ pub(super) fn seal_mark(mark: &Mark) -> Vec<u8> {
     codec::seal(Kind::Checkpoint, MARK.as_bytes(), &payload)
 }
 
+/// A table with bytes as keys and values.
+pub(super) type Bytes = ReadOnlyTable<&'static [u8], &'static [u8]>;
+
 /// The state as of the moment when this view was created.
 pub(crate) struct View {
     pub(super) tx: ReadTransaction,
@@ -62,13 +67,19 @@ impl View {
 
     /// The number of rows in a section.
     pub(crate) fn count(&self, section: Section) -> Result<u64, Error> {
-        self.section(section)?.len().context(FILE, "read")
+        let table = self.section(section)?;
+        table.map_or(Ok(0), |table| table.len().context(FILE, "read"))
     }
 
     /// The rows of a section after a key, each checked: about `bytes_max` bytes of them, and at least one if there is
     /// one.
     pub(crate) fn rows(&self, section: Section, after: Option<&[u8]>, bytes_max: usize) -> Result<SealedRows, Error> {
-        let table = self.section(section)?;
+        let Some(table) = self.section(section)? else {
+            return Ok(SealedRows {
+                section,
+                rows: Vec::new(),
+            });
+        };
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
         let (mut rows, mut bytes) = (Vec::new(), 0);
         for row in table.range::<&[u8]>((from, Bound::Unbounded)).context(FILE, "read")? {
@@ -83,11 +94,36 @@ impl View {
         Ok(SealedRows { section, rows })
     }
 
+    /// The ledger's row about itself. `None` if nothing was applied.
+    pub(crate) fn meta(&self) -> Result<Option<Meta>, Error> {
+        Ok(match self.small_table(Table::Meta)?.pop() {
+            Some(Row::Meta(meta)) => Some(meta),
+            _ => None,
+        })
+    }
+
+    /// When the cluster clock was set back.
+    pub(super) fn clock_corrections(&self) -> Result<ClockCorrections, Error> {
+        let rows = self.small_table(Table::Epochs)?;
+        Ok(ClockCorrections::of(rows.iter().filter_map(|row| match row {
+            Row::Epoch(epoch) => Some(epoch),
+            _ => None,
+        })))
+    }
+
+    fn small_table(&self, table: Table) -> Result<Vec<Row>, Error> {
+        let section = Section::Ledger(table);
+        let rows = self.rows(section, None, usize::MAX)?.rows;
+        rows.iter()
+            .map(|(key, sealed)| section.read(FILE, key, sealed))
+            .collect()
+    }
+
     /// All rows of the ledger.
     pub(super) fn ledger_rows(&self) -> Result<impl Iterator<Item = Result<Row, Error>>, Error> {
         let mut rows = Vec::new();
         for section in Section::all().filter(|section| matches!(section, Section::Ledger(_))) {
-            let table = self.section(section)?;
+            let Some(table) = self.section(section)? else { continue };
             let range = table.range::<&[u8]>(..).context(FILE, "read")?;
             rows.push(range.map(move |row| {
                 let (key, sealed) = row.context(FILE, "read")?;
@@ -110,8 +146,12 @@ impl View {
         Ok(())
     }
 
-    fn section(&self, section: Section) -> Result<ReadOnlyTable<&'static [u8], &'static [u8]>, Error> {
-        self.tx.open_table(section.table()).context(FILE, "read")
+    /// The table of a section. `None` if the section has never had a row.
+    fn section(&self, section: Section) -> Result<Option<Bytes>, Error> {
+        match self.tx.open_table(section.table()) {
+            Err(TableError::TableDoesNotExist(_)) if section.is_optional() => Ok(None),
+            opened => opened.map(Some).context(FILE, "read"),
+        }
     }
 }
 

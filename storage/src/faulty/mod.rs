@@ -149,8 +149,14 @@ impl FaultyDisk {
     /// the page cache, synced or not. Names are durable, because a process that opens a directory syncs it first.
     #[must_use]
     pub fn process_end(&self) -> Self {
-        let mut state = self.state();
-        state.dead = true;
+        self.state().dead = true;
+        self.copy()
+    }
+
+    /// An independent copy of the disk as it is now, like the snapshot of a volume.
+    #[must_use]
+    pub fn copy(&self) -> Self {
+        let state = self.state();
         let next = State {
             names_durable: state.names.clone(),
             names: state.names.clone(),

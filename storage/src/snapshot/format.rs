@@ -8,8 +8,7 @@
 //! ```
 //!
 //! Sections are in their fixed order, rows in key order. Audit records are not included: the ledger's meta row contains
-//! the edge of the audit tree, and older records can be added later in segments that are named by their hash, from any
-//! peer. These would be frames of a new kind, listed in a header of a new version.
+//! the edge of the audit tree, and a node fetches the records in segments from any peer.
 
 use licensing::digest::Digest;
 use licensing::id::ClusterId;
@@ -143,14 +142,6 @@ pub(super) struct Position {
 }
 
 impl Position {
-    /// Writes a frame and advances.
-    pub(super) fn write(&mut self, file: &dyn File, name: &str, frame: &Frame) -> Result<(), Error> {
-        let sealed = frame.seal(self.number);
-        self.offset = append(file, name, self.offset, &sealed)?;
-        self.number += 1;
-        Ok(())
-    }
-
     /// Reads a frame with its bytes and advances.
     pub(super) fn read(&mut self, file: &dyn File, name: &str) -> Result<(Frame, Vec<u8>), Error> {
         let cut_short = || Error::corrupt(name, format!("it ends before frame {} does", self.number));

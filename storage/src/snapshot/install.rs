@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use licensing::id::ClusterId;
 
-use super::build::cluster;
 use super::check::{CheckedRows, ledger};
+use super::frames::cluster;
 use super::{Snapshot, Snapshots};
 use crate::checkpoint::{FILE as STATE, Loaded, StateFile};
 use crate::disk::{Lane, run};

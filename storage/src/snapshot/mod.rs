@@ -6,6 +6,7 @@
 mod build;
 mod check;
 mod format;
+mod frames;
 #[cfg(feature = "fuzzing")]
 pub(crate) mod fuzzing;
 mod install;
@@ -24,6 +25,7 @@ use crate::disk::{Disk, File, Lane, run};
 use crate::error::{Context, Error};
 use check::check;
 use format::{Frame, Header, Position};
+pub(crate) use frames::Frames;
 pub use receive::Incoming;
 
 pub(crate) const PREFIX: &str = "snap-";

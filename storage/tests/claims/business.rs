@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use licensing::audit::AuditRecord;
-use licensing::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
+use licensing::catalogue::{Entitlement, HolderPolicy, OfflineMode, PlanTerms};
 use licensing::cluster::Scope;
 use licensing::command::{
     AcceptInvitation, Acquire, AcquireByAddress, AcquireByUser, Actor, Command, CreateCustomer, CreateIdentityProvider,
@@ -12,12 +12,14 @@ use licensing::command::{
     SetBranding, SetRetention, SignIn, SignInByProvider,
 };
 use licensing::digest::Digest;
+use licensing::epoch::{BeginEpoch, EpochCause, FirstNode};
 use licensing::id::{
-    ApiTokenId, ClusterId, CustomerId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, LoginId, PersonId, PlanId,
-    ProductId, ProviderId, RequestId, SecretHash, SessionHash, SessionNo, SubjectHash,
+    ApiTokenId, ClusterId, CustomerId, EpochId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, LoginId, PersonId,
+    PlanId, ProductId, ProviderId, RequestId, SecretHash, SessionHash, SessionNo, SubjectHash,
 };
 use licensing::identity::{ProviderKind, ProviderTerms, User};
 use licensing::ledger::Ledger;
+use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
 use licensing::meta::Meta;
 use licensing::person::Role;
 use licensing::row::Row;
@@ -139,12 +141,25 @@ impl Business {
         self.apply(vec![(None, Command::RaiseClusterVersion { version })]);
     }
 
+    /// Lets the ledger continue from here with a new node. Needs the newest cluster version.
+    pub(crate) fn begin_epoch(&mut self) {
+        let begin = BeginEpoch {
+            number: self.ledger.seq().epoch() + 1,
+            id: EpochId::from_bytes(self.id()),
+            cause: EpochCause::Restored,
+            continues_from: self.ledger.at(),
+            node: FirstNode::New(node(7)),
+            cluster: None,
+        };
+        self.apply(vec![(None, Command::BeginEpochFrom(begin))]);
+    }
+
     /// Creates many customers in one entry.
     pub(crate) fn enrol(&mut self, customers: u64) {
         self.apply((0..customers).map(|_| (None, self.customer())).collect());
     }
 
-    fn apply(&mut self, commands: Vec<(Option<Request>, Command)>) {
+    pub(crate) fn apply(&mut self, commands: Vec<(Option<Request>, Command)>) {
         let proposals = commands
             .into_iter()
             .map(|(request, command)| Proposal {
@@ -158,6 +173,35 @@ impl Business {
         self.ledger.apply(&entry);
         self.applied_index += 1;
         self.journal.push((entry, self.ledger.digest()));
+    }
+
+    /// Borrows a seat of a new license.
+    pub(crate) fn borrow_seat(&mut self) {
+        let (like, ask) = (self.ledger.license(license(0)).unwrap(), self.ask());
+        let create = CreateLicense {
+            id: license(200),
+            plan: like.plan,
+            customer: like.customer,
+            key: SecretHash::from_bytes(self.id()),
+            key_hint: "LOAN1".into(),
+            seats: Some(1),
+            starts_at: None,
+            expires_at: None,
+            entitlements: [(DAYS_ENTITLEMENT.into(), Entitlement::Number(30))].into(),
+        };
+        let borrow = Borrow {
+            license: create.id,
+            session: ask.session,
+            by_fingerprint: ask.by_fingerprint,
+            by_address: None,
+            fingerprint: ask.fingerprint,
+            client: ask.client,
+            until: self.ledger.at().after(Span::from_secs(20 * 86_400)),
+        };
+        self.apply(vec![
+            (None, Command::CreateLicense(create)),
+            (None, Command::Borrow(Box::new(borrow))),
+        ]);
     }
 
     fn random_command(&self) -> (Option<Request>, Command) {

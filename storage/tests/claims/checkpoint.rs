@@ -5,11 +5,15 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 
 use licensing::audit::{AuditLeaf, AuditRecord, Topic};
+use licensing::command::{Command, DocumentWrite, WriteDocuments};
 use licensing::digest::Digest;
-use licensing::id::PlanId;
+use licensing::document::{Collection, DocumentKey};
+use licensing::id::{DocumentId, PlanId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::row::Table;
-use licensing::time::Hour;
+use licensing::site::InstallGrant;
+use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey};
+use licensing::time::{Hour, Span};
 use proptest::prelude::*;
 use storage::Error;
 use storage::checkpoint::{Kept, Loaded, Order, StateFile};
@@ -69,6 +73,54 @@ fn the_random_commands_fill_every_table() {
         business.work();
         tables.extend(business.ledger.rows().map(|row| row.key().table()));
     }
+    assert!(tables.iter().all(|table| table.since() == 1));
+    business.raise_cluster_version();
+    business.borrow_seat();
+    let (license, until) = (license(0), business.ledger.at().after(Span::from_secs(30 * 86_400)));
+    let extra = ExtraSeats {
+        license,
+        seats: 1,
+        until,
+    };
+    let key = DocumentKey {
+        collection: Collection::named("offers"),
+        id: DocumentId::from_bytes([1; 16]),
+    };
+    let write = WriteDocuments {
+        writes: vec![DocumentWrite {
+            key,
+            if_revision: None,
+            body: Some("{}".into()),
+        }],
+        ..WriteDocuments::default()
+    };
+    let replace = ReplaceKey {
+        license,
+        if_version: None,
+        key: SecretHash::from_bytes([0xee; 32]),
+        key_hint: "NEW99".into(),
+        old: OldKey::WorksUntil(until),
+    };
+    business.apply(vec![
+        (
+            None,
+            Command::SetExtraSeats {
+                extra,
+                if_version: None,
+            },
+        ),
+        (None, Command::ReplaceKey(replace)),
+        (None, Command::WriteDocuments(Box::new(write))),
+    ]);
+    tables.extend(business.ledger.rows().map(|row| row.key().table()));
+    let grant = InstallGrant {
+        serial: 1,
+        file: "grant".into(),
+        licenses: Vec::new(),
+    };
+    business.apply(vec![(None, Command::InstallGrant(grant))]);
+    business.begin_epoch();
+    tables.extend(business.ledger.rows().map(|row| row.key().table()));
     assert_eq!(tables, BTreeSet::from(Table::ALL));
     business.checkpoint();
     assert!(!business.history.audit.is_empty() && !business.history.usage.is_empty());

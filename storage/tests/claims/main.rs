@@ -3,6 +3,8 @@
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 #![allow(clippy::large_futures, reason = "each test has its own stack")]
 
+mod archive;
+mod audit_gaps;
 mod business;
 mod chance;
 mod checkpoint;

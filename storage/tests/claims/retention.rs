@@ -6,8 +6,9 @@ use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafV1, Topic};
 use licensing::command::Command;
+use licensing::consistency::is_consistent;
 use licensing::id::{PlanId, SessionNo};
-use licensing::merkle::TreeHash;
+use licensing::merkle::{Frontier, TreeHash};
 use licensing::retention::KeptFrom;
 use licensing::time::{At, Hour};
 use proptest::prelude::*;
@@ -25,7 +26,7 @@ async fn open(disk: &FaultyDisk) -> StateFile {
     StateFile::open(Arc::new(disk.clone())).await.unwrap()
 }
 
-fn content(record: &AuditRecord) -> LeafV1 {
+pub(crate) fn content(record: &AuditRecord) -> LeafV1 {
     AuditLeaf::decode(&record.leaf).unwrap().content().clone()
 }
 
@@ -34,7 +35,7 @@ fn is_sign_in(command: &Command) -> bool {
 }
 
 /// The remaining history.
-fn kept(all: &History, from: KeptFrom) -> History {
+pub(crate) fn kept(all: &History, from: KeptFrom) -> History {
     let is_old = |leaf: &LeafV1| leaf.at < from.sessions;
     let over: BTreeSet<SessionNo> = all
         .audit
@@ -66,7 +67,7 @@ fn kept(all: &History, from: KeptFrom) -> History {
 }
 
 /// Writes checkpoints until there is nothing left to delete, while new records arrive.
-async fn drop_all(business: &mut Business, state: &StateFile, from: KeptFrom) {
+pub(crate) async fn drop_all(business: &mut Business, state: &StateFile, from: KeptFrom) {
     for _ in 0..CHECKPOINTS {
         business.work();
         let mut checkpoint = business.checkpoint();
@@ -76,7 +77,7 @@ async fn drop_all(business: &mut Business, state: &StateFile, from: KeptFrom) {
 }
 
 /// A time within a history, or before it.
-fn moment(all: &History, share: u64) -> At {
+pub(crate) fn moment(all: &History, share: u64) -> At {
     let place = usize::try_from(share).unwrap() * all.audit.len() / 100;
     all.audit.get(place).map_or(At::from_ms(0), |record| content(record).at)
 }
@@ -100,7 +101,7 @@ fn root(leaves: &BTreeMap<u64, AuditRecord>, gone: &BTreeMap<u64, Gone>, first: 
 }
 
 /// The root of the audit tree, calculated from the data on disk.
-async fn root_of(state: &StateFile, size: u64) -> TreeHash {
+pub(crate) async fn root_of(state: &StateFile, size: u64) -> TreeHash {
     let leaves = state.audit(0..u64::MAX, usize::MAX).await.unwrap();
     let gone = state.audit_gone(0..u64::MAX, usize::MAX).await.unwrap();
     let leaves = leaves.into_iter().map(|record| (record.index, record)).collect();
@@ -132,7 +133,7 @@ fn topics() -> Vec<Vec<Topic>> {
 }
 
 /// Every way to read a history returns exactly what remains.
-async fn check(state: &StateFile, left: &History, range: std::ops::Range<u64>, limit: usize) {
+pub(crate) async fn check(state: &StateFile, left: &History, range: std::ops::Range<u64>, limit: usize) {
     assert_eq!(history_of(state).await, *left);
     let within = |records: &[AuditRecord]| -> Vec<AuditRecord> {
         records
@@ -453,4 +454,39 @@ async fn lives(seed: u64) -> u64 {
 fn a_power_failure_during_a_deletion_loses_no_other_history() {
     let lost: u64 = (0..60).map(|seed| simulate(lives(seed))).sum();
     assert!(lost > 200, "the cuts cost {lost} sectors, too few to prove anything");
+}
+
+#[test]
+fn every_size_that_ends_in_a_kept_record_stays_provable() {
+    simulate(async {
+        let chance = Chance::new(5);
+        let (state, mut business) = (open(&chance.disk()).await, Business::found(&chance));
+        // More than one block of remembered hashes.
+        while business.ledger.audit_size() < 4_500 {
+            business.work_and_save(200, &state).await;
+        }
+        let newest = (business.ledger.audit_size(), business.ledger.audit_root());
+        assert_eq!(state.audit_hash(0..newest.0).await.unwrap(), Some(newest.1));
+        assert_eq!(state.audit_hash(0..newest.0 + 1).await.unwrap(), None);
+        let from = KeptFrom {
+            sessions: moment(&business.history, 80),
+            ..KeptFrom::default()
+        };
+        drop_all(&mut business, &state, from).await;
+        let (mut tree, mut unprovable) = (Frontier::default(), 0);
+        for record in &business.history.audit[..4_500] {
+            tree.append(&record.leaf);
+            if record.index % 97 != 0 {
+                continue;
+            }
+            if let Some(proof) = state.audit_consistency(tree.size(), newest.0).await.unwrap() {
+                assert!(is_consistent((tree.size(), tree.root()), newest, &proof));
+                assert_eq!(state.audit_hash(0..tree.size()).await.unwrap(), Some(tree.root()));
+            } else {
+                assert!(state.audit(record.index..tree.size(), 1).await.unwrap().is_empty());
+                unprovable += 1;
+            }
+        }
+        assert!(unprovable > 0);
+    });
 }

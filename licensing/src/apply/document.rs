@@ -1,0 +1,78 @@
+//! Writing documents.
+
+use std::collections::BTreeSet;
+
+use crate::apply::{check_version, not_allowed, not_found, validate};
+use crate::audit::AuditEvent;
+use crate::command::{Actor, Command, LicenseAction, LicenseChange, WriteDocuments};
+use crate::document::{BODY_BYTES_MAX, Document, WRITES_MAX};
+use crate::ledger::Ledger;
+use crate::outcome::{Kind, Outcome, Rejection};
+
+impl Ledger {
+    pub(super) fn write_documents(&mut self, actor: Actor, command: &WriteDocuments) -> Result<Outcome, Rejection> {
+        self.check_upgraded()?;
+        check_bounds(command)?;
+        let revision = |key| self.documents.get(key).map(|document| document.revision);
+        if command
+            .writes
+            .iter()
+            .any(|write| revision(write.key) != write.if_revision)
+        {
+            return Err(Rejection::DocumentChanged);
+        }
+        // The license comes first, because nothing after it can be rejected.
+        if let Some(change) = command.license.clone() {
+            let command = self.command_for(change)?;
+            self.run(actor, &command)?;
+            self.record(actor, AuditEvent::Changed { command });
+        }
+        for write in &command.writes {
+            let (key, revision) = (write.key, self.meta.seq);
+            match write.body.clone() {
+                Some(body) => self.documents.put(Document { key, revision, body }),
+                None => drop(self.documents.remove(key)),
+            }
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn command_for(&self, change: LicenseChange) -> Result<Command, Rejection> {
+        Ok(match change {
+            LicenseChange::Create(create) => Command::CreateLicense(create),
+            LicenseChange::Update(update) => Command::UpdateLicense(update),
+            LicenseChange::Act {
+                license,
+                if_version,
+                action,
+            } => {
+                let version = self.license(license).ok_or(not_found(Kind::License))?.version;
+                check_version(Kind::License, Some(if_version), version)?;
+                match action {
+                    LicenseAction::Suspend(reason) => Command::SuspendLicense { license, reason },
+                    LicenseAction::Reinstate => Command::ReinstateLicense { license },
+                    LicenseAction::Revoke(reason) => Command::RevokeLicense { license, reason },
+                    LicenseAction::Extend(expires_at) => Command::ExtendLicense { license, expires_at },
+                }
+            }
+        })
+    }
+}
+
+fn check_bounds(WriteDocuments { writes, note, .. }: &WriteDocuments) -> Result<(), Rejection> {
+    let bytes: usize = writes
+        .iter()
+        .filter_map(|write| write.body.as_deref())
+        .map(str::len)
+        .sum();
+    if writes.len() > WRITES_MAX || bytes > BODY_BYTES_MAX {
+        return Err(not_allowed(&format!(
+            "a change can have at most {WRITES_MAX} documents and {BODY_BYTES_MAX} bytes"
+        )));
+    }
+    if writes.iter().map(|write| write.key).collect::<BTreeSet<_>>().len() < writes.len() {
+        return Err(not_allowed("a change can write each document only once"));
+    }
+    let mut texts = note.iter().flat_map(|note| note.subject.iter().chain([&note.action]));
+    texts.try_for_each(|text| validate::reason(text))
+}

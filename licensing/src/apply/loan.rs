@@ -1,0 +1,182 @@
+//! Borrowing a seat, returning it and writing it off.
+
+use std::sync::Arc;
+
+use crate::apply::acquire::{Claim, grant};
+use crate::apply::deadlines::Until;
+use crate::apply::usable::check_usable;
+use crate::apply::{not_allowed, not_found, validate};
+use crate::audit::AuditEvent;
+use crate::catalogue::HolderPolicy;
+use crate::command::{Acquire, Actor, Command};
+use crate::id::{HolderKey, LicenseId, SessionNo};
+use crate::ledger::{Ledger, SessionState};
+use crate::loan::{Borrow, Loan, days_max};
+use crate::outcome::{Grant, Kind, Outcome, Rejection};
+use crate::session::{EndCause, Session};
+use crate::state::Terms;
+use crate::time::{At, Span};
+
+/// Each extension is a loan, and all of them stay until their dates.
+const LOANS_PER_SEAT_MAX: usize = 8;
+
+impl Ledger {
+    /// Lends a seat, or returns the loan that the same request of the machine got before.
+    pub(super) fn borrow_seat(&mut self, actor: Actor, borrow: &Borrow) -> Result<Outcome, Rejection> {
+        self.check_upgraded()?;
+        self.license(borrow.license).ok_or(not_found(Kind::License))?;
+        validate::client(borrow.client.as_deref())?;
+        self.settle(borrow.license);
+        let terms = self.catalogue.known_terms(borrow.license);
+        check_usable(terms, self.meta.at)?;
+        match self.sessions.by_hash(&borrow.session, self.meta.session_time) {
+            Some(SessionState::Live(session)) => return self.lend_again(terms, session, borrow).map(Outcome::Granted),
+            Some(SessionState::Ended(ended)) => return Err(self.why_ended(ended)),
+            None => {}
+        }
+        check_end(terms, borrow.until, self.meta.at)?;
+        let claim = Claim {
+            holder: self.borrower(terms, borrow)?,
+            replaced: None,
+        };
+        self.check_other_loans(borrow, claim.holder)?;
+        self.check_room(
+            terms,
+            claim,
+            self.sessions.of_holder(borrow.license, claim.holder).len(),
+        )?;
+        Ok(Outcome::Granted(self.lend(actor, borrow, claim)))
+    }
+
+    /// A token does not name a user, so the machine is the holder. Named seats are the exception: all of them may be
+    /// assigned, and a machine must not take one from its user.
+    fn borrower(&self, terms: Terms<'_>, borrow: &Borrow) -> Result<HolderKey, Rejection> {
+        if terms.plan.terms.holder != HolderPolicy::NamedUser {
+            return Ok(borrow.by_fingerprint);
+        }
+        let assigned = borrow
+            .by_address
+            .filter(|holder| self.assignment(borrow.license, *holder).is_some());
+        assigned.ok_or_else(|| {
+            validate::invalid(
+                "email",
+                "give an address to which a seat of this license is assigned".into(),
+            )
+        })
+    }
+
+    /// The borrowed sessions of a holder.
+    pub(super) fn borrowed_by(&self, license: LicenseId, holder: HolderKey) -> impl Iterator<Item = &Session> {
+        let loans = self
+            .sessions
+            .of_holder(license, holder)
+            .iter()
+            .filter_map(|no| self.loan(*no));
+        loans.filter_map(|loan| self.session(loan.session))
+    }
+
+    /// Anybody at the machine can use a loan, so even a named seat is lent to one machine only.
+    fn check_other_loans(&self, borrow: &Borrow, holder: HolderKey) -> Result<(), Rejection> {
+        let others = || self.borrowed_by(borrow.license, holder);
+        if others().any(|other| other.fingerprint != borrow.fingerprint) {
+            return Err(not_allowed("another machine has borrowed this seat; return it first"));
+        }
+        if others().count() >= LOANS_PER_SEAT_MAX {
+            return Err(not_allowed(&format!(
+                "the machine has {LOANS_PER_SEAT_MAX} loans, which is the maximum; return them first"
+            )));
+        }
+        Ok(())
+    }
+
+    fn lend(&mut self, actor: Actor, borrow: &Borrow, claim: Claim) -> Box<Grant> {
+        let ask = Acquire {
+            license: borrow.license,
+            session: borrow.session,
+            by_fingerprint: borrow.by_fingerprint,
+            by_instance: None,
+            fingerprint: borrow.fingerprint,
+            replaces: None,
+            client: borrow.client.clone(),
+        };
+        let until = Until::of_loan(borrow.until, self.meta.at, self.meta.session_time);
+        let grant = self.take_seat(actor, &ask, claim, Some(until));
+        self.sessions.loans.add(Loan {
+            session: grant.session,
+            license: borrow.license,
+            by: actor,
+        });
+        // Changes are kept forever, and host names only as long as the history of sessions.
+        let command = Command::Borrow(Box::new(Borrow {
+            client: None,
+            ..borrow.clone()
+        }));
+        self.record(actor, AuditEvent::Changed { command });
+        grant
+    }
+
+    /// The grant of an existing loan, with its original end.
+    fn lend_again(&self, terms: Terms<'_>, session: &Session, borrow: &Borrow) -> Result<Box<Grant>, Rejection> {
+        let is_same = (session.license, session.fingerprint) == (borrow.license, borrow.fingerprint);
+        if !is_same || self.loan(session.no).is_none() {
+            return Err(Rejection::RequestIdReused);
+        }
+        let (token, grace, deadline) = (session.grace_until, session.grace_until, session.deadline);
+        check_end(terms, token, self.meta.at)?;
+        Ok(grant(
+            session,
+            terms,
+            Until { token, grace, deadline },
+            self.sessions.seats(session.license),
+        ))
+    }
+
+    /// Ends a loan early. Ending it again changes nothing and is not an error.
+    pub(super) fn end_loan(
+        &mut self,
+        actor: Actor,
+        no: SessionNo,
+        written_off: Option<&Arc<str>>,
+    ) -> Result<Outcome, Rejection> {
+        validate::optional(written_off, |reason| validate::reason(reason))?;
+        if self.session(no).is_none() {
+            return Ok(Outcome::Released { by_this: false });
+        }
+        self.loan(no).ok_or_else(|| not_allowed("the seat is not borrowed"))?;
+        let cause = written_off
+            .cloned()
+            .map_or(EndCause::Released, |reason| EndCause::Revoked { reason });
+        self.end_session(actor, no, cause);
+        Ok(Outcome::Released { by_this: true })
+    }
+
+    /// Rejects a command that would end a borrowed session or move its deadline.
+    pub(super) fn check_not_borrowed(&self, no: SessionNo) -> Result<(), Rejection> {
+        match self.loan(no) {
+            Some(_) => Err(not_allowed("the seat is borrowed; return it or write it off")),
+            None => Ok(()),
+        }
+    }
+}
+
+fn check_end(terms: Terms<'_>, until: At, at: At) -> Result<(), Rejection> {
+    let days = days_max(terms.entitlements);
+    if days == 0 {
+        return Err(not_allowed("the license does not allow borrowing"));
+    }
+    validate::future("until", until, at)?;
+    if until.since(at) > Span::from_secs(days * 86_400) {
+        let unit = if days == 1 { "day" } else { "days" };
+        return Err(validate::invalid(
+            "until",
+            format!("give a date at most {days} {unit} from now"),
+        ));
+    }
+    if terms.license.expires_at.is_some_and(|end| until > end) {
+        return Err(validate::invalid(
+            "until",
+            "give a date that is not after the license's end".into(),
+        ));
+    }
+    Ok(())
+}

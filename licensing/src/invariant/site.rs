@@ -1,0 +1,74 @@
+//! The invariant of sites.
+
+use crate::catalogue::{License, LicenseStatus};
+use crate::id::LicenseId;
+use crate::invariant::broken::{Verdict, require};
+use crate::ledger::Ledger;
+use crate::outcome::Rejection;
+
+/// WithinGrant: at a site, every license that is active or holds a seat is a pool of an allotment, with its plan and
+/// entitlements and no later end. The pools together neither have nor use more seats than the allotment.
+pub fn within_grant(ledger: &Ledger) -> Verdict {
+    let Some(site) = ledger.site() else { return Ok(()) };
+    let is_revoked = |license: &License| matches!(license.status, LicenseStatus::Revoked { .. });
+    for license in ledger.licenses(None) {
+        let holds = match site.allotment_of(license.id) {
+            None => license.status != LicenseStatus::Active && ledger.seats_in_use(license.id) == 0,
+            Some(_) if is_revoked(license) => true,
+            Some(allotment) => {
+                license.plan == allotment.plan
+                    && license.entitlements.is_empty()
+                    && license.expires_at.is_some_and(|end| end <= allotment.ends_at)
+            }
+        };
+        require("WithinGrant", holds, || format!("{license:?} is not covered"))?;
+    }
+    for allotment in &site.allotments {
+        let (mut offered, mut in_use) = (0, 0);
+        for license in ledger
+            .licenses(None)
+            .filter(|license| allotment.pools.contains(&license.id))
+        {
+            let standing = ledger.seats_of(license).filter(|_| !is_revoked(license));
+            offered += standing.map_or(0, |seats| u64::from(seats.limit));
+            in_use += u64::from(ledger.seats_in_use(license.id));
+        }
+        require("WithinGrant", offered.max(in_use) <= u64::from(allotment.limit), || {
+            format!("the pools have {offered} and use {in_use} seats of {allotment:?}")
+        })?;
+    }
+    Ok(())
+}
+
+/// Whether a refusal is true for all pools of an allotment together.
+pub(super) fn is_true_of_allotment(ledger: &Ledger, pool: LicenseId, rejection: &Rejection) -> bool {
+    let Some(allotment) = ledger.site().and_then(|site| site.allotment_of(pool)) else {
+        return false;
+    };
+    let held = allotment.sum(|pool| ledger.seats_in_use(pool));
+    match *rejection {
+        Rejection::SeatLimitReached { limit, in_use, .. } => {
+            (limit, in_use) == (allotment.limit, held) && held >= limit
+        }
+        Rejection::GhostLimitReached {
+            limit, in_use, ghosts, ..
+        } => {
+            in_use == held
+                && ghosts <= allotment.sum(|pool| ledger.ghosts.count(pool))
+                && (allotment.limit..=held + ghosts).contains(&limit)
+        }
+        _ => false,
+    }
+}
+
+/// How often products, plans and licenses were created or changed.
+pub(super) fn catalogue_changes(ledger: &Ledger) -> usize {
+    let products = ledger.products(None).map(|product| product.version);
+    let plans = ledger.plans(None).map(|plan| plan.version);
+    let licenses = ledger.licenses(None).map(|license| license.version);
+    products
+        .chain(plans)
+        .chain(licenses)
+        .map(|version| version as usize)
+        .sum()
+}

@@ -1,0 +1,76 @@
+//! The invariants of extra seats and key changes.
+
+use crate::command::Command;
+use crate::id::LicenseId;
+use crate::invariant::broken::{Verdict, require};
+use crate::invariant::step::Step;
+use crate::ledger::Ledger;
+use crate::outcome::Outcome;
+use crate::temporary::OldKey;
+use crate::time::At;
+
+/// The seats that may be granted or assigned now, without overage. Extra seats count only before their end.
+pub(super) fn seats_now(ledger: &Ledger, id: LicenseId) -> u32 {
+    let license = ledger.license(id);
+    let regular = license.and_then(|license| license.seats.or(Some(ledger.plan(license.plan)?.terms.seats)));
+    let extra = ledger.extra_seats(id).filter(|extra| extra.until > ledger.at());
+    regular
+        .unwrap_or(0)
+        .saturating_add(extra.map_or(0, |extra| extra.seats))
+}
+
+/// The command of a step, if it changed a row.
+fn accepted(step: Step<'_>) -> Option<&Command> {
+    let is_accepted = matches!(step.applied.outcome, Outcome::Changed { .. }) && !step.is_remembered();
+    is_accepted.then_some(&step.proposal.command)
+}
+
+/// The dates of the extra seats and previous keys that ended in a step, although its command did not ask for it.
+pub(super) fn ended_by_themselves(step: Step<'_>) -> Vec<At> {
+    let (seats_of, key_of) = match accepted(step) {
+        Some(Command::EndExtraSeats { license }) => (Some(*license), None),
+        Some(Command::EndPreviousKey { license }) => (None, Some(*license)),
+        Some(Command::ReplaceKey(replace)) => (None, Some(replace.license)),
+        Some(Command::UpdateLicense(update)) if update.key.is_some() => (None, Some(update.id)),
+        Some(Command::InstallGrant(_)) => return Vec::new(),
+        _ => (None, None),
+    };
+    let after = &step.after.catalogue.temporary;
+    let seats = step.before.extra_seats.iter();
+    let seats = seats.filter(|row| !after.seats.contains(row.license) && seats_of != Some(row.license));
+    let keys = step.before.previous_keys.iter();
+    let keys = keys.filter(|row| !after.keys.contains(row.license) && key_of != Some(row.license));
+    seats.map(|row| row.until).chain(keys.map(|row| row.until)).collect()
+}
+
+/// EndsOnItsDate: extra seats and previous keys do not end by themselves before their date, and no key works after it.
+pub fn ends_on_its_date(step: Step<'_>) -> Verdict {
+    let at = step.after.at();
+    for until in ended_by_themselves(step) {
+        require("EndsOnItsDate", until <= at, || {
+            format!("ended at {at:?}, before {until:?}")
+        })?;
+    }
+    for previous in step.after.catalogue.temporary.keys.iter() {
+        let found = step.after.license_by_key(&previous.key).map(|license| license.id);
+        let expected = (previous.until > at).then_some(previous.license);
+        require("EndsOnItsDate", found == expected, || {
+            format!("a key until {:?} finds {found:?} at {at:?}", previous.until)
+        })?;
+    }
+    Ok(())
+}
+
+/// LeakIsClosed: after a key was replaced together with its sessions, the license has only loans and no other key.
+pub fn leak_is_closed(step: Step<'_>) -> Verdict {
+    let license = match accepted(step) {
+        Some(Command::ReplaceKey(replace)) if replace.old == OldKey::EndsWithSessions => replace.license,
+        _ => return Ok(()),
+    };
+    let mut sessions = step.after.sessions_of(license, None);
+    let holds =
+        sessions.all(|session| step.after.loan(session.no).is_some()) && step.after.previous_key(license).is_none();
+    require("LeakIsClosed", holds, || {
+        format!("{license} has a session or a previous key")
+    })
+}

@@ -1,0 +1,6 @@
+//! Documents, which need no index.
+
+use crate::document::{Document, DocumentKey};
+use crate::state::rows::record;
+
+record!(Document by key: DocumentKey);

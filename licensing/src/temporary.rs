@@ -1,0 +1,62 @@
+//! What a license has only until a date: extra seats, and its previous key.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::id::{LicenseId, SecretHash};
+use crate::time::At;
+
+/// The cluster version that introduced the rows and commands of this module.
+pub const SINCE: u32 = 2;
+
+/// The reason that clients read when their session is ended together with a key.
+pub const KEY_REPLACED: &str = "the license key was replaced; ask for the new one";
+
+/// Seats that a license has in addition to its own or its plan's.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExtraSeats {
+    /// The license.
+    pub license: LicenseId,
+    /// Their number.
+    pub seats: u32,
+    /// When they end.
+    pub until: At,
+}
+
+/// A key that was replaced and still works. A license has at most one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PreviousKey {
+    /// The license.
+    pub license: LicenseId,
+    /// The keyed hash of the key; unique among current and previous keys.
+    pub key: SecretHash,
+    /// The last characters of the key.
+    pub key_hint: Arc<str>,
+    /// When it stops working.
+    pub until: At,
+}
+
+/// Give a license a new key.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReplaceKey {
+    /// The license.
+    pub license: LicenseId,
+    /// The version that the caller read; the command is rejected if it has changed.
+    pub if_version: Option<u32>,
+    /// The keyed hash of the new key.
+    pub key: SecretHash,
+    /// The last characters of the new key.
+    pub key_hint: Arc<str>,
+    /// What happens to the old key.
+    pub old: OldKey,
+}
+
+/// What happens to a key that is replaced.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OldKey {
+    /// It keeps working until this time.
+    WorksUntil(At),
+    /// It stops working, and all sessions of the license end, except borrowed ones.
+    EndsWithSessions,
+}

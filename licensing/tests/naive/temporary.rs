@@ -1,0 +1,69 @@
+//! Extra seats and key changes in the model.
+
+use licensing::command::Command;
+use licensing::id::LicenseId;
+use licensing::outcome::{Outcome, Rejection};
+use licensing::session::EndCause;
+use licensing::temporary::{KEY_REPLACED, OldKey};
+
+use super::{Model, ModelLicense};
+
+impl Model {
+    /// The seats of a license without overage.
+    pub(super) fn seats(&self, id: LicenseId) -> u32 {
+        let license = self.license(id);
+        license.seats.unwrap_or(self.terms(id).seats) + license.extra.map_or(0, |(seats, _)| seats)
+    }
+
+    pub(super) fn temporary(&mut self, command: &Command) -> Result<Outcome, Rejection> {
+        match command {
+            Command::SetExtraSeats { extra, .. } => self.change(extra.license, |license| {
+                license.extra = Some((extra.seats, extra.until));
+                Ok(())
+            }),
+            Command::ReplaceKey(replace) => {
+                let outcome = self.change(replace.license, |license| {
+                    license.previous_key = match replace.old {
+                        OldKey::WorksUntil(until) => Some((license.key, until)),
+                        OldKey::EndsWithSessions => None,
+                    };
+                    license.key = replace.key;
+                    Ok(())
+                })?;
+                if replace.old == OldKey::EndsWithSessions {
+                    while let Some(no) = self.live(replace.license).first().map(|session| session.no) {
+                        let reason = KEY_REPLACED.into();
+                        self.end(no, EndCause::Revoked { reason });
+                    }
+                }
+                Ok(outcome)
+            }
+            Command::EndExtraSeats { license } => self.take(*license, "extra seats", |license| license.extra.take()),
+            Command::EndPreviousKey { license } => self.take(*license, "previous key that still works", |license| {
+                license.previous_key.take()
+            }),
+            other => panic!("the model does not know {other:?}"),
+        }
+    }
+
+    pub(super) fn end_temporary(&mut self, id: LicenseId) {
+        let license = self.licenses.iter_mut().find(|license| license.id == id).unwrap();
+        license.version += u32::from(license.extra.take_if(|(_, until)| *until <= self.at).is_some());
+        license.version += u32::from(license.previous_key.take_if(|(_, until)| *until <= self.at).is_some());
+    }
+
+    fn take<T>(
+        &mut self,
+        id: LicenseId,
+        what: &str,
+        take: fn(&mut ModelLicense) -> Option<T>,
+    ) -> Result<Outcome, Rejection> {
+        let license = self.licenses.iter_mut().find(|license| license.id == id).unwrap();
+        let problem = format!("the license has no {what}").into();
+        take(license).ok_or(Rejection::NotAllowed { problem })?;
+        license.version += 1;
+        Ok(Outcome::Changed {
+            version: license.version,
+        })
+    }
+}

@@ -1,0 +1,326 @@
+//! No sequence of commands takes a site beyond its grant.
+
+#![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+mod random;
+
+use licensing::catalogue::{Entitlement, Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
+use licensing::command::{
+    Command, CreateLicense, Entry, LicenseAction, LicenseChange, Proposal, UpdateLicense, WriteDocuments,
+};
+use licensing::id::{PlanId, ProductId, SecretHash};
+use licensing::invariant::{Before, Step, check_ledger, check_step};
+use licensing::ledger::Ledger;
+use licensing::outcome::{Outcome, Rejection};
+use licensing::site::{GrantedTerms, InstallGrant, Named};
+use licensing::temporary::ExtraSeats;
+use licensing::time::{At, Span};
+use proptest::prelude::*;
+use random::{Caller, Change, Event, START, Vouched, customer_id, license_id, plan_code, plan_id};
+
+const DAY: Span = Span::from_secs(86_400);
+
+struct World {
+    ledger: Ledger,
+    caller: Caller,
+    /// The last accepted grant. The checks use it, so that they do not depend on what the ledger made of it.
+    grant: Option<InstallGrant>,
+}
+
+impl World {
+    /// A cluster that already has licenses: 0 and 2 of plan 0, and 1 of plan 1.
+    fn new(terms: [PlanTerms; 2]) -> Self {
+        let mut world = Self {
+            ledger: Ledger::new(),
+            caller: Caller::new(),
+            grant: None,
+        };
+        for command in random::catalogue(terms) {
+            world.command(command);
+        }
+        world.command(Command::RaiseClusterVersion { version: 2 });
+        world.event(Event::TimePasses { ms: 5_000 });
+        world
+    }
+
+    fn command(&mut self, command: Command) -> Outcome {
+        self.apply(self.caller.now, &Proposal::by_system(command))
+    }
+
+    fn event(&mut self, event: Event) -> Option<Outcome> {
+        let proposals = self.caller.proposals(event);
+        proposals
+            .iter()
+            .take(30)
+            .fold(None, |_, (at, proposal)| Some(self.apply(*at, proposal)))
+    }
+
+    fn acquire(&mut self, license: u8, holder: u8) -> Option<Rejection> {
+        let (instance, request, replaces, vouched) = (None, None, None, Vouched::Nothing);
+        match self.event(Event::Acquire {
+            license,
+            holder,
+            instance,
+            request,
+            replaces,
+            in_time: true,
+            vouched,
+        }) {
+            Some(Outcome::Rejected(rejection)) => Some(rejection),
+            _ => None,
+        }
+    }
+
+    fn resize(&mut self, license: u8, seats: u32) -> bool {
+        let event = Event::ChangeLicense {
+            license,
+            seats: Change::Becomes(seats),
+            plan: None,
+        };
+        matches!(self.event(event), Some(Outcome::Changed { .. }))
+    }
+
+    /// The seats of the first three licenses, and those in use.
+    fn seats(&self) -> [(u32, u32); 3] {
+        [0, 1, 2]
+            .map(|number| self.ledger.seats(license_id(number)).unwrap())
+            .map(|seats| (seats.limit, seats.in_use))
+    }
+
+    fn apply(&mut self, at: At, proposal: &Proposal) -> Outcome {
+        let (before, entry) = (&Before::of(&self.ledger), Entry::at(at, vec![proposal.clone()]));
+        let applied = self.ledger.apply(&entry).pop().unwrap();
+        let (after, session_time) = (&self.ledger, entry.session_time);
+        check_step(Step {
+            before,
+            at,
+            session_time,
+            proposal,
+            applied: &applied,
+            after,
+        })
+        .unwrap();
+        check_ledger(after).unwrap();
+        self.caller.hear(&applied);
+        if let Command::InstallGrant(grant) = &proposal.command {
+            let is_newer = self.grant.as_ref().is_none_or(|old| old.serial < grant.serial);
+            assert_eq!(matches!(applied.outcome, Outcome::Changed { .. }), is_newer);
+            self.grant = is_newer.then(|| grant.clone()).or(self.grant.take());
+        }
+        self.check_allotments();
+        applied.outcome
+    }
+
+    fn check_allotments(&self) {
+        let Some(grant) = &self.grant else { return };
+        let allotments = &self.ledger.site().unwrap().allotments;
+        assert_eq!(allotments.len(), grant.licenses.len());
+        for (allotment, granted) in allotments.iter().zip(&grant.licenses) {
+            let (plan, terms) = (self.ledger.plan(allotment.plan).unwrap(), granted.terms.clone());
+            assert_eq!(
+                (allotment.limit, allotment.ends_at),
+                (terms.seats + terms.overage_max, granted.ends_at)
+            );
+            assert_eq!(
+                (&plan.code, &plan.terms),
+                (
+                    &granted.plan.code,
+                    &PlanTerms {
+                        overage_max: 0,
+                        ..terms
+                    }
+                )
+            );
+        }
+    }
+}
+
+/// A grant of these plans. The vendor's licenses are numbered in order, so a renewal can move one to another plan.
+fn grant(serial: u8, plans: impl IntoIterator<Item = (u8, PlanTerms)>, life: Span) -> Command {
+    let granted = |(place, (plan, terms))| {
+        let id = (u128::from(serial) << 8 | u128::from(plan)).to_be_bytes();
+        GrantedTerms {
+            id: license_id(place),
+            product: Named {
+                new_id: ProductId::from_bytes(id),
+                code: random::PRODUCT.into(),
+                name: "P".into(),
+            },
+            key_prefix: "KEY".into(),
+            plan: Named {
+                new_id: PlanId::from_bytes(id),
+                code: plan_code(plan),
+                name: "Plan".into(),
+            },
+            terms,
+            ends_at: START.after(life),
+        }
+    };
+    Command::InstallGrant(InstallGrant {
+        serial: serial.into(),
+        file: "file".into(),
+        licenses: (100_u8..).zip(plans).map(granted).collect(),
+    })
+}
+
+fn any_grant() -> impl Strategy<Value = Command> {
+    let plans = prop::collection::btree_map(0_u8..3, random::terms(), 1..4);
+    (1_u8..20, plans, 1_u64..2_000).prop_map(|(serial, plans, life)| grant(serial, plans, Span::from_secs(life)))
+}
+
+/// The ways to get more that [`Event`] lacks, directly and together with documents.
+fn any_change() -> impl Strategy<Value = Command> {
+    let values = (
+        prop::option::of(0_u32..4),
+        prop::option::of(1_u64..2_000),
+        prop::bool::weighted(0.2),
+    );
+    (0_u8..7, 0_u8..6, 0_u8..2, values, 1_u32..4).prop_map(|(way, number, plan, (seats, end, gpu), if_version)| {
+        let (license, plan) = (license_id(number), plan_id(plan));
+        let expires_at = end.map(|seconds| START.after(Span::from_secs(seconds)));
+        let entitlements: Entitlements = gpu.then(|| ("gpu".into(), Entitlement::Granted)).into_iter().collect();
+        let update = UpdateLicense {
+            id: license,
+            if_version: None,
+            plan: Some(plan),
+            seats: Some(seats),
+            entitlements: Some(entitlements.clone()),
+            key: None,
+        };
+        let (key, key_hint) = (SecretHash::from_bytes([number; 32]), "HINT".into());
+        let create = CreateLicense {
+            id: license,
+            plan,
+            customer: customer_id(),
+            key,
+            key_hint,
+            seats,
+            starts_at: None,
+            expires_at,
+            entitlements,
+        };
+        let written = |change| {
+            Command::WriteDocuments(Box::new(WriteDocuments {
+                license: Some(change),
+                ..WriteDocuments::default()
+            }))
+        };
+        let act = |action| {
+            written(LicenseChange::Act {
+                license,
+                if_version,
+                action,
+            })
+        };
+        match way {
+            0 => Command::CreateLicense(create),
+            1 => Command::UpdateLicense(update),
+            2 => written(LicenseChange::Create(create)),
+            3 => written(LicenseChange::Update(update)),
+            4 => act(LicenseAction::Extend(expires_at)),
+            5 => act(LicenseAction::Reinstate),
+            _ => Command::SetExtraSeats {
+                extra: ExtraSeats {
+                    license,
+                    seats: 2,
+                    until: START.after(DAY),
+                },
+                if_version: None,
+            },
+        }
+    })
+}
+
+proptest! {
+    #![proptest_config(random::config(128))]
+
+    #[test]
+    fn no_command_exceeds_the_grant(
+        terms in [random::terms(), random::terms()],
+        steps in prop::collection::vec(
+            (random::event(), prop::option::weighted(0.3, any_change()), prop::option::weighted(0.06, any_grant())),
+            40..120,
+        ),
+    ) {
+        let mut world = World::new(terms);
+        for (event, change, grant) in steps {
+            world.event(event);
+            for command in change.into_iter().chain(grant) {
+                world.command(command);
+            }
+        }
+    }
+}
+
+fn seats(seats: u32) -> PlanTerms {
+    PlanTerms {
+        seats,
+        overage_max: 0,
+        ttl: Span::from_secs(10),
+        heartbeat: Span::from_secs(1),
+        offline: OfflineMode::Lenient,
+        grace: Span::from_secs(600),
+        ghosts_max: Some(1),
+        sessions_per_holder_max: 1,
+        holder: HolderPolicy::Fingerprint,
+        entitlements: Entitlements::new(),
+    }
+}
+
+#[test]
+fn a_grant_with_fewer_seats_shrinks_the_pools_and_ends_the_newest_sessions() {
+    let mut world = World::new([seats(2), seats(2)]);
+    assert!(world.resize(0, 4) && world.resize(2, 2));
+    for (license, holder) in [(0, 0), (2, 0), (0, 1), (2, 1), (1, 0)] {
+        assert_eq!(world.acquire(license, holder), None);
+    }
+    world.command(grant(1, [(0, seats(3))], DAY));
+    assert_eq!(world.seats(), [(2, 2), (2, 0), (1, 1)]);
+    assert!(matches!(world.acquire(1, 0), Some(Rejection::LicenseSuspended { .. })));
+}
+
+#[test]
+fn a_renewal_extends_the_pools_and_moves_them_to_the_new_plan() {
+    let mut world = World::new([seats(2), seats(2)]);
+    world.command(grant(1, [(0, seats(4))], Span::from_secs(60)));
+    world.command(grant(2, [(1, seats(9))], DAY));
+    for pool in world.ledger.licenses(None) {
+        assert_eq!((pool.plan, pool.expires_at), (plan_id(1), Some(START.after(DAY))));
+        assert_eq!(pool.status, LicenseStatus::Active);
+    }
+}
+
+#[test]
+fn seats_that_move_to_another_pool_are_not_used_twice() {
+    let mut world = World::new([seats(2), seats(2)]);
+    world.command(grant(1, [(0, seats(2))], DAY));
+    assert!(!world.resize(0, 2) && world.resize(2, 0) && world.resize(0, 2));
+    assert_eq!([world.acquire(0, 0), world.acquire(0, 1)], [None, None]);
+    assert!(world.resize(0, 0) && world.resize(2, 2));
+    assert!(matches!(
+        world.acquire(2, 2),
+        Some(Rejection::SeatLimitReached { in_use: 2, .. })
+    ));
+
+    world.event(Event::Ticks { count: 6, ms: 2_000 });
+    assert_eq!(world.acquire(2, 2), None);
+    assert!(matches!(
+        world.acquire(2, 3),
+        Some(Rejection::GhostLimitReached { ghosts: 2, .. })
+    ));
+}
+
+#[test]
+fn a_renewal_does_not_free_the_seats_of_a_revoked_pool() {
+    let mut world = World::new([seats(2), seats(2)]);
+    world.command(grant(1, [(0, seats(2))], DAY));
+    assert_eq!(world.acquire(2, 0), None);
+    world.event(Event::RevokeLicense(2));
+    assert!(world.resize(0, 2));
+    world.command(grant(2, [(0, seats(2))], DAY));
+    assert_eq!(world.acquire(0, 1), None);
+    assert!(matches!(
+        world.acquire(0, 2),
+        Some(Rejection::SeatLimitReached { in_use: 2, .. })
+    ));
+}

@@ -1,0 +1,121 @@
+//! A license in a grant, with everything that the site needs to create its product and plan.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use super::claims::{number, text, time};
+use crate::json::{Json, JsonError, Members};
+use crate::name::{LicenseId, PlanCode, ProductCode};
+use crate::session::{EntitlementValue, OfflineMode, read_entitlements, read_offline_mode};
+use crate::time::UnixSeconds;
+
+/// A license in a grant. Its limits apply to all pools together.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct GrantedLicense {
+    /// The vendor's id, which stays the same in renewals.
+    pub id: LicenseId,
+    /// The product's code.
+    pub product: ProductCode,
+    /// The product's display name.
+    pub product_name: String,
+    /// The prefix of license keys.
+    pub key_prefix: String,
+    /// The plan's code.
+    pub plan: PlanCode,
+    /// The plan's display name.
+    pub plan_name: String,
+    /// The seats that were bought.
+    pub seats: u32,
+    /// The seats that may be used beyond those.
+    pub overage: u32,
+    /// `exp`: when the license ends.
+    #[serde(rename = "exp")]
+    pub expires_at: UnixSeconds,
+    /// How long a session lasts without a heartbeat.
+    pub ttl_ms: u64,
+    /// The interval between heartbeats.
+    pub heartbeat_ms: u64,
+    /// `off`: what happens while a client has no contact.
+    #[serde(rename = "off")]
+    pub offline: OfflineMode,
+    /// How long a client may continue without contact.
+    pub grace_ms: u64,
+    /// How many clients may be in their grace period beyond the seats; `None` is any number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ghosts_max: Option<u32>,
+    /// The maximum number of sessions on one seat.
+    pub sessions_per_holder: u32,
+    /// What a seat is counted for.
+    pub holder: Holder,
+    /// `ent`: the entitlements.
+    #[serde(rename = "ent")]
+    pub entitlements: BTreeMap<String, EntitlementValue>,
+}
+
+/// What a seat is counted for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Holder {
+    /// A machine.
+    Fingerprint,
+    /// An instance on a machine.
+    FingerprintAndInstance,
+    /// A user.
+    User,
+    /// A user on a machine.
+    UserAndFingerprint,
+    /// A user with a named seat.
+    NamedUser,
+}
+
+impl Holder {
+    fn read(value: Json) -> Option<Self> {
+        match value.text()?.as_str() {
+            "fingerprint" => Some(Self::Fingerprint),
+            "fingerprint_and_instance" => Some(Self::FingerprintAndInstance),
+            "user" => Some(Self::User),
+            "user_and_fingerprint" => Some(Self::UserAndFingerprint),
+            "named_user" => Some(Self::NamedUser),
+            _ => None,
+        }
+    }
+}
+
+impl GrantedLicense {
+    pub(super) fn read(claims: &mut Members) -> Result<Self, JsonError> {
+        Ok(Self {
+            id: claims.require("id", LicenseId::EXPECTED, Json::parsed)?,
+            product: claims.require("product", ProductCode::EXPECTED, Json::parsed)?,
+            product_name: text(claims, "product_name")?,
+            key_prefix: text(claims, "key_prefix")?,
+            plan: claims.require("plan", PlanCode::EXPECTED, Json::parsed)?,
+            plan_name: text(claims, "plan_name")?,
+            seats: number(claims, "seats")?,
+            overage: number(claims, "overage")?,
+            expires_at: time(claims, "exp")?,
+            ttl_ms: number(claims, "ttl_ms")?,
+            heartbeat_ms: number(claims, "heartbeat_ms")?,
+            offline: claims.require("off", "`strict`, `lenient` or `reserved`", read_offline_mode)?,
+            grace_ms: number(claims, "grace_ms")?,
+            ghosts_max: claims.optional("ghosts_max", "a whole number of at most 32 bits", Json::whole)?,
+            sessions_per_holder: number(claims, "sessions_per_holder")?,
+            holder: claims.require("holder", "a known way to count seats", Holder::read)?,
+            entitlements: read_entitlements(claims)?,
+        })
+    }
+
+    /// The longest time that a client may run on one token.
+    pub(super) fn offline_ms_max(&self) -> u64 {
+        let grace_ms = if self.offline == OfflineMode::Strict {
+            0
+        } else {
+            self.grace_ms
+        };
+        let borrow_days = match self.entitlements.get("usher.borrow_days") {
+            Some(EntitlementValue::Integer(days)) => u64::try_from(*days).unwrap_or(0),
+            _ => 0,
+        };
+        self.ttl_ms.max(grace_ms).max(borrow_days.saturating_mul(86_400_000))
+    }
+}

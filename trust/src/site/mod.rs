@@ -1,0 +1,29 @@
+//! The three files that travel between a vendor and a site: the request, the grant and the usage report.
+//!
+//! Each is a few words separated by whitespace: what is needed to verify it, and then a JWS. Unknown claims are rejected.
+
+mod claims;
+mod error;
+mod grant;
+mod granted_license;
+mod request;
+mod self_signed;
+mod usage;
+
+pub use claims::{AuditHash, SiteState};
+pub use error::SiteFileError;
+pub use grant::{GRANT_LICENSES_MAX, GrantClaims, VerifiedGrant, issue_grant, read_grant_unverified, verify_grant};
+pub use granted_license::{GrantedLicense, Holder};
+pub use request::{Continuation, RequestClaims, sign_request, verify_request};
+pub use usage::{LicenseUsage, UsageClaims, UsedHour, sign_usage, verify_usage};
+
+use crate::jws::Unverified;
+use crate::verify_error::Artefact;
+
+/// Which of the three files a text claims to be. Nothing is verified.
+pub fn site_file_kind(file: &str) -> Option<Artefact> {
+    let last = file.split_ascii_whitespace().next_back()?;
+    [Artefact::Request, Artefact::Grant, Artefact::Usage]
+        .into_iter()
+        .find(|kind| Unverified::parse(last, *kind).is_ok())
+}

@@ -1,0 +1,58 @@
+//! A site's request for a grant. Its signature proves that the site has the key to be certified.
+
+use serde::Serialize;
+
+use super::claims::{AuditHash, SiteState, list, number, objects};
+use super::error::SiteFileError;
+use super::self_signed;
+use crate::json::Json;
+use crate::key::{PublicKey, SigningKey};
+use crate::name::ClusterId;
+use crate::verify_error::Artefact;
+
+const CONTINUATIONS_MAX: usize = 16;
+
+/// The claims of a request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct RequestClaims {
+    /// `sub`: the site.
+    #[serde(rename = "sub")]
+    pub cluster: ClusterId,
+    /// The serial of the installed grant; 0 without one.
+    pub serial: u32,
+    /// The site's state.
+    pub state: SiteState,
+    /// Proofs that this state continues those of earlier requests. The site cannot know which one the vendor saw last.
+    pub continues: Vec<Continuation>,
+}
+
+/// A consistency proof (RFC 6962) from an earlier audit log to that of the request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Continuation {
+    /// The number of records in the earlier log.
+    pub size: u64,
+    /// The hashes of the proof.
+    pub proof: Vec<AuditHash>,
+}
+
+/// Creates a request file.
+pub fn sign_request(key: &SigningKey, claims: &RequestClaims) -> Result<String, SiteFileError> {
+    self_signed::sign(Artefact::Request, key, claims)
+}
+
+/// Returns the key that signed a request file, and the claims.
+pub fn verify_request(file: &str) -> Result<(PublicKey, RequestClaims), SiteFileError> {
+    self_signed::verify(Artefact::Request, file, |claims| {
+        Ok(RequestClaims {
+            cluster: claims.require("sub", ClusterId::EXPECTED, Json::parsed)?,
+            serial: number(claims, "serial")?,
+            state: SiteState::read(claims, "state")?,
+            continues: objects(claims, "continues", 0..=CONTINUATIONS_MAX, |earlier| {
+                Ok(Continuation {
+                    size: number(earlier, "size")?,
+                    proof: earlier.require("proof", "a list of hashes", |value| list(value, AuditHash::read))?,
+                })
+            })?,
+        })
+    })
+}
