@@ -30,12 +30,8 @@ fn difference(ours: &[(u64, Digest)], theirs: &[(u64, Digest)]) -> Option<u64> {
 pub(crate) async fn watch(peers: Arc<Peers>, machine: Machine) -> String {
     loop {
         tokio::time::sleep(COMPARE_EVERY).await;
-        let others: Vec<NodeId> = machine.ledger(|ledger| {
-            let live = ledger
-                .nodes()
-                .filter(|node| node.removed_at.is_none() && node.id != peers.me);
-            live.map(|node| node.id).collect()
-        });
+        let mut others = peers.members();
+        others.retain(|other| *other != peers.me);
         let mut heard = Vec::new();
         for other in &others {
             if let Some(theirs) = ask(&peers, *other).await {

@@ -1,14 +1,15 @@
 //! Facts about a node that only the node itself knows and that are not part of the ledger.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use storage::disk::Disk;
+use tokio::sync::watch;
 
 use crate::log::Log;
 use crate::machine::Machine;
 use crate::wire::NodeFacts;
 
-type About = Arc<OnceLock<Box<dyn Fn() -> Vec<u8> + Send + Sync>>>;
+type About = watch::Sender<Box<dyn Fn() -> Vec<u8> + Send + Sync>>;
 
 /// The source of a node's facts.
 #[derive(Clone)]
@@ -28,7 +29,7 @@ impl Facts {
             log_bytes: self.log.stats().file_bytes,
             disk_free_bytes: self.disk.free_bytes().ok(),
             wall_ms,
-            about: self.about.get().map(|about| about()).unwrap_or_default(),
+            about: self.about.borrow()(),
         }
     }
 }

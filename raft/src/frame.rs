@@ -9,6 +9,9 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 /// The maximum length of a frame. Entries are limited to much less, and snapshots are sent in chunks.
 pub(crate) const FRAME_BYTES_MAX: usize = 32 << 20;
 
+/// Most frames are not longer than this.
+const FRAME_BYTES_USUAL: usize = 1 << 10;
+
 /// Reads one frame of at most `bytes_max`; rejects a longer one before reading it.
 pub(crate) async fn read<T: DeserializeOwned>(from: &mut (impl AsyncRead + Unpin), bytes_max: usize) -> io::Result<T> {
     let length = from.read_u32_le().await? as usize;
@@ -18,8 +21,8 @@ pub(crate) async fn read<T: DeserializeOwned>(from: &mut (impl AsyncRead + Unpin
             format!("a frame of {length} bytes exceeds {bytes_max}"),
         ));
     }
-    let mut bytes = Vec::new();
-    // Memory grows with the received bytes; the length alone reserves nothing.
+    // Memory grows with the received bytes; the length alone reserves little.
+    let mut bytes = Vec::with_capacity(length.min(FRAME_BYTES_USUAL));
     from.take(length as u64).read_to_end(&mut bytes).await?;
     if bytes.len() < length {
         return Err(io::ErrorKind::UnexpectedEof.into());
@@ -29,7 +32,9 @@ pub(crate) async fn read<T: DeserializeOwned>(from: &mut (impl AsyncRead + Unpin
 
 /// Writes one frame and flushes it.
 pub(crate) async fn write<T: Serialize>(to: &mut (impl AsyncWrite + Unpin), message: &T) -> io::Result<()> {
-    let mut bytes = postcard::to_extend(message, vec![0; 4]).map_err(io::Error::other)?;
+    let mut head = Vec::with_capacity(FRAME_BYTES_USUAL);
+    head.extend([0; 4]);
+    let mut bytes = postcard::to_extend(message, head).map_err(io::Error::other)?;
     let length = bytes.len() - 4;
     if length > FRAME_BYTES_MAX {
         return Err(io::Error::other(format!(

@@ -216,6 +216,7 @@ pub fn frame_samples(tick: &Entry) -> Vec<(Message, Vec<u8>)> {
         Request::Digests,
         Request::MemberList,
         Request::Facts,
+        Request::Audit(5..300),
         Request::HandOver(Some(NodeId::new(2))),
     ];
     let answers = [
@@ -259,6 +260,8 @@ pub fn frame_samples(tick: &Entry) -> Vec<(Message, Vec<u8>)> {
                 from: NodeId::new(1),
                 to: NodeId::new(2),
                 supports: SupportedVersion::OURS,
+                greeting: None,
+                address: None,
             }),
         ),
         (

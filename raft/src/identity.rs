@@ -48,7 +48,7 @@ pub(crate) fn spki_hash(spki: &[u8]) -> SecretHash {
 pub struct Authority {
     /// Its certificate, DER.
     pub certificate: Vec<u8>,
-    /// Its private key, PKCS#8 DER.
+    /// Its private key, PKCS#8 DER. Empty while the node is sealed.
     pub key: Vec<u8>,
 }
 
@@ -93,6 +93,11 @@ impl NodeKey {
     /// The public point as sent in a join request.
     pub fn public(&self) -> Vec<u8> {
         self.0.der_bytes().to_vec()
+    }
+
+    /// The hash of the public key, as in the ledger.
+    pub fn spki(&self) -> SecretHash {
+        spki_hash(&spki_of(self.0.der_bytes()))
     }
 
     /// A self-signed certificate, for a node that has no other yet.

@@ -101,9 +101,9 @@ pub fn join_secret_hash(secret: &[u8; 16]) -> SecretHash {
 /// The cluster's side: admits new nodes.
 pub(crate) struct Admissions {
     pub(crate) cluster: ClusterId,
-    pub(crate) authority: Authority,
+    pub(crate) authority: tokio::sync::watch::Receiver<Authority>,
     /// The secrets that an admitted node receives in addition to its identity.
-    pub(crate) secrets: Arc<[u8]>,
+    pub(crate) secrets: tokio::sync::watch::Receiver<Arc<[u8]>>,
     pub(crate) proposer: Proposer,
     pub(crate) machine: Machine,
     pub(crate) reads: Reads,
@@ -132,6 +132,11 @@ impl Admissions {
         let secret = join_secret_hash(&request.secret);
         self.check_token(request.token, secret, &spki).await?;
         self.check_version(request.supports).await?;
+        let authority = self.authority.borrow().clone();
+        if authority.key.is_empty() {
+            let why = "that node is sealed; unseal it, or join through another node";
+            return Err(JoinReply::NotNow(why.to_owned()));
+        }
         let node = NewNode {
             name: request.name.as_str().into(),
             peer_address: request.peer_address.as_str().into(),
@@ -152,17 +157,16 @@ impl Admissions {
             Outcome::Rejected(rejection) => return Err(refused(rejection.to_string())),
             other => return Err(refused(format!("the cluster answered {other:?}"))),
         };
-        let certificate = self
-            .authority
+        let certificate = authority
             .certify(self.cluster, node, &request.public_key)
             .map_err(|error| refused(error.to_string()))?;
         tracing::info!(%node, name = request.name, address = request.peer_address, "a node was admitted");
         Ok(JoinReply::Admitted {
             node,
             cluster: self.cluster,
-            authority: self.authority.clone(),
+            authority,
             certificate,
-            secrets: self.secrets.to_vec(),
+            secrets: self.secrets.borrow().to_vec(),
         })
     }
 }
@@ -331,6 +335,7 @@ mod tests {
             tuning: Tuning::default(),
             secrets: Arc::from(&b"secrets"[..]),
             tls: true,
+            discovery: crate::Discovery::default(),
         };
         let seams = Seams::system(Arc::new(MemoryDisk::new().unwrap()));
         let node = Node::start(config, seams).await.unwrap();

@@ -88,7 +88,8 @@ impl Leadership {
 
     /// Waits until this node no longer considers `leader` the leader.
     pub(crate) async fn leads_no_more(&self, leader: NodeId) {
-        let mut metrics = self.raft.metrics();
+        // The complete metrics would wake every waiting batch several times for each entry.
+        let mut metrics = self.raft.server_metrics();
         let leads = |now: Option<u64>| now == Some(leader.get());
         while leads(metrics.borrow_watched().current_leader) && metrics.changed().await.is_ok() {}
     }

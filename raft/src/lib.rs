@@ -5,19 +5,26 @@
 //! numbers except through [`seams`], or answer for an entry that is not committed.
 //!
 //! Reading order: [`node`] assembles everything. `propose` and `leader` are the path to the log; `log` and `machine`
-//! implement openraft's storage traits; `peers` and `server` are the two ends of a connection; `clock` is the time.
+//! implement openraft's storage traits; `peers` and `server` are the two ends of a connection; `clock` is the time;
+//! `stopped` begins an epoch, and `fence` keeps out nodes that do not belong to it; [`bootstrap`] lets empty
+//! nodes find their cluster.
 
+mod audit_gaps;
+pub mod bootstrap;
 mod clock;
 mod compare_ledgers;
 mod digests;
+mod discovery;
 mod error;
 mod facts;
 mod feed;
+mod fence;
 mod frame;
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub mod fuzzing;
 mod identity;
+mod inquiry;
 mod join;
 mod leader;
 mod leader_transfer;
@@ -36,6 +43,7 @@ pub mod runtime;
 pub mod seams;
 mod server;
 mod status;
+mod stopped;
 mod stored;
 #[cfg(test)]
 mod suite;
@@ -45,13 +53,16 @@ mod types;
 mod wire;
 
 pub use clock::STEP_UNPROVEN_MAX;
+pub use discovery::{Discovery, SharedSecret};
 pub use error::ProposeError;
 pub use feed::{SessionChanges, SessionUpdate};
+pub use fence::{Exclusion, Notice};
 pub use identity::{Authority, Identity, IdentityError, NodeKey};
 pub use join::{JoinError, JoinToken, Joiner, ParseJoinTokenError, join, join_secret_hash};
 pub use members::VOTERS_TARGET;
-pub use node::{Cluster, Node, NodeConfig, RemovalError, StartError, Tuning, prepare};
+pub use node::{Cluster, Node, NodeConfig, RemovalError, StartError, StopRisk, Tuning, prepare};
 pub use propose::{Beat, Beats};
 pub use status::{ClusterStatus, KnownLeader};
+pub use stopped::{EpochError, NewEpoch, StoppedNode};
 pub use supported_version::SupportedVersion;
 pub use wire::{Member, MemberList, NodeFacts};

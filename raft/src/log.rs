@@ -40,6 +40,8 @@ struct Memory {
     /// The index of the first available entry.
     first: u64,
     last: Option<LogId>,
+    /// The highest index of an entry since the log was opened.
+    highest: u64,
     /// The newest entries without a gap, each with its size.
     cache: BTreeMap<u64, (LogEntry, usize)>,
     cache_bytes: usize,
@@ -93,6 +95,7 @@ impl Log {
                 .first
                 .unwrap_or_else(|| purged.map_or(0, |id: LogId| id.index() + 1)),
             last,
+            highest: last.map_or(0, |id| id.index()),
             cache: BTreeMap::new(),
             cache_bytes: 0,
         };
@@ -116,6 +119,11 @@ impl Log {
     /// The index of the last entry, including purged ones; 0 if there never was one.
     pub(crate) fn last_index(&self) -> u64 {
         self.memory().last.map_or(0, |id| id.index())
+    }
+
+    /// The highest index since the log was opened. The log may be shorter while a snapshot replaces it.
+    pub(crate) fn highest_index(&self) -> u64 {
+        self.memory().highest
     }
 
     fn memory(&self) -> MutexGuard<'_, Memory> {
@@ -163,6 +171,7 @@ impl Memory {
             self.first = entry.index();
         }
         self.last = Some(entry.log_id());
+        self.highest = self.highest.max(entry.index());
         self.cache_bytes += size;
         if let Some((_, old)) = self.cache.insert(entry.index(), (entry, size)) {
             self.cache_bytes -= old;

@@ -10,8 +10,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::{Stream, TryStreamExt};
+use licensing::command::{Command, Proposal};
 use licensing::digest::Digest;
 use licensing::ledger::Ledger;
+use licensing::outcome::{Applied, Outcome};
+use licensing::time::At;
 use openraft::entry::RaftEntry;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot};
 use openraft::{EntryPayload, OptionalSend};
@@ -54,6 +57,8 @@ struct Shared {
     feed: Feed,
     /// The error that stopped the checkpoints, if one did.
     failed: watch::Sender<Option<String>>,
+    /// When the last snapshot was built, and how long that took.
+    built: watch::Sender<Option<(At, Duration)>>,
 }
 
 #[derive(Default)]
@@ -82,7 +87,11 @@ impl State {
     fn apply(&mut self, id: LogId, payload: Payload) -> Answers {
         let answers = match payload {
             EntryPayload::Blank => Answers::default(),
-            EntryPayload::Normal(batch) => Answers(self.ledger.apply(&batch.0)),
+            EntryPayload::Normal(batch) => {
+                let applied = self.ledger.apply(&batch.0);
+                log_commands(&batch.0.proposals, &applied);
+                Answers(applied)
+            }
             EntryPayload::Membership(members) => {
                 self.membership = Membership::new(Some(id), members);
                 Answers::default()
@@ -92,6 +101,25 @@ impl State {
         let ledger = &self.ledger;
         self.digests.note(id.index(), || ledger.digest());
         answers
+    }
+}
+
+/// Writes a line for each command, so that a request can be followed through the logs of all nodes.
+fn log_commands(proposals: &[Proposal], applied: &[Applied]) {
+    if !tracing::enabled!(target: "requests", tracing::Level::DEBUG) {
+        return;
+    }
+    for (proposal, applied) in proposals.iter().zip(applied) {
+        if !matches!(proposal.command, Command::Tick) {
+            tracing::debug!(
+                target: "requests",
+                request_id = proposal.request.map(|request| tracing::field::display(request.id)),
+                seq = applied.seq.get(),
+                command = proposal.command.name(),
+                rejected = matches!(applied.outcome, Outcome::Rejected(_)),
+                "applied"
+            );
+        }
     }
 }
 
@@ -120,6 +148,7 @@ impl Machine {
                 applied: watch::Sender::new(index),
                 feed: Feed::default(),
                 failed: watch::Sender::new(None),
+                built: watch::Sender::new(None),
             }),
         })
     }
@@ -153,6 +182,11 @@ impl Machine {
         self.state().digests.all()
     }
 
+    /// When this process last built a snapshot, and how long that took.
+    pub(crate) fn last_snapshot(&self) -> Option<(At, Duration)> {
+        *self.shared.built.borrow()
+    }
+
     /// Opens a file for a snapshot that a leader sends.
     pub(crate) async fn receive_snapshot(&self) -> Result<Incoming, storage::Error> {
         self.shared.snapshots.receive().await
@@ -161,6 +195,18 @@ impl Machine {
     /// The index of the last applied entry.
     pub(crate) fn applied(&self) -> u64 {
         *self.shared.applied.borrow()
+    }
+
+    /// The id of the last applied entry.
+    pub(crate) fn applied_id(&self) -> Option<LogId> {
+        self.state().applied
+    }
+
+    /// Applies an entry in memory while openraft does not run.
+    pub(crate) fn apply_offline(&self, id: LogId, payload: Payload) -> Answers {
+        let answers = self.state().apply(id, payload);
+        self.shared.applied.send_replace(id.index());
+        answers
     }
 
     /// Subscribes to changes of sessions.
@@ -288,6 +334,7 @@ impl RaftSnapshotBuilder<TypeConfig> for Machine {
     type SnapshotData = SnapshotFile;
 
     async fn build_snapshot(&mut self) -> Result<Snapshot0, io::Error> {
+        let begun = tokio::time::Instant::now();
         self.checkpoint().await.map_err(io::Error::other)?;
         // The snapshot is built from a frozen view of the file, while checkpoints continue.
         let snapshot = self
@@ -296,6 +343,8 @@ impl RaftSnapshotBuilder<TypeConfig> for Machine {
             .build(&self.shared.file)
             .await
             .map_err(io::Error::other)?;
+        let built = (self.ledger(Ledger::at), begun.elapsed());
+        self.shared.built.send_replace(Some(built));
         Self::describe(snapshot)
     }
 }

@@ -144,6 +144,12 @@ impl Seen {
             return None;
         }
         let mut ready = self.learners.iter().filter(|id| self.caught_up.contains(id));
+        // Two voters cannot lose either, so a single one takes two learners at once if it can.
+        let present = ready.clone().filter(|id| self.present.contains(id));
+        let all: BTreeSet<u64> = self.voters.iter().chain(present).take(VOTERS_TARGET).copied().collect();
+        if self.voters.len() == 1 && all.len() == VOTERS_TARGET {
+            return self.vote_for(all);
+        }
         ready.find_map(|id| self.vote_for(self.voters.iter().copied().chain([*id]).collect()))
     }
 
@@ -303,6 +309,13 @@ mod tests {
             seen(&[1], &[7], &[1, 7], &nodes).next(),
             Some(Change::SetVoters(BTreeSet::from([1, 7])))
         );
+    }
+
+    #[test]
+    fn two_learners_that_are_ready_become_voters_together() {
+        let nodes = [(1, false, None), (5, false, None), (7, false, None)];
+        let next = seen(&[1], &[5, 7], &[1, 5, 7], &nodes).next();
+        assert_eq!(next, Some(Change::SetVoters(BTreeSet::from([1, 5, 7]))));
     }
 
     #[test]

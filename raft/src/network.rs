@@ -116,7 +116,12 @@ impl RaftNetworkV2<TypeConfig> for Client {
         } else {
             APPEND_WITHIN
         };
+        let follows = request.prev_log_id.map(|id| id.index());
         match self.call(Request::Append(request), within).await? {
+            // The peer has lost entries, which openraft assumes to be impossible. The fence stops that peer.
+            Answer::Append(AppendEntriesResponse::Conflict) if follows <= self.peers.matched(self.to) => {
+                Err(CallError::Unreachable(io::Error::other("the peer lacks entries that it has acknowledged")).into())
+            }
             Answer::Append(response) => Ok(response),
             other => Err(unexpected(&other).into()),
         }

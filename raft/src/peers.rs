@@ -1,8 +1,9 @@
 //! What a node knows about its peers, and connections to them.
 //!
 //! A connection carries one request at a time, each with a deadline. After an error it is closed. The addresses of
-//! peers are in the ledger and change by command. If the ledger does not contain a peer yet, for example after a power
-//! failure, the node uses the address in the Raft membership.
+//! peers are in the ledger and change by command. An address that a peer has announced itself comes first, because
+//! that command needs a majority. If the ledger does not contain a peer yet, for example after a power failure, the
+//! node uses the address in the Raft membership.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -18,12 +19,14 @@ use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, timeout_at};
 
 use crate::clock::{STEP_UNPROVEN_MAX, Wall, Walls};
+use crate::discovery::Discovery;
+use crate::fence::Fence;
 use crate::frame;
 use crate::machine::Machine;
 use crate::seams::{BoxStream, Seams};
 use crate::supported_version::SupportedVersion;
 use crate::tls::PeerTls;
-use crate::types::TypeConfig;
+use crate::types::{LogId, TypeConfig};
 use crate::wire::{Answer, Hello, PROTOCOL, Reply, Request};
 
 /// How long connecting may take.
@@ -41,6 +44,12 @@ pub(crate) struct Peers {
     pub cluster: ClusterId,
     /// This node.
     pub me: NodeId,
+    /// Which processes belong to the cluster.
+    pub fence: Fence,
+    /// The configured addresses.
+    pub discovery: Discovery,
+    /// The addresses that peers have announced.
+    announced: Mutex<BTreeMap<NodeId, Arc<str>>>,
     seams: Seams,
     /// `None` only in simulations that leave TLS out.
     tls: Option<PeerTls>,
@@ -82,10 +91,15 @@ impl Peers {
         seams: Seams,
         tls: Option<PeerTls>,
         machine: Machine,
+        fence: Fence,
+        discovery: Discovery,
     ) -> Arc<Self> {
         Arc::new(Self {
             cluster,
             me,
+            fence,
+            discovery,
+            announced: Mutex::default(),
             seams,
             tls,
             machine,
@@ -158,33 +172,65 @@ impl Peers {
 
     /// Connects to `to` and identifies this node.
     pub(crate) async fn connect(self: &Arc<Self>, to: NodeId) -> io::Result<Connection> {
-        let address = self.address(to).ok_or_else(|| {
+        let unknown = || {
             io::Error::new(
                 io::ErrorKind::NotFound,
                 format!("the address of node {to} is not known"),
             )
-        })?;
-        let by = Instant::now() + CONNECT_WITHIN;
-        timeout_at(by, async {
-            let mut stream = self.seams.net.connect(&address).await?;
-            if let Some(tls) = &self.tls {
-                stream = tls.connect(to, stream).await?;
-            }
-            let hello = Hello {
-                protocol: PROTOCOL,
-                cluster: self.cluster,
-                from: self.me,
-                to,
-                supports: SupportedVersion::OURS,
-            };
-            frame::write(&mut stream, &hello).await?;
-            Ok(Connection {
-                peers: Arc::clone(self),
-                to,
-                stream,
-            })
+        };
+        let address = self.address(to).ok_or_else(unknown)?;
+        let stream = timeout_at(Instant::now() + CONNECT_WITHIN, self.open(to, &address, false)).await??;
+        let peers = Arc::clone(self);
+        Ok(Connection { peers, to, stream })
+    }
+
+    /// Connects to the address of `to`. An inquiry accepts any node there.
+    pub(crate) async fn open(&self, to: NodeId, address: &str, inquires: bool) -> io::Result<BoxStream> {
+        let stream = self.seams.net.connect(address).await?;
+        let mut stream = match &self.tls {
+            Some(tls) if inquires => tls.connect_to_any(stream).await?,
+            Some(tls) => tls.connect(to, stream).await?,
+            None => stream,
+        };
+        self.note_acknowledged();
+        let hello = Hello {
+            protocol: PROTOCOL,
+            cluster: self.cluster,
+            from: self.me,
+            to,
+            supports: SupportedVersion::OURS,
+            greeting: Some(self.fence.greeting(to, inquires)),
+            address: self.metrics.get().and(self.discovery.address.clone()),
+        };
+        frame::write(&mut stream, &hello).await?;
+        Ok(stream)
+    }
+
+    /// The nodes of the ledger that were not removed.
+    pub(crate) fn members(&self) -> Vec<NodeId> {
+        self.machine.ledger(|ledger| {
+            let present = ledger.nodes().filter(|node| node.removed_at.is_none());
+            present.map(|node| node.id).collect()
         })
-        .await?
+    }
+
+    /// The last entry that a member has acknowledged to this node, if it leads.
+    pub(crate) fn matched(&self, member: NodeId) -> Option<u64> {
+        let metrics = self.metrics.get()?.borrow_watched();
+        Some(metrics.replication.as_ref()?.get(&member.get())?.as_ref()?.index())
+    }
+
+    /// Records which committed entries the members have acknowledged to this node, if it leads.
+    pub(crate) fn note_acknowledged(&self) {
+        let Some(metrics) = self.metrics.get() else { return };
+        let (replication, committed) = {
+            let metrics = metrics.borrow_watched();
+            (metrics.replication.clone(), metrics.last_applied)
+        };
+        let acknowledged =
+            |(node, matched): (u64, Option<LogId>)| Some((NodeId::new(node), matched?.index().min(committed?.index())));
+        self.fence
+            .note_acknowledged(replication.into_iter().flatten().filter_map(acknowledged));
     }
 
     /// Sends one request to a peer, on a new connection.
@@ -233,7 +279,23 @@ impl Peers {
         let _ = self.metrics.set(metrics);
     }
 
-    fn address(&self, of: NodeId) -> Option<Arc<str>> {
+    fn announced(&self) -> MutexGuard<'_, BTreeMap<NodeId, Arc<str>>> {
+        self.announced.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Records the address that a peer has announced. Without one, that in the ledger applies.
+    pub(crate) fn note_address(&self, of: NodeId, address: Option<&str>) {
+        match address {
+            Some(address) => self.announced().insert(of, address.into()),
+            None => self.announced().remove(&of),
+        };
+    }
+
+    /// Where a node is, as far as this one knows.
+    pub(crate) fn address(&self, of: NodeId) -> Option<Arc<str>> {
+        if let Some(announced) = self.announced().get(&of) {
+            return Some(Arc::clone(announced));
+        }
         let known = self
             .machine
             .ledger(|ledger| ledger.node(of).map(|node| Arc::clone(&node.peer_address)));
@@ -325,11 +387,22 @@ mod tests {
     async fn peers(hands: &Arc<Hands>) -> Arc<Peers> {
         let disk = Arc::new(MemoryDisk::new().unwrap());
         let machine = Machine::open(disk.clone()).await.unwrap();
+        let log = crate::log::Log::open(disk.clone()).await.unwrap();
         let seams = Seams {
             clock: Arc::clone(hands) as Arc<dyn Clock>,
             ..Seams::system(disk)
         };
-        Peers::new(ClusterId::from_bytes([1; 16]), NodeId::new(1), seams, None, machine)
+        let me = NodeId::new(1);
+        let fence = Fence::open(me, seams.clone(), log, machine.clone()).await.unwrap();
+        Peers::new(
+            ClusterId::from_bytes([1; 16]),
+            me,
+            seams,
+            None,
+            machine,
+            fence,
+            Discovery::default(),
+        )
     }
 
     fn agreed(peers: &Peers) -> Option<u64> {

@@ -5,16 +5,50 @@
 //! neither use up all sockets nor prevent peers from connecting.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::io;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
-use tokio::task::AbortHandle;
+use tokio::task::{AbortHandle, JoinSet};
+
+use crate::seams::{BoxStream, Listener};
 
 /// The maximum number of unidentified connections.
 const GREETING_MAX: usize = 64;
 
 /// The maximum number from one address.
 const GREETING_PER_SOURCE_MAX: usize = 16;
+
+/// Handles each connection in a task, which drops its slot when the other end has identified itself. The tasks end with
+/// this future, so that no connection uses the disk of a stopped node.
+pub(crate) async fn serve<F>(listener: Box<dyn Listener>, handle: impl Fn(BoxStream, Greeting) -> F) -> Infallible
+where
+    F: Future<Output = io::Result<()>> + Send + 'static,
+{
+    let (greeters, mut connections) = (Greeters::default(), JoinSet::new());
+    loop {
+        while connections.try_join_next().is_some() {}
+        match listener.accept().await {
+            Ok((stream, from)) => {
+                let slot = greeters.enter(from.ip());
+                let (number, handled) = (slot.number(), handle(stream, slot));
+                let task = connections.spawn(async move {
+                    if let Err(error) = handled.await {
+                        tracing::debug!(%from, %error, "a peer connection ended");
+                    }
+                });
+                greeters.is_done_by(number, task);
+            }
+            Err(error) => {
+                // Most likely, no file descriptors are available: wait until some are closed.
+                tracing::warn!(%error, "the peer port cannot accept");
+                tokio::time::sleep(Duration::from_millis(100)).await;
+            }
+        }
+    }
+}
 
 /// The unidentified connections. Clones share the list.
 #[derive(Clone, Default)]

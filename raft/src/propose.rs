@@ -13,7 +13,7 @@ use licensing::id::{NodeId, Seq, SessionNo};
 use licensing::outcome::{Applied, Grant, Outcome, Rejection};
 use licensing::time::At;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
-use tokio::task::JoinSet;
+use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use crate::error::ProposeError;
@@ -42,6 +42,9 @@ const BATCH_SESSIONS_MAX: usize = 10_000;
 /// The number of batches in progress: one is sent while the previous one is written. With more, entries become smaller
 /// and more numerous, which costs throughput (with eight, 5 % at 64 clients).
 const BATCHES_IN_FLIGHT: usize = 2;
+
+/// How often other tasks may run first while they add calls to a batch.
+const YIELDS_MAX: usize = 4;
 
 /// How long a proposal may take.
 const PROPOSE_WITHIN: Duration = Duration::from_secs(5);
@@ -167,10 +170,24 @@ impl Queues {
                 else => return None,
             }
         }
+        self.let_others_join().await;
         Some(Gathered {
             beats: self.gather_beats(),
             waiting: self.gather_commands(),
         })
+    }
+
+    /// Lets requests that the node has received already reach the queues. Each entry costs a sync on every node, and
+    /// without this the first request of a group would get an entry of its own.
+    async fn let_others_join(&self) {
+        let waiting = || self.beats.len() + self.commands.len();
+        for _ in 0..YIELDS_MAX {
+            let before = waiting();
+            yield_now().await;
+            if waiting() == before {
+                break;
+            }
+        }
     }
 
     fn gather_beats(&mut self) -> Vec<WaitingBeat> {
@@ -417,6 +434,19 @@ impl Carrier {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn calls_that_are_ready_to_run_join_the_batch() {
+        let (proposer, mut queues) = Proposer::new();
+        let mut first = Box::pin(proposer.heartbeat(vec![SessionNo::new(1)]));
+        assert!(futures::FutureExt::now_or_never(&mut first).is_none());
+        for number in 2..=8 {
+            let proposer = proposer.clone();
+            tokio::spawn(async move { proposer.heartbeat(vec![SessionNo::new(number)]).await });
+        }
+        let gathered = queues.gather().await.expect("the queues are open");
+        assert_eq!(gathered.beats.len(), 8);
+    }
 
     #[test]
     fn too_late_is_unknown_if_an_earlier_copy_may_have_been_in_time() {

@@ -1,7 +1,8 @@
 //! The peer port: accepts connections, identifies the other end, and answers its requests one by one.
 //!
-//! Before the other end has presented a certificate of the cluster, only TLS and the limited first frame of a joining
-//! node are parsed. A node that was removed from the ledger, or that has another key than when it joined, is rejected.
+//! Before the other end has presented a certificate of the cluster, only TLS and the limited first frame of a joining or
+//! empty node are parsed. A node that was removed from the ledger, or that has another key than when it joined, is
+//! rejected.
 
 use std::io;
 use std::sync::Arc;
@@ -13,17 +14,19 @@ use openraft::ReadPolicy;
 use openraft::rt::WatchReceiver;
 use storage::snapshot::Incoming;
 use tokio::sync::Semaphore;
-use tokio::task::JoinSet;
 use tokio::time::timeout;
 
+use crate::bootstrap::channel::Asked;
+use crate::bootstrap::member::Member;
 use crate::facts::Facts;
+use crate::fence::standing::Greeting;
 use crate::frame;
 use crate::join::Admissions;
 use crate::leader::Leadership;
 use crate::leader_transfer::hand_over;
 use crate::machine::{Machine, Raft};
 use crate::peers::Peers;
-use crate::pending_connections::Greeters;
+use crate::pending_connections;
 use crate::seams::{BoxFuture, BoxStream, Listener, Seams};
 use crate::tls::{Accepted, Certificate, PeerTls};
 use crate::types::Vote;
@@ -56,44 +59,27 @@ pub(crate) struct PeerPort {
     pub(crate) leadership: Arc<Leadership>,
     pub(crate) admissions: Admissions,
     pub(crate) facts: Facts,
+    pub(crate) member: Arc<Member>,
 }
 
 impl PeerPort {
     /// Serves `listener` while the node runs.
     pub(crate) async fn serve(self: Arc<Self>, listener: Box<dyn Listener>) {
-        let greeters = Greeters::default();
         let admitting = Arc::new(Semaphore::new(ADMISSIONS_MAX));
-        // Dropped with the node, so that no connection uses its disk afterwards.
-        let mut connections = JoinSet::new();
-        loop {
-            while connections.try_join_next().is_some() {}
-            match listener.accept().await {
-                Ok((stream, from)) => {
-                    let greeting = greeters.enter(from.ip());
-                    let number = greeting.number();
-                    let (port, admitting) = (Arc::clone(&self), Arc::clone(&admitting));
-                    let task = connections.spawn(async move {
-                        let greeted = timeout(GREETING_WITHIN, port.greet(stream)).await;
-                        drop(greeting);
-                        let ended = match greeted {
-                            Ok(Ok(Greeted::Peer(peer, stream))) => port.answer(peer, stream).await,
-                            Ok(Ok(Greeted::Joiner(request, stream))) => port.admit(&admitting, *request, stream).await,
-                            Ok(Err(error)) => Err(error),
-                            Err(_) => Err(io::ErrorKind::TimedOut.into()),
-                        };
-                        if let Err(error) = ended {
-                            tracing::debug!(%from, %error, "a peer connection ended");
-                        }
-                    });
-                    greeters.is_done_by(number, task);
-                }
-                Err(error) => {
-                    // Most likely, no file descriptors are available: wait until some are closed.
-                    tracing::warn!(%error, "the peer port cannot accept");
-                    tokio::time::sleep(Duration::from_millis(100)).await;
+        pending_connections::serve(listener, |stream, slot| {
+            let (port, admitting) = (Arc::clone(&self), Arc::clone(&admitting));
+            async move {
+                let greeted = timeout(GREETING_WITHIN, port.greet(stream)).await??;
+                drop(slot);
+                match greeted {
+                    Greeted::Peer(peer, stream) => port.answer(peer, stream).await,
+                    Greeted::Inquirer(inquirer, stream) => port.answer_inquiries(inquirer, stream).await,
+                    Greeted::Joiner(request, stream) => port.admit(&admitting, *request, stream).await,
+                    Greeted::Bootstrapping(asked) => port.member.answer(asked).await,
                 }
             }
-        }
+        })
+        .await;
     }
 
     /// Identifies the other end of a connection.
@@ -102,6 +88,10 @@ impl PeerPort {
             None => (stream, None),
             Some(tls) => match tls.accept(stream).await? {
                 Accepted::Peer(stream, certificate) => (stream, Some(certificate)),
+                Accepted::Unproven(unproven) => {
+                    let secret = self.peers.discovery.secret.as_ref();
+                    return Asked::read(unproven, secret).await.map(Greeted::Bootstrapping);
+                }
                 Accepted::Joiner(mut stream, certificate) => {
                     let request: JoinRequest = frame::read(&mut stream, JOIN_BYTES_MAX).await?;
                     if !request.is_of(&certificate) {
@@ -115,7 +105,18 @@ impl PeerPort {
         let hello: Hello = frame::read(&mut stream, HELLO_BYTES_MAX).await?;
         self.check(&hello, certificate.as_ref())
             .map_err(|why| io::Error::new(io::ErrorKind::PermissionDenied, why))?;
-        Ok(Greeted::Peer(hello.from, stream))
+        Ok(match hello.greeting {
+            Some(greeting) if greeting.inquires => {
+                let inquirer = Inquirer {
+                    node: hello.from,
+                    greeting,
+                    is_member: certificate.is_none_or(|certificate| self.check_member(&hello, &certificate).is_ok()),
+                    address: hello.address,
+                };
+                Greeted::Inquirer(inquirer, stream)
+            }
+            _ => Greeted::Peer(hello.from, stream),
+        })
     }
 
     async fn admit(&self, admitting: &Semaphore, request: JoinRequest, mut stream: BoxStream) -> io::Result<()> {
@@ -133,19 +134,25 @@ impl PeerPort {
                 hello.protocol
             ));
         }
-        if hello.cluster != self.peers.cluster || hello.to != self.peers.me {
+        let inquires = hello.greeting.is_some_and(|greeting| greeting.inquires);
+        if hello.cluster != self.peers.cluster || (hello.to != self.peers.me && !inquires) {
             return Err(format!("the peer looks for node {} of {}", hello.to, hello.cluster));
         }
-        if let Some(certificate) = certificate {
-            self.check_certificate(hello, certificate)?;
+        if certificate.is_some_and(|certificate| !certificate.is_node(hello.from)) {
+            return Err(format!("the peer's certificate is not that of node {}", hello.from));
         }
+        // A node that was left behind must be able to find that out.
+        if inquires {
+            return Ok(());
+        }
+        if let Some(certificate) = certificate {
+            self.check_member(hello, certificate)?;
+        }
+        self.peers.fence.check(hello.from, hello.greeting)?;
         self.peers.greeted(hello.from, hello.supports)
     }
 
-    fn check_certificate(&self, hello: &Hello, certificate: &Certificate) -> Result<(), String> {
-        if !certificate.is_node(hello.from) {
-            return Err(format!("the peer's certificate is not that of node {}", hello.from));
-        }
+    fn check_member(&self, hello: &Hello, certificate: &Certificate) -> Result<(), String> {
         self.machine.ledger(|ledger| match ledger.node(hello.from) {
             Some(_) if self.is_out(ledger, hello.from) => Err(format!("node {} was removed", hello.from)),
             Some(node) if certificate.spki() != Some(node.spki) => {
@@ -162,6 +169,35 @@ impl PeerPort {
     fn is_out(&self, ledger: &Ledger, node: NodeId) -> bool {
         let removed = ledger.node(node).is_some_and(|node| node.removed_at.is_some());
         removed && !self.raft.voter_ids().any(|voter| voter == node.get())
+    }
+
+    async fn answer_inquiries(&self, inquirer: Inquirer, mut stream: BoxStream) -> io::Result<()> {
+        let Inquirer { node, greeting, .. } = inquirer;
+        let mut replied_ms = 0;
+        loop {
+            let _: Request = timeout(IDLE_MAX, frame::read(&mut stream, HELLO_BYTES_MAX)).await??;
+            self.peers.note_acknowledged();
+            let standing = self.peers.fence.standing(node, greeting, replied_ms);
+            // At every request, so that a copy of a node cannot keep the traffic of the original.
+            if inquirer.is_member && !standing.asker_is_twin && !standing.epoch.differs(greeting.epoch) {
+                self.peers.note_address(node, inquirer.address.as_deref());
+            }
+            let reply = Reply {
+                wall_ms: self.peers.wall_ms(),
+                answer: Answer::Standing(standing),
+                synchronised: Synchronised::default(),
+            };
+            replied_ms = self.peers.boot_ms();
+            frame::write(&mut stream, &reply).await?;
+        }
+    }
+
+    /// Whether this is the request of a candidate that lacks entries which it has acknowledged.
+    fn is_set_back(&self, peer: NodeId, request: &Request) -> bool {
+        let (Request::Vote(vote) | Request::PreVote(vote)) = request else {
+            return false;
+        };
+        vote.last_log_id.map_or(0, |id| id.index()) < self.peers.fence.acknowledged_by(peer)
     }
 
     async fn answer(&self, peer: NodeId, mut stream: BoxStream) -> io::Result<()> {
@@ -184,6 +220,9 @@ impl PeerPort {
                     io::ErrorKind::PermissionDenied,
                     format!("node {peer} was removed"),
                 ));
+            }
+            if self.is_set_back(peer, &request) {
+                return Err(io::Error::other(format!("node {peer} has lost entries")));
             }
             let answer = self.handle(request, &mut receiving).await?;
             let wall = self.peers.wall(cluster_time);
@@ -223,7 +262,9 @@ impl PeerPort {
             }
             Request::SnapshotEnd => {
                 let mut installing = match receiving.take().ok_or_else(no_snapshot)? {
-                    Receiving::Chunks { vote, incoming } => Box::pin(install(raft.clone(), vote, incoming)),
+                    Receiving::Chunks { vote, incoming } => {
+                        Box::pin(install(raft.clone(), Arc::clone(&self.peers), vote, incoming))
+                    }
                     Receiving::Installing(installing) => installing,
                 };
                 if let Ok(installed) = timeout(INSTALL_TELLS_EVERY, &mut installing).await {
@@ -247,6 +288,10 @@ impl PeerPort {
             }
             Request::Facts => Answer::Facts(self.facts.read(self.seams.clock.unix_ms())),
             Request::HandOver(to) => Answer::HandedOver(hand_over(raft, self.peers.me, to).await),
+            Request::Audit(range) => {
+                let segment = self.machine.history().audit_segment(range).await;
+                Answer::Audit(segment.map_err(io::Error::other)?.to_bytes())
+            }
         })
     }
 }
@@ -255,8 +300,20 @@ impl PeerPort {
 enum Greeted {
     /// A node of the cluster.
     Peer(NodeId, BoxStream),
+    /// A node of any epoch that asks for our standing.
+    Inquirer(Inquirer, BoxStream),
     /// A node that wants to join, and has proved its key.
     Joiner(Box<JoinRequest>, BoxStream),
+    /// A node that has proved the shared secret.
+    Bootstrapping(Asked),
+}
+
+struct Inquirer {
+    node: NodeId,
+    greeting: Greeting,
+    /// Whether it has the key with which it was admitted, and was not removed.
+    is_member: bool,
+    address: Option<String>,
 }
 
 fn no_snapshot() -> io::Error {
@@ -271,8 +328,13 @@ enum Receiving {
     Installing(BoxFuture<'static, io::Result<Answer>>),
 }
 
-async fn install(raft: Raft, vote: Vote, incoming: Incoming) -> io::Result<Answer> {
+async fn install(raft: Raft, peers: Arc<Peers>, vote: Vote, incoming: Incoming) -> io::Result<Answer> {
     let snapshot = incoming.finish().await.map_err(io::Error::other)?;
+    peers
+        .fence
+        .before_snapshot(snapshot.applied_index())
+        .await
+        .map_err(io::Error::other)?;
     let installed = raft.install_full_snapshot(vote, Machine::describe(snapshot)?).await;
     Ok(installed.map_or(Answer::Stopped, Answer::Snapshot))
 }

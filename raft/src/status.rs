@@ -159,14 +159,19 @@ impl MemberList {
         self.members.iter().filter(|member| member.voter).count()
     }
 
-    /// How many more nodes may fail before the cluster stops answering, if the list is from the leader.
-    fn tolerance(&self) -> Option<usize> {
+    /// The members that answer and are up to date, if the list is from the leader.
+    pub(crate) fn keeping_up(&self) -> BTreeSet<NodeId> {
         let keeps_up = |member: &&Member| {
             let answers = member.heard_ms_ago.is_some_and(|ms| ms <= SILENT_MS);
             let has_all = member.lag.is_some_and(|lag| lag <= LAG_MAX);
             member.node == self.seen_by || (answers && has_all)
         };
-        let present: BTreeSet<NodeId> = self.members.iter().filter(keeps_up).map(|member| member.node).collect();
+        self.members.iter().filter(keeps_up).map(|member| member.node).collect()
+    }
+
+    /// How many more nodes may fail before the cluster stops answering, if the list is from the leader.
+    fn tolerance(&self) -> Option<usize> {
+        let present = self.keeping_up();
         let spare = |quorum: &BTreeSet<NodeId>| quorum.intersection(&present).count().checked_sub(quorum.len() / 2 + 1);
         // During a change of voters, both the old and the new ones must agree, so the smaller value counts.
         self.quorums.iter().map(spare).min().flatten()

@@ -5,7 +5,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 /// The newest cluster version that a node supports.
 ///
-/// It is always the last member of its message, because the first release neither sends nor expects it. That release
+/// It follows the members of the first release, which neither sends nor expects it. That release
 /// ignores it, since postcard does not read behind the members that it knows. A message without it is read as version 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct SupportedVersion(u32);
@@ -35,7 +35,7 @@ impl SupportedVersion {
 
 impl<'de> Deserialize<'de> for SupportedVersion {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        // This is the last member, so reading it fails only if the message ends before it.
+        // Reading it fails only if the message ends before it.
         Ok(Self(u32::deserialize(from).unwrap_or(Meta::CLUSTER_VERSION_FIRST)))
     }
 }
@@ -98,8 +98,10 @@ mod tests {
             from: NodeId::new(1),
             to: NodeId::new(2),
             supports: SupportedVersion::OURS,
+            greeting: None,
+            address: None,
         };
-        assert_eq!(written(&hello), [&bytes(FIRST_HELLO)[4..], &[2]].concat());
+        assert_eq!(written(&hello), [&bytes(FIRST_HELLO)[4..], &[2, 0, 0]].concat());
         let request: JoinRequest = read(&bytes(FIRST_JOIN_REQUEST));
         let request = JoinRequest {
             supports: SupportedVersion::OURS,

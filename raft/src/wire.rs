@@ -2,9 +2,10 @@
 //!
 //! These are not stored, but during an upgrade nodes of two releases exchange them. Add new requests at the end, and send
 //! them only to peers that support them. Do not add members to messages, except at the end of [`Hello`], [`JoinRequest`] and
-//! [`Reply`], whose last member the first release neither sends nor expects. [`PROTOCOL`] counts breaking changes.
+//! [`Reply`], whose last members the first release neither sends nor expects. [`PROTOCOL`] counts breaking changes.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use licensing::command::Proposal;
 use licensing::id::{ClusterId, JoinTokenId, NodeId};
@@ -15,6 +16,7 @@ use openraft::raft::{
 };
 use serde::{Deserialize, Deserializer, Serialize};
 
+use crate::fence::standing::{Greeting, Standing};
 use crate::identity::{Authority, spki_hash, spki_of};
 use crate::supported_version::SupportedVersion;
 use crate::tls::Certificate;
@@ -36,6 +38,18 @@ pub(crate) struct Hello {
     pub to: NodeId,
     /// The newest cluster version that the sender supports.
     pub supports: SupportedVersion,
+    /// The sender's epoch and run; `None` from the first release.
+    #[serde(deserialize_with = "if_present")]
+    pub greeting: Option<Greeting>,
+    /// The sender's configured address, once its peer port is open.
+    #[serde(deserialize_with = "if_present")]
+    pub address: Option<String>,
+}
+
+/// Reads a member at the end of a message. This fails only if the message ends before it.
+#[allow(clippy::unnecessary_wraps, reason = "serde requires this signature")]
+fn if_present<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -> Result<T, D::Error> {
+    Ok(T::deserialize(from).unwrap_or_default())
 }
 
 /// A request to a peer.
@@ -70,6 +84,8 @@ pub(crate) enum Request {
     Facts,
     /// Transfers leadership to this node, or to the most up-to-date voter.
     HandOver(Option<NodeId>),
+    /// Asks for the first audit records that the peer has of a range.
+    Audit(Range<u64>),
 }
 
 /// A reply with the replier's wall clock, from which a leader knows its voters' clocks.
@@ -92,8 +108,7 @@ pub(crate) struct Synchronised(pub bool);
 
 impl<'de> Deserialize<'de> for Synchronised {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        // This is the last member, so reading it fails only if the message ends before it.
-        Ok(Self(bool::deserialize(from).unwrap_or(false)))
+        if_present(from).map(Self)
     }
 }
 
@@ -167,6 +182,10 @@ pub(crate) enum Answer {
     Facts(NodeFacts),
     /// To `HandOver`: success, or the reason for a failure.
     HandedOver(Result<(), String>),
+    /// To `Audit`: an encoded segment.
+    Audit(Vec<u8>),
+    /// To every request of an inquiry.
+    Standing(Standing),
 }
 
 /// Why a forwarded proposal has no outcome.

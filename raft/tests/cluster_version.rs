@@ -30,6 +30,7 @@ async fn start(identity: &Identity, dir: &Path) -> Result<Node, raft::StartError
         tuning: Tuning::default(),
         secrets: Arc::from(&b"secrets"[..]),
         tls: true,
+        discovery: raft::Discovery::default(),
     };
     Node::start(config, Seams::system(Arc::new(disk))).await
 }

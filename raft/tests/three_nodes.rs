@@ -39,6 +39,7 @@ fn config(identity: Identity, listen: &str, tuning: Tuning) -> NodeConfig {
         tuning,
         secrets,
         tls: true,
+        discovery: raft::Discovery::default(),
     }
 }
 

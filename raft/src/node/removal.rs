@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use licensing::id::NodeId;
+use licensing::meta::Meta;
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, timeout_at};
 
-use super::Cluster;
+use super::cluster::Cluster;
 use crate::members::is_majority;
 use crate::wire::Request;
 
@@ -43,6 +44,17 @@ pub enum RemovalError {
         /// The remaining voters that do not answer.
         silent: Vec<NodeId>,
     },
+}
+
+/// Why a node should not be stopped now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum StopRisk {
+    /// The other voters that answer and keep up are no majority.
+    #[error("the other nodes that answer and are up to date are no majority, so no seat would be granted")]
+    NoMajority,
+    /// No other node has as much of the history.
+    #[error("it has audit records that no other running node has; wait until they are copied")]
+    LastHistory,
 }
 
 fn names(nodes: &[NodeId]) -> String {
@@ -84,6 +96,34 @@ impl Cluster {
             remaining: rest.len(),
             silent,
         })
+    }
+
+    /// Checks that the cluster keeps its majority and its history while `node` is stopped.
+    pub async fn check_stop(&self, node: NodeId) -> Result<(), StopRisk> {
+        let status = self.status_by_leader().await;
+        // The leader takes some seconds to notice that a node has stopped.
+        let mut others = status.member_list.keeping_up();
+        others.remove(&node);
+        let asked = others
+            .into_iter()
+            .map(|other| async move { self.answers(other).await.then_some(other) });
+        let others: BTreeSet<NodeId> = join_all(asked).await.into_iter().flatten().collect();
+        let holds = |voters: &BTreeSet<NodeId>| is_majority(voters.intersection(&others).count(), voters.len());
+        if status.tolerance().is_none() || !status.member_list.quorums.iter().all(holds) {
+            return Err(StopRisk::NoMajority);
+        }
+        let histories = self.peers.fence.histories();
+        let missing = histories.missing();
+        // A node that has just received its snapshot has not reported its gaps yet. Only the first release never does.
+        let all_report = self.ledger(|ledger| ledger.cluster_version() > Meta::CLUSTER_VERSION_FIRST);
+        let others: Vec<NodeId> = others
+            .into_iter()
+            .filter(|other| !all_report || missing.contains_key(other))
+            .collect();
+        if histories.have_more(&[node], &others) {
+            return Err(StopRisk::LastHistory);
+        }
+        Ok(())
     }
 
     /// Whether a node answers on a new connection.

@@ -1,25 +1,23 @@
 //! TLS between peers: version 1.3, with certificates of the cluster's own CA on both sides. A joining node has none
 //! yet. It checks the CA by the hash in its join token, and presents a self-signed certificate to prove its key.
 
+mod unproven;
+mod verifiers;
+
 use std::io;
 use std::sync::Arc;
 
 use licensing::id::{ClusterId, NodeId, SecretHash};
-use rustls::client::WebPkiServerVerifier;
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::CryptoProvider;
-use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
-use rustls::{
-    CertificateError, ClientConfig, DigitallySignedStruct, DistinguishedName, RootCertStore, ServerConfig,
-    SignatureScheme,
-};
-use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
-use sha2::{Digest, Sha256};
+use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use rustls_pki_types::{CertificateDer, ServerName};
 use tokio_rustls::{LazyConfigAcceptor, TlsConnector};
 
 use crate::identity::{Identity, NodeKey, cluster_name, node_name, spki_hash};
 use crate::seams::BoxStream;
+pub(crate) use unproven::{Unproven, UnprovenTls};
+use verifiers::{AnyKey, PinnedAuthority};
 
 /// The ALPN protocol of peers.
 const PEER: &[u8] = b"usher-peer/1";
@@ -42,6 +40,7 @@ pub(crate) struct PeerTls {
     connect: TlsConnector,
     peers: Arc<ServerConfig>,
     joiners: Arc<ServerConfig>,
+    unproven: UnprovenTls,
 }
 
 /// The other end of an accepted connection.
@@ -50,6 +49,8 @@ pub(crate) enum Accepted {
     Peer(BoxStream, Certificate),
     /// A node that wants to join. Its certificate is self-signed and proves only that it has the key.
     Joiner(BoxStream, Certificate),
+    /// A node that has yet to prove the shared secret.
+    Unproven(Unproven),
 }
 
 /// The certificate of the other end; a peer's is signed by this cluster's CA.
@@ -118,6 +119,7 @@ impl PeerTls {
             connect: TlsConnector::from(Arc::new(client)),
             peers: Arc::new(peers),
             joiners: Arc::new(joiners),
+            unproven: UnprovenTls::new()?,
         })
     }
 
@@ -127,14 +129,26 @@ impl PeerTls {
         Ok(Box::new(self.connect.connect(name, stream).await?))
     }
 
+    /// Secures a connection to any node with a certificate of the CA.
+    pub(crate) async fn connect_to_any(&self, stream: BoxStream) -> io::Result<BoxStream> {
+        let name = ServerName::try_from(cluster_name(self.cluster)).map_err(invalid)?;
+        Ok(Box::new(self.connect.connect(name, stream).await?))
+    }
+
     /// Secures an accepted connection. Depending on the protocol it requests, a peer must present a certificate of the
     /// CA; a joining node need not.
     pub(crate) async fn accept(&self, stream: BoxStream) -> io::Result<Accepted> {
         let start = LazyConfigAcceptor::new(rustls::server::Acceptor::default(), stream).await?;
-        let joins = start
-            .client_hello()
-            .alpn()
-            .is_some_and(|mut names| names.any(|name| name == JOIN));
+        let requests = |protocol: &[u8]| {
+            start
+                .client_hello()
+                .alpn()
+                .is_some_and(|mut names| names.any(|name| name == protocol))
+        };
+        let joins = requests(JOIN);
+        if requests(unproven::BOOTSTRAP) {
+            return self.unproven.finish(start).await.map(Accepted::Unproven);
+        }
         let config = if joins { &self.joiners } else { &self.peers };
         let stream = start.into_stream(Arc::clone(config)).await?;
         let shown = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
@@ -173,110 +187,4 @@ pub(crate) async fn connect_to_join(
     Ok(Box::new(
         TlsConnector::from(Arc::new(config)).connect(name, stream).await?,
     ))
-}
-
-/// Trusts only the CA whose certificate has this hash, as sent in the server's chain.
-#[derive(Debug)]
-struct PinnedAuthority {
-    ca_hash: [u8; 32],
-    provider: Arc<CryptoProvider>,
-}
-
-impl ServerCertVerifier for PinnedAuthority {
-    fn verify_server_cert(
-        &self,
-        end_entity: &CertificateDer<'_>,
-        intermediates: &[CertificateDer<'_>],
-        server_name: &ServerName<'_>,
-        ocsp_response: &[u8],
-        now: UnixTime,
-    ) -> Result<ServerCertVerified, rustls::Error> {
-        let authority = intermediates
-            .iter()
-            .find(|shown| Sha256::digest(shown.as_ref()).as_slice() == self.ca_hash)
-            .ok_or(rustls::Error::InvalidCertificate(CertificateError::UnknownIssuer))?;
-        let mut roots = RootCertStore::empty();
-        roots.add(authority.clone().into_owned())?;
-        WebPkiServerVerifier::builder_with_provider(Arc::new(roots), Arc::clone(&self.provider))
-            .build()
-            .map_err(|error| rustls::Error::General(error.to_string()))?
-            .verify_server_cert(end_entity, &[], server_name, ocsp_response, now)
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        _: &[u8],
-        _: &CertificateDer<'_>,
-        _: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        Err(only_tls13())
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_signature(&self.provider, message, certificate, signature)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.provider.signature_verification_algorithms.supported_schemes()
-    }
-}
-
-/// Accepts any certificate. The handshake proves that the other end has the key in it, and nothing else.
-#[derive(Debug)]
-struct AnyKey(Arc<CryptoProvider>);
-
-impl ClientCertVerifier for AnyKey {
-    fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        &[]
-    }
-
-    fn verify_client_cert(
-        &self,
-        _: &CertificateDer<'_>,
-        _: &[CertificateDer<'_>],
-        _: UnixTime,
-    ) -> Result<ClientCertVerified, rustls::Error> {
-        Ok(ClientCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        _: &[u8],
-        _: &CertificateDer<'_>,
-        _: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        Err(only_tls13())
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_signature(&self.0, message, certificate, signature)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.signature_verification_algorithms.supported_schemes()
-    }
-}
-
-fn verify_signature(
-    provider: &CryptoProvider,
-    message: &[u8],
-    certificate: &CertificateDer<'_>,
-    signature: &DigitallySignedStruct,
-) -> Result<HandshakeSignatureValid, rustls::Error> {
-    let algorithms = &provider.signature_verification_algorithms;
-    rustls::crypto::verify_tls13_signature(message, certificate, signature, algorithms)
-}
-
-fn only_tls13() -> rustls::Error {
-    rustls::Error::General("peers speak TLS 1.3 only".to_owned())
 }

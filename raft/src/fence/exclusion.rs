@@ -1,0 +1,90 @@
+//! Why a node must stop, and what its operator must know about other nodes.
+
+use std::fmt;
+
+use licensing::id::NodeId;
+
+/// Why this process must not take part in the cluster.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Exclusion {
+    /// A newer epoch began without this node.
+    #[error(
+        "the cluster was restored or recovered without this node: node {by} is in epoch {epoch}. Move this node's data \
+         directory away and let it join as a new node with `usher join`"
+    )]
+    NewerEpoch {
+        /// A node of that epoch.
+        by: NodeId,
+        /// Its number.
+        epoch: u16,
+    },
+    /// The node lacks entries that it has acknowledged.
+    #[error(
+        "node {node} has acknowledged entry {acknowledged}, but this log ends at entry {log_end}: the disk was set back \
+         to an earlier state, or it is a copy. Move the data directory away. Unless the original node is running, join \
+         as a new node with `usher join --replace {node}`"
+    )]
+    SetBack {
+        /// This node.
+        node: NodeId,
+        /// What its peers know.
+        acknowledged: u64,
+        /// What it has.
+        log_end: u64,
+    },
+    /// Another process runs as this node and started earlier.
+    #[error(
+        "node {0} runs twice, and this process started later. Every node needs its own data directory: move this copy \
+         away, and add a node with `usher join`"
+    )]
+    Twin(NodeId),
+    /// An earlier start was excluded, for this reason.
+    #[error("{0}")]
+    Recorded(String),
+}
+
+/// Something about a node that needs an operator's attention.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Notice {
+    /// A node of another epoch is running.
+    OtherEpoch {
+        /// The node.
+        node: NodeId,
+        /// The number of its epoch.
+        epoch: u16,
+    },
+    /// Two processes ran as this node within the last ten minutes.
+    RunsTwice(NodeId),
+    /// This node lacks audit records that another one has.
+    HistoryIncomplete(NodeId),
+    /// The node that reports this was removed.
+    Removed(NodeId),
+}
+
+impl fmt::Display for Notice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::OtherEpoch { node, epoch } => write!(
+                f,
+                "Node {node} runs in another epoch ({epoch}): the cluster was restored or recovered, and both sides may \
+                 grant seats. Decide which side continues. Stop the nodes of the other, move their data away and let \
+                 them join again."
+            ),
+            Self::RunsTwice(node) => write!(
+                f,
+                "Node {node} runs twice: a copy of its data directory was started. The later process is refused. Find \
+                 the copy and delete it."
+            ),
+            Self::Removed(node) => write!(
+                f,
+                "Node {node} was removed from its cluster and stays out. To use its machine again, stop the server, empty \
+                 its data directory and let it join as a new node."
+            ),
+            Self::HistoryIncomplete(node) => write!(
+                f,
+                "The history of node {node} is incomplete; it is copying audit records from the other nodes. Wait for \
+                 this before you replace another node."
+            ),
+        }
+    }
+}

@@ -1,0 +1,306 @@
+//! Keeps out processes that would break Raft's assumptions: nodes of another epoch, copies of a node, and nodes whose disk
+//! was set back. See docs/decisions/0010-epochs-and-copies-of-nodes.md.
+//!
+//! This folder has what a node knows and concludes; `inquiry` asks the other nodes.
+
+mod exclusion;
+mod histories;
+pub(crate) mod standing;
+mod twins;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use licensing::id::{EpochId, NodeId};
+use storage::disk::Disk;
+use storage::notes;
+use tokio::sync::watch;
+
+use crate::log::Log;
+use crate::machine::Machine;
+use crate::seams::Seams;
+pub use exclusion::{Exclusion, Notice};
+use histories::Histories;
+use standing::{EpochMark, Greeting, Run, Standing};
+use twins::Runs;
+
+/// The note that says why this node must not start again.
+const EXCLUDED: &str = "EXCLUDED";
+
+/// The note with the ids of refused epochs, one per line.
+const REFUSED: &str = "REFUSED-EPOCHS";
+
+/// The note with the end of the log before a snapshot replaced it.
+const LOG_END: &str = "LOG-END";
+
+/// What a node said counts for this long.
+const FRESH_MS: u64 = 10_000;
+
+/// What this process knows about itself and its peers.
+pub(crate) struct Fence {
+    me: NodeId,
+    run: u64,
+    started_ms: u64,
+    /// The value of [`LOG_END`] at the start.
+    earlier_log_end: u64,
+    seams: Seams,
+    log: Log,
+    machine: Machine,
+    known: Mutex<Known>,
+    excluded: watch::Sender<Option<Exclusion>>,
+}
+
+#[derive(Default)]
+struct Known {
+    acknowledged: BTreeMap<NodeId, u64>,
+    refused: BTreeSet<EpochId>,
+    runs: Runs,
+    /// The last answer of each member, and when it arrived.
+    standings: BTreeMap<NodeId, (Standing, u64)>,
+    /// Nodes of other epochs with their epoch, and when they were last heard.
+    strangers: BTreeMap<NodeId, (u16, u64)>,
+}
+
+/// Why an earlier start of the node of a disk was excluded.
+pub(crate) async fn recorded_exclusion(disk: &Arc<dyn Disk>) -> Result<Option<Exclusion>, storage::Error> {
+    let note = notes::read(disk, EXCLUDED).await?;
+    Ok(note.map(|why| Exclusion::Recorded(why.trim().to_owned())))
+}
+
+/// Lets the node of a disk start again: it becomes the first node of a new epoch.
+pub(crate) async fn readmit(disk: &Arc<dyn Disk>) -> Result<(), storage::Error> {
+    notes::remove(disk, EXCLUDED).await
+}
+
+impl Fence {
+    /// Starts a run, with what earlier ones have recorded.
+    pub(crate) async fn open(me: NodeId, seams: Seams, log: Log, machine: Machine) -> Result<Self, storage::Error> {
+        let excluded = recorded_exclusion(&seams.disk).await?;
+        let log_end = notes::read(&seams.disk, LOG_END).await?;
+        let refused = notes::read(&seams.disk, REFUSED).await?.unwrap_or_default();
+        Ok(Self {
+            me,
+            run: seams.entropy.next_u64(),
+            started_ms: seams.clock.boot_ms(),
+            earlier_log_end: log_end.and_then(|index| index.parse().ok()).unwrap_or(0),
+            seams,
+            log,
+            machine,
+            known: Mutex::new(Known {
+                refused: refused.lines().filter_map(|line| line.parse().ok()).collect(),
+                ..Known::default()
+            }),
+            excluded: watch::Sender::new(excluded),
+        })
+    }
+
+    fn known(&self) -> MutexGuard<'_, Known> {
+        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn now_ms(&self) -> u64 {
+        self.seams.clock.boot_ms()
+    }
+
+    fn epoch(&self) -> EpochMark {
+        self.machine.ledger(|ledger| EpochMark::of(ledger, self.me))
+    }
+
+    fn log_end(&self) -> u64 {
+        self.log
+            .highest_index()
+            .max(self.machine.applied())
+            .max(self.earlier_log_end)
+    }
+
+    /// Prepares for a snapshot up to `index`. If the log has another entry there, openraft first removes all entries that it
+    /// does not know to be committed. After a crash at that moment, the disk must not look as if it was set back.
+    pub(crate) async fn before_snapshot(&self, index: u64) -> Result<(), storage::Error> {
+        if self.log.last_index() < index {
+            return Ok(());
+        }
+        notes::write(&self.seams.disk, LOG_END, self.log_end().to_string()).await
+    }
+
+    /// What this node says when it connects to `to`.
+    pub(crate) fn greeting(&self, to: NodeId, inquires: bool) -> Greeting {
+        Greeting {
+            epoch: self.epoch(),
+            run: Run {
+                id: self.run,
+                uptime_ms: self.now_ms().saturating_sub(self.started_ms),
+            },
+            acknowledged: self.acknowledged_by(to),
+            inquires,
+        }
+    }
+
+    /// Checks a peer that has connected, before any of its requests. The first release sends no greeting.
+    pub(crate) fn check(&self, peer: NodeId, greeting: Option<Greeting>) -> Result<(), String> {
+        if self.is_stranger(peer, greeting.map(|greeting| greeting.epoch).unwrap_or_default()) {
+            return Err(format!("node {peer} is in another epoch"));
+        }
+        if let Some(greeting) = greeting {
+            if self.known().runs.is_later_twin(peer, greeting.run.id, self.now_ms()) {
+                return Err(format!("node {peer} runs twice"));
+            }
+            self.note_acknowledged([(self.me, greeting.acknowledged)]);
+        }
+        self.exclusion().map_or(Ok(()), |why| Err(why.to_string()))
+    }
+
+    /// Whether a node is in another epoch. If so, it is reported.
+    fn is_stranger(&self, node: NodeId, epoch: EpochMark) -> bool {
+        let differs = epoch.differs(self.epoch());
+        if differs {
+            self.known().strangers.insert(node, (epoch.number, self.now_ms()));
+        }
+        differs
+    }
+
+    /// Answers an inquiry that follows our reply from `replied_ms`; 0 for the first one of a connection.
+    pub(crate) fn standing(&self, asker: NodeId, greeting: Greeting, replied_ms: u64) -> Standing {
+        let (epoch, log_end, now_ms) = (self.epoch(), self.log_end(), self.now_ms());
+        if !self.is_stranger(asker, greeting.epoch) {
+            self.known().runs.hear(asker, greeting.run, replied_ms, now_ms);
+        }
+        let asker_is_removed = self
+            .machine
+            .ledger(|ledger| ledger.node(asker).is_some_and(|node| node.removed_at.is_some()));
+        let known = self.known();
+        Standing {
+            asker_is_removed,
+            node: self.me,
+            epoch,
+            log_end,
+            audit_gaps: self.machine.history().audit_gaps(),
+            acknowledged: known.acknowledged.clone(),
+            refused: known.refused.clone(),
+            asker_is_twin: asker == self.me || known.runs.is_later_twin(asker, greeting.run.id, now_ms),
+        }
+    }
+
+    /// Takes in the answers to an inquiry. Returns a node of a newer epoch that is not refused, with the epoch's id.
+    pub(crate) async fn learn<'a>(
+        &self,
+        answers: &'a [Standing],
+    ) -> Result<Option<(&'a Standing, EpochId)>, storage::Error> {
+        let (strangers, members): (Vec<_>, Vec<_>) = answers
+            .iter()
+            .partition(|answer| self.is_stranger(answer.node, answer.epoch));
+        if members.iter().any(|answer| answer.asker_is_twin) {
+            self.exclude(Exclusion::Twin(self.me));
+        }
+        for answer in members {
+            self.note_acknowledged(answer.acknowledged.clone());
+            self.known()
+                .standings
+                .insert(answer.node, (answer.clone(), self.now_ms()));
+            self.refuse(&answer.refused).await?;
+        }
+        let ours = self.epoch();
+        let mut newer = strangers
+            .into_iter()
+            .filter_map(|answer| Some((answer, answer.epoch.newer_than(ours)?)));
+        Ok(newer.find(|(_, id)| !self.known().refused.contains(id)))
+    }
+
+    /// Records that this node never stops for these epochs.
+    pub(crate) async fn refuse(&self, epochs: &BTreeSet<EpochId>) -> Result<(), storage::Error> {
+        if epochs.is_subset(&self.known().refused) {
+            return Ok(());
+        }
+        self.known().refused.extend(epochs);
+        let lines: Vec<String> = self.known().refused.iter().map(ToString::to_string).collect();
+        notes::write(&self.seams.disk, REFUSED, lines.join("\n") + "\n").await
+    }
+
+    /// Records committed entries that nodes have acknowledged. No leader replaces such an entry, so a node that
+    /// lacks it has lost data.
+    pub(crate) fn note_acknowledged(&self, entries: impl IntoIterator<Item = (NodeId, u64)>) {
+        for (node, index) in entries {
+            let mut known = self.known();
+            let highest = known.acknowledged.entry(node).or_default();
+            *highest = index.max(*highest);
+        }
+        // In this order: the log grows before it is acknowledged.
+        let (node, acknowledged) = (self.me, self.acknowledged_by(self.me));
+        let log_end = self.log_end();
+        if log_end < acknowledged {
+            self.exclude(Exclusion::SetBack {
+                node,
+                acknowledged,
+                log_end,
+            });
+        }
+    }
+
+    /// The last committed entry that a node is known to have acknowledged.
+    pub(crate) fn acknowledged_by(&self, node: NodeId) -> u64 {
+        self.known().acknowledged.get(&node).copied().unwrap_or(0)
+    }
+
+    /// Excludes this process. The first reason counts.
+    pub(crate) fn exclude(&self, why: Exclusion) {
+        self.excluded.send_modify(|first| *first = first.take().or(Some(why)));
+    }
+
+    /// Why this process is excluded, if it is.
+    pub(crate) fn exclusion(&self) -> Option<Exclusion> {
+        self.excluded.borrow().clone()
+    }
+
+    /// Waits until this process is excluded, and records it for later starts: by then, the peers may have forgotten why.
+    pub(crate) async fn excluded(&self) -> Exclusion {
+        let mut changes = self.excluded.subscribe();
+        let why = loop {
+            if let Some(why) = self.exclusion() {
+                break why;
+            }
+            // The sender is in `self`, so the wait cannot fail.
+            let _ = changes.changed().await;
+        };
+        // A twin may have the data that the operator wants to keep.
+        if matches!(why, Exclusion::NewerEpoch { .. } | Exclusion::SetBack { .. })
+            && let Err(error) = notes::write(&self.seams.disk, EXCLUDED, format!("{why}\n")).await
+        {
+            tracing::warn!(%error, "cannot record that this node is excluded");
+        }
+        why
+    }
+
+    /// The audit records that this node lacks, and those that answered recently.
+    pub(crate) fn histories(&self) -> Histories {
+        let own = (self.log_end() > 0).then(|| (self.me, self.machine.history().audit_gaps()));
+        let known = self.known();
+        let fresh = known
+            .standings
+            .values()
+            .filter(|(said, ms)| said.log_end > 0 && self.is_fresh(*ms));
+        Histories(
+            fresh
+                .map(|(said, _)| (said.node, said.audit_gaps.clone()))
+                .chain(own)
+                .collect(),
+        )
+    }
+
+    fn is_fresh(&self, heard_ms: u64) -> bool {
+        self.now_ms().saturating_sub(heard_ms) <= FRESH_MS
+    }
+
+    /// What needs an operator's attention.
+    pub(crate) fn notices(&self, members: &[NodeId]) -> Vec<Notice> {
+        let histories = self.histories();
+        let incomplete = members.iter().filter(|node| histories.have_more(members, &[**node]));
+        let known = self.known();
+        let strangers = known.strangers.iter().filter(|(_, (_, ms))| self.is_fresh(*ms));
+        let is_removed = known.standings.values().any(|(said, _)| said.asker_is_removed);
+        strangers
+            .map(|(&node, &(epoch, _))| Notice::OtherEpoch { node, epoch })
+            .chain(known.runs.doubled().into_iter().map(Notice::RunsTwice))
+            .chain(is_removed.then_some(Notice::Removed(self.me)))
+            .chain(incomplete.map(|node| Notice::HistoryIncomplete(*node)))
+            .collect()
+    }
+}

@@ -1,0 +1,78 @@
+//! What nodes tell each other about their epoch, their process and their logs.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use licensing::id::{EpochId, NodeId, Seq};
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use serde::{Deserialize, Serialize};
+
+/// The epoch that a node belongs to. The default is the one in which the cluster was created.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct EpochMark {
+    pub number: u16,
+    /// When it began, and its id. `None` in the first epoch, and on a node that has not received the ledger yet.
+    pub begun: Option<(At, EpochId)>,
+}
+
+impl EpochMark {
+    pub(crate) fn of(ledger: &Ledger, node: NodeId) -> Self {
+        let epoch = ledger.epoch();
+        Self {
+            // A node's number is that of the command that admitted it.
+            number: epoch.map_or(Seq::new(node.get()).epoch(), |epoch| epoch.number),
+            begun: epoch.map(|epoch| (epoch.began_at, epoch.id)),
+        }
+    }
+
+    /// Whether the two are certainly different epochs.
+    pub(crate) fn differs(self, other: Self) -> bool {
+        self.number != other.number || self.begun.zip(other.begun).is_some_and(|(ours, theirs)| ours != theirs)
+    }
+
+    /// Its id, if it is newer than `other`. Two restores of one backup have the same number; the later one is newer.
+    pub(crate) fn newer_than(self, other: Self) -> Option<EpochId> {
+        let is_newer = self.differs(other) && (self.number, self.begun) > (other.number, other.begun);
+        self.begun.filter(|_| is_newer).map(|(_, id)| id)
+    }
+}
+
+/// One process of a node, from its start to its end.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Run {
+    /// Drawn at the start.
+    pub id: u64,
+    /// The time since the start.
+    pub uptime_ms: u64,
+}
+
+/// What a node says about itself when it connects.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Greeting {
+    pub epoch: EpochMark,
+    pub run: Run,
+    /// The last committed entry that the receiver has acknowledged, as far as the sender knows.
+    pub acknowledged: u64,
+    /// Whether the sender only asks for the [`Standing`] of whichever node has this address, in any epoch.
+    pub inquires: bool,
+}
+
+/// A node's answer to an inquiry.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Standing {
+    pub node: NodeId,
+    pub epoch: EpochMark,
+    /// The last entry that it has; 0 if it has no data.
+    pub log_end: u64,
+    /// The audit records that it lacks.
+    pub audit_gaps: Vec<Range<u64>>,
+    /// The last committed entry that each member has acknowledged, as far as it knows.
+    pub acknowledged: BTreeMap<NodeId, u64>,
+    /// Newer epochs that began while its epoch had a running majority.
+    pub refused: BTreeSet<EpochId>,
+    /// Whether the asking node runs twice, and the asking process started later.
+    pub asker_is_twin: bool,
+    /// Whether the asking node was removed. It gets no more entries, so its own ledger may never show this.
+    pub asker_is_removed: bool,
+}

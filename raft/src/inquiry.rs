@@ -1,0 +1,167 @@
+//! Asks the nodes at the members' addresses for their standing: once before this node votes, then every second.
+//!
+//! The configured addresses are asked too. Each inquiry announces the address of its sender, so nodes find each other
+//! even if all have moved.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::join_all;
+use licensing::id::NodeId;
+use tokio::time::{Instant, sleep, timeout_at};
+
+use crate::fence::standing::Standing;
+use crate::fence::{Exclusion, Notice};
+use crate::frame;
+use crate::peers::Peers;
+use crate::reads::Reads;
+use crate::seams::BoxStream;
+use crate::wire::{Answer, Reply, Request};
+
+/// How long the members may take to answer. A start is delayed by at most this time.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(3);
+
+/// The pause between two inquiries.
+const INQUIRE_EVERY: Duration = Duration::from_secs(1);
+
+/// A node that sees a newer epoch stops after this time without a majority. It would otherwise form one with the next old
+/// node that reconnects. An election takes much less time.
+const WITHOUT_MAJORITY_MAX: Duration = Duration::from_secs(10);
+
+/// An address, and the member that is expected there. For a configured address without one, it is this node.
+type Place = (NodeId, Arc<str>);
+
+/// Open connections.
+type Streams = BTreeMap<Place, BoxStream>;
+
+/// The addresses of these members, and the other configured ones.
+fn places(peers: &Peers, members: Vec<NodeId>) -> Vec<Place> {
+    let place = |member| Some((member, peers.address(member)?));
+    let mut places: Vec<Place> = members.into_iter().filter_map(place).collect();
+    for address in peers.discovery.others() {
+        if places.iter().all(|(_, known)| **known != **address) {
+            places.push((peers.me, address.as_str().into()));
+        }
+    }
+    places
+}
+
+async fn exchange(stream: &mut BoxStream) -> io::Result<Answer> {
+    // The first release knows no inquiries. It knows this request, and answers with its facts.
+    frame::write(stream, &Request::Facts).await?;
+    let reply: Reply = frame::read(stream, frame::FRAME_BYTES_MAX).await?;
+    Ok(reply.answer)
+}
+
+/// Asks at the addresses of these members at the same time, and returns the answers that arrive.
+async fn ask(peers: &Peers, members: Vec<NodeId>, streams: &mut Streams) -> Vec<(String, Answer)> {
+    let by = Instant::now() + ANSWERS_WITHIN;
+    let ask_one = |place: Place, open: Option<BoxStream>| async move {
+        let mut stream = if let Some(open) = open {
+            open
+        } else {
+            let mut stream = peers.open(place.0, &place.1, true).await?;
+            // The second request proves that this process is alive.
+            exchange(&mut stream).await?;
+            stream
+        };
+        io::Result::Ok((place, exchange(&mut stream).await?, stream))
+    };
+    let mut open = std::mem::take(streams);
+    let asked = places(peers, members)
+        .into_iter()
+        .map(|place| timeout_at(by, ask_one(place.clone(), open.remove(&place))));
+    let mut answers = Vec::new();
+    for (place, answer, stream) in join_all(asked).await.into_iter().flatten().flatten() {
+        answers.push((place.1.to_string(), answer));
+        streams.insert(place, stream);
+    }
+    answers
+}
+
+fn standings(answers: Vec<(String, Answer)>) -> Vec<Standing> {
+    let standing = |(_, answer)| match answer {
+        Answer::Standing(standing) => Some(standing),
+        _ => None,
+    };
+    answers.into_iter().filter_map(standing).collect()
+}
+
+/// The addresses at which a node with data answers.
+pub(crate) async fn members_with_data(peers: &Peers) -> Vec<String> {
+    let has_data = |(address, answer)| match answer {
+        Answer::Standing(standing) if standing.log_end > 0 => Some(address),
+        Answer::Facts(facts) if facts.last_log > 0 => Some(address),
+        _ => None,
+    };
+    let answers = ask(peers, peers.members(), &mut Streams::new()).await;
+    answers.into_iter().filter_map(has_data).collect()
+}
+
+/// Finds out whether this node may start. Its peer port must not be open yet: a node that answers at its address is then a
+/// twin, and nodes that start together do not wait for each other.
+pub(crate) async fn before_start(peers: &Peers) -> Result<Option<Exclusion>, storage::Error> {
+    let fence = &peers.fence;
+    if fence.exclusion().is_none() {
+        let answers = standings(ask(peers, peers.members(), &mut Streams::new()).await);
+        if let Some((newer, _)) = fence.learn(&answers).await? {
+            fence.exclude(left_behind_by(newer));
+        }
+    }
+    Ok(match fence.exclusion() {
+        Some(_) => Some(fence.excluded().await),
+        None => None,
+    })
+}
+
+/// Inquires while the node runs. Returns only after a disk error.
+pub(crate) async fn watch(peers: Arc<Peers>, reads: Reads) -> String {
+    let (mut streams, mut reported) = (Streams::new(), Vec::new());
+    let mut alone_since = None;
+    loop {
+        match inquire(&peers, &reads, &mut streams).await {
+            Ok(Some(why)) => {
+                if alone_since.get_or_insert_with(Instant::now).elapsed() >= WITHOUT_MAJORITY_MAX {
+                    peers.fence.exclude(why);
+                }
+            }
+            Ok(None) => alone_since = None,
+            Err(error) => return error.to_string(),
+        }
+        let notices = peers.fence.notices(&peers.members());
+        for notice in notices.iter().filter(|notice| !reported.contains(*notice)) {
+            if !matches!(notice, Notice::HistoryIncomplete(_)) {
+                tracing::error!("{notice}");
+            }
+        }
+        reported = notices;
+        sleep(INQUIRE_EVERY).await;
+    }
+}
+
+/// Asks the other members. Returns a reason to stop if there is a newer epoch and this node has no majority.
+async fn inquire(peers: &Peers, reads: &Reads, streams: &mut Streams) -> Result<Option<Exclusion>, storage::Error> {
+    let mut others = peers.members();
+    others.retain(|member| *member != peers.me);
+    let mut answers = standings(ask(peers, others, streams).await);
+    // This node may have taken over the address of the one that it replaces.
+    answers.retain(|answer| answer.node != peers.me);
+    let Some((newer, id)) = peers.fence.learn(&answers).await? else {
+        return Ok(None);
+    };
+    // A running majority never stops for another epoch. A linearizable read proves that this node is part of one.
+    if reads.barrier().await.is_err() {
+        return Ok(Some(left_behind_by(newer)));
+    }
+    peers.fence.refuse(&BTreeSet::from([id])).await?;
+    Ok(None)
+}
+
+const fn left_behind_by(newer: &Standing) -> Exclusion {
+    Exclusion::NewerEpoch {
+        by: newer.node,
+        epoch: newer.epoch.number,
+    }
+}

@@ -1,0 +1,241 @@
+//! The interface to the replicated ledger: commands, reads, and what is known about the other nodes.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use licensing::command::Proposal;
+use licensing::id::NodeId;
+use licensing::ledger::Ledger;
+use licensing::outcome::Applied;
+use licensing::time::At;
+use openraft::rt::WatchReceiver;
+use storage::checkpoint::StateFile;
+use tokio::sync::{broadcast, watch};
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::bootstrap::member::Member;
+use crate::error::ProposeError;
+use crate::facts::Facts;
+use crate::feed::SessionUpdate;
+use crate::fence::Notice;
+use crate::identity::Authority;
+use crate::leader_transfer::hand_over;
+use crate::log::Log;
+use crate::machine::{Machine, Raft};
+use crate::peers::Peers;
+use crate::propose::{Beats, Carrier, Proposer};
+use crate::reads::Reads;
+use crate::recovery::Recovery;
+use crate::status::{ClusterStatus, KnownLeader};
+use crate::types::LogId;
+use crate::wire::{Answer, NodeFacts, Request};
+
+/// How long a status waits for the leader's view.
+const LEADER_TELLS_WITHIN: Duration = Duration::from_secs(1);
+
+/// How long to wait before the leader is asked again. It may be another node by then.
+const LEADER_ASKED_AGAIN_AFTER: Duration = Duration::from_millis(100);
+
+/// Longer than an election, and shorter than the second that Kubernetes gives a probe.
+const MAJORITY_ANSWERS_WITHIN: Duration = Duration::from_millis(800);
+
+/// How long a peer may take to answer a request.
+const ASK_WITHIN: Duration = Duration::from_secs(4);
+
+/// The interface to the replicated ledger on one node. Clones share it.
+#[derive(Clone)]
+pub struct Cluster {
+    pub(super) me: NodeId,
+    pub(super) raft: Raft,
+    pub(super) log: Log,
+    pub(super) machine: Machine,
+    pub(super) peers: Arc<Peers>,
+    pub(super) proposer: Proposer,
+    pub(super) reads: Reads,
+    pub(super) carrier: Arc<Carrier>,
+    pub(super) recovery: Arc<Recovery>,
+    pub(super) facts: Facts,
+    pub(super) member: Arc<Member>,
+    pub(super) secrets: watch::Sender<Arc<[u8]>>,
+    pub(super) authority: watch::Sender<Authority>,
+}
+
+impl Cluster {
+    /// This node.
+    pub fn me(&self) -> NodeId {
+        self.me
+    }
+
+    /// Proposes a command and waits for its outcome. Works on any node.
+    pub async fn propose(&self, proposal: Proposal) -> Result<Applied, ProposeError> {
+        self.proposer.propose(proposal).await
+    }
+
+    /// Sends heartbeats for sessions, at most 10,000.
+    pub async fn heartbeat(&self, sessions: Vec<licensing::id::SessionNo>) -> Result<Beats, ProposeError> {
+        self.proposer.heartbeat(sessions).await
+    }
+
+    /// Waits until [`ledger`](Self::ledger) includes everything that was acknowledged on any node before this call.
+    pub async fn barrier(&self) -> Result<(), ProposeError> {
+        self.reads.barrier().await
+    }
+
+    /// Whether a majority confirms the leader now. A leader that is cut off still considers itself the leader.
+    pub async fn hears_majority(&self) -> bool {
+        matches!(timeout(MAJORITY_ANSWERS_WITHIN, self.barrier()).await, Ok(Ok(())))
+    }
+
+    /// Whether the cluster is [forming](crate::bootstrap::forming), and must not answer calls.
+    pub fn is_forming(&self) -> bool {
+        self.member.is_forming()
+    }
+
+    /// Returns if the cluster lost its first node before it had formed. This node must then begin again with an empty disk.
+    pub async fn abandoned(&self) {
+        self.member.abandoned().await;
+    }
+
+    /// Reads this node's current ledger, which may be behind unless [`barrier`](Self::barrier) was called before.
+    pub fn ledger<T>(&self, read: impl FnOnce(&Ledger) -> T) -> T {
+        self.machine.ledger(read)
+    }
+
+    /// The audit log and closed usage hours on disk. Reading them does not delay commands.
+    pub fn history(&self) -> &StateFile {
+        self.machine.history()
+    }
+
+    /// The same, once it includes everything that [`ledger`](Self::ledger) included before this call.
+    ///
+    /// # Errors
+    ///
+    /// The disk failed. The node then stops.
+    pub async fn latest_history(&self) -> Result<&StateFile, storage::Error> {
+        self.machine.catch_up_history().await?;
+        Ok(self.machine.history())
+    }
+
+    /// What needs an operator's attention, as far as this node knows.
+    pub fn notices(&self) -> Vec<Notice> {
+        self.peers.fence.notices(&self.peers.members())
+    }
+
+    /// How many audit records each node lacks. Nodes that do not answer or run the first release are left out.
+    pub fn audit_missing(&self) -> BTreeMap<NodeId, u64> {
+        self.peers.fence.histories().missing()
+    }
+
+    /// Who leads, as far as this node knows.
+    pub fn known_leader(&self) -> KnownLeader {
+        KnownLeader::of(&self.raft.metrics().borrow_watched())
+    }
+
+    /// The cluster as this node sees it.
+    pub fn status(&self) -> ClusterStatus {
+        let log = self.log.stats();
+        ClusterStatus::of(
+            self.me,
+            &self.raft.metrics().borrow_watched(),
+            &self.peers,
+            &self.machine,
+            log,
+            &self.proposer,
+        )
+    }
+
+    /// The same, with the members as their leader sees them, if it answers soon: it alone knows who keeps up.
+    pub async fn status_by_leader(&self) -> ClusterStatus {
+        let by = Instant::now() + LEADER_TELLS_WITHIN;
+        loop {
+            let mut status = self.status();
+            let Some(leader) = status.leader.filter(|leader| *leader != self.me) else {
+                return status;
+            };
+            if let Some(list) = self.carrier.member_list(leader, by).await {
+                status.system_time = list.system_time(&self.peers);
+                status.member_list = list;
+                return status;
+            }
+            if Instant::now() + LEADER_ASKED_AGAIN_AFTER >= by {
+                return status;
+            }
+            sleep(LEADER_ASKED_AGAIN_AFTER).await;
+        }
+    }
+
+    /// Whether this node has heard of a leader since it started and applied what was committed then.
+    pub async fn is_recovered(&self, within: Duration) -> bool {
+        let index = |id: &Option<LogId>| id.as_ref().map(LogId::index);
+        let wait = self.raft.wait(Some(within));
+        let waiting = wait.metrics(
+            |metrics| {
+                let (committed, applied) = (&metrics.cluster_committed, &metrics.last_applied);
+                self.recovery.is_over(index(committed), index(applied))
+            },
+            "what was committed before the start is applied",
+        );
+        waiting.await.is_ok()
+    }
+
+    /// Transfers leadership to `to`, or to the most up-to-date voter. Does nothing if this node does not lead.
+    pub async fn transfer_lead(&self, to: Option<NodeId>) -> Result<(), String> {
+        hand_over(&self.raft, self.me, to).await
+    }
+
+    /// Asks the leader to transfer its leadership.
+    pub async fn ask_to_transfer_lead(&self, leader: NodeId, to: Option<NodeId>) -> Result<(), String> {
+        if leader == self.me {
+            return self.transfer_lead(to).await;
+        }
+        match self.peers.ask(leader, &Request::HandOver(to), ASK_WITHIN).await {
+            Ok(Answer::HandedOver(done)) => done,
+            Ok(_) | Err(_) => Err(format!("the leader, node {leader}, does not answer")),
+        }
+    }
+
+    /// While this node leads, the cluster clock is never behind this time. For times that have certainly passed, such as the
+    /// date of a certificate in use.
+    pub fn has_passed(&self, at: At) {
+        self.peers.has_passed(at);
+    }
+
+    /// The facts of a node; `None` if it does not answer.
+    pub async fn facts_of(&self, node: NodeId) -> Option<NodeFacts> {
+        if node == self.me {
+            return Some(self.facts.read(self.peers.wall_ms()));
+        }
+        match self.peers.ask(node, &Request::Facts, ASK_WITHIN).await {
+            Ok(Answer::Facts(facts)) => Some(facts),
+            Ok(_) | Err(_) => None,
+        }
+    }
+
+    /// Sets the source of the server's part of this node's facts.
+    pub fn tell_about(&self, about: impl Fn() -> Vec<u8> + Send + Sync + 'static) {
+        drop(self.facts.about.send_replace(Box::new(about)));
+    }
+
+    /// Replaces the secrets that this node gives to nodes that join.
+    pub fn set_secrets(&self, secrets: &[u8]) {
+        self.secrets.send_replace(secrets.into());
+    }
+
+    /// Lets a node that started without the CA's key and the secrets admit other nodes.
+    pub fn unseal(&self, authority: Authority, secrets: &[u8]) {
+        // The secrets come first, because admissions begin as soon as the key is there.
+        self.set_secrets(secrets);
+        self.authority.send_replace(authority);
+    }
+
+    /// When this process last built a snapshot, by the cluster clock, and how long that took.
+    pub fn last_snapshot(&self) -> Option<(At, Duration)> {
+        self.machine.last_snapshot()
+    }
+
+    /// Subscribes to changes of sessions. They arrive about a second late.
+    pub fn watch_sessions(&self) -> broadcast::Receiver<SessionUpdate> {
+        self.machine.watch_sessions()
+    }
+}

@@ -1,0 +1,81 @@
+//! The configuration of a node and of its consensus engine.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::{Config, SnapshotPolicy};
+
+use super::StartError;
+use crate::discovery::Discovery;
+use crate::identity::Identity;
+
+/// Election timeouts and log retention. The defaults suit nodes that are at most 10 ms apart.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Tuning {
+    /// The interval of the leader's heartbeats.
+    pub heartbeat: Duration,
+    /// The minimum time without a leader before a node starts an election.
+    pub election_min: Duration,
+    /// The maximum of that time, and how long a follower keeps following a silent leader.
+    pub election_max: Duration,
+    /// A snapshot is created after this many entries.
+    pub snapshot_entries: u64,
+    /// This many entries before a snapshot stay in the log, for followers that are slightly behind.
+    pub log_entries_kept: u64,
+}
+
+impl Default for Tuning {
+    fn default() -> Self {
+        Self {
+            // An election starts `election_max` plus at least `election_min` after the leader's last heartbeat, so
+            // eight heartbeats must be missed. On two cores with sixteen busy loops, a thousand clients and constant
+            // syncs, there was no unnecessary election, because heartbeats do not wait for a disk. A vote must be
+            // written to another node's disk and answered within `election_min`.
+            heartbeat: Duration::from_millis(50),
+            election_min: Duration::from_millis(160),
+            election_max: Duration::from_millis(240),
+            snapshot_entries: 200_000,
+            log_entries_kept: 50_000,
+        }
+    }
+}
+
+/// The configuration of a node.
+#[derive(Debug)]
+pub struct NodeConfig {
+    /// Its identity.
+    pub identity: Identity,
+    /// The address of its peer port, `host:port`.
+    pub listen: String,
+    /// Its timing.
+    pub tuning: Tuning,
+    /// The secrets that it gives to nodes that join.
+    pub secrets: Arc<[u8]>,
+    /// Whether peers use TLS. Only simulations turn it off.
+    pub tls: bool,
+    /// The configured addresses.
+    pub discovery: Discovery,
+}
+
+pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, StartError> {
+    let ms = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
+    let config = Config {
+        cluster_name: "usher".to_owned(),
+        heartbeat_interval: ms(tuning.heartbeat),
+        election_timeout_min: ms(tuning.election_min),
+        election_timeout_max: ms(tuning.election_max),
+        install_snapshot_timeout: 10_000,
+        snapshot_policy: SnapshotPolicy::LogsSinceLast(tuning.snapshot_entries),
+        max_in_snapshot_log_to_keep: tuning.log_entries_kept,
+        purge_batch_size: (tuning.log_entries_kept / 10).max(1),
+        enable_pre_vote: Some(true),
+        // By default, a restarted leader continues in its old term, even if it lost the unflushed end of its log. In
+        // the simulation, committed entries were lost with this setting.
+        enable_leader_restore: Some(false),
+        ..Config::default()
+    };
+    config
+        .validate()
+        .map(Arc::new)
+        .map_err(|error| StartError::Raft(error.to_string()))
+}

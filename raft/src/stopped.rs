@@ -1,0 +1,205 @@
+//! The data of a node that does not run, from which a new epoch can begin.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::sync::Arc;
+
+use licensing::command::{Command, Entry, Proposal};
+use licensing::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode};
+use licensing::id::{ClusterId, EpochId};
+use licensing::ledger::Ledger;
+use licensing::meta::Meta;
+use licensing::outcome::Outcome;
+use licensing::time::At;
+use openraft::alias::CommittedLeaderIdOf;
+use openraft::entry::RaftEntry;
+use openraft::impls::BasicNode;
+use openraft::storage::RaftLogStorage;
+use openraft::{EntryPayload, RaftLogReader};
+use storage::disk::Disk;
+
+use crate::discovery::Discovery;
+use crate::fence::{self, Exclusion, Fence};
+use crate::identity::Identity;
+use crate::inquiry;
+use crate::log::Log;
+use crate::machine::Machine;
+use crate::peers::Peers;
+use crate::seams::Seams;
+use crate::tls::PeerTls;
+use crate::types::{Batch, LogId, TypeConfig, Vote};
+
+/// How an epoch begins.
+#[derive(Debug, Clone)]
+pub struct NewEpoch {
+    /// Its random id.
+    pub id: EpochId,
+    /// The highest epoch that is known from elsewhere. Clients may have seen it, so its number is not used again.
+    pub after: Option<u16>,
+    /// Why it begins.
+    pub cause: EpochCause,
+    /// Its only node.
+    pub node: FirstNode,
+    /// A new id for the cluster, if it is a copy that runs beside the original.
+    pub cluster: Option<ClusterId>,
+    /// The current time. The cluster clock steps forward to it.
+    pub now: At,
+}
+
+/// Why an epoch did not begin.
+#[derive(Debug, thiserror::Error)]
+pub enum EpochError {
+    /// The disk failed, or its data is damaged.
+    #[error(transparent)]
+    Storage(#[from] storage::Error),
+    /// The log or the node's certificate cannot be used.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// The ledger refused it.
+    #[error("no new epoch can begin from this data: {0}")]
+    Refused(String),
+}
+
+/// The data of a stopped node, with its whole log applied in memory. Only [`begin_epoch`](Self::begin_epoch) stores that.
+pub struct StoppedNode {
+    disk: Arc<dyn Disk>,
+    machine: Machine,
+    log: Log,
+    excluded: Option<Exclusion>,
+}
+
+impl StoppedNode {
+    /// Reads the data. Entries that are not known to be committed count too: the lost nodes may have acknowledged them.
+    pub async fn open(disk: Arc<dyn Disk>) -> Result<Self, EpochError> {
+        let machine = Machine::open(Arc::clone(&disk)).await?;
+        let mut log = Log::open(Arc::clone(&disk)).await?;
+        let mut next = machine.applied();
+        'log: while next <= log.last_index() {
+            let entries = log.limited_get_log_entries(next, log.last_index() + 1).await?;
+            let Some(last) = entries.last() else { break };
+            next = last.index() + 1;
+            for entry in entries {
+                let (id, applied) = (entry.log_id(), machine.applied_id());
+                if Some(id) > applied && id.index() == applied.map_or(0, |applied| applied.index() + 1) {
+                    machine.apply_offline(id, entry.payload);
+                } else if Some(id) != applied {
+                    // The checkpoint was ahead of the log, which still has entries that a later leader replaced.
+                    break 'log;
+                }
+            }
+        }
+        let excluded = fence::recorded_exclusion(&disk).await?;
+        Ok(Self {
+            disk,
+            machine,
+            log,
+            excluded,
+        })
+    }
+
+    /// Why the node's data is known to be outdated, if it is.
+    pub const fn excluded(&self) -> Option<&Exclusion> {
+        self.excluded.as_ref()
+    }
+
+    /// Reads the ledger as of the last entry.
+    pub fn ledger<T>(&self, read: impl FnOnce(&Ledger) -> T) -> T {
+        self.machine.ledger(read)
+    }
+
+    /// The index of the last entry.
+    pub fn last_entry(&self) -> u64 {
+        self.machine.applied()
+    }
+
+    /// The number of audit records that the node lacks.
+    pub fn audit_missing(&self) -> u64 {
+        self.machine.history().audit_missing()
+    }
+
+    /// The known or configured addresses at which a node with data answers now. Only simulations turn `tls` off.
+    pub async fn running_members(
+        &self,
+        identity: &Identity,
+        seams: Seams,
+        tls: bool,
+        discovery: Discovery,
+    ) -> Result<Vec<String>, EpochError> {
+        let tls = tls.then(|| PeerTls::new(identity)).transpose()?;
+        let fence = Fence::open(identity.node, seams.clone(), self.log.clone(), self.machine.clone()).await?;
+        let peers = Peers::new(
+            identity.cluster,
+            identity.node,
+            seams,
+            tls,
+            self.machine.clone(),
+            fence,
+            discovery,
+        );
+        Ok(inquiry::members_with_data(&peers).await)
+    }
+
+    /// Begins an epoch with one voter, at the newest cluster version. It is stored in one checkpoint, so a crash leaves
+    /// either the old epoch or the new one. The next start finds the checkpoint ahead of the log, and discards the log.
+    pub async fn begin_epoch(mut self, new: NewEpoch) -> Result<Epoch, EpochError> {
+        let term = self.last_term().await? + 1;
+        let index = self.machine.applied().max(self.log.last_index()) + 1;
+        let id = |index| LogId::new(CommittedLeaderIdOf::<TypeConfig>::new(term), index);
+        let entry = self.ledger(|ledger| first_entry(ledger, new));
+        for applied in self
+            .machine
+            .apply_offline(id(index), EntryPayload::Normal(Batch(Arc::new(entry))))
+            .0
+        {
+            if let Outcome::Rejected(rejection) = applied.outcome {
+                return Err(EpochError::Refused(rejection.to_string()));
+            }
+        }
+        let (epoch, addr) = self.ledger(|ledger| {
+            let epoch = ledger.epoch().expect("the command was accepted");
+            let node = ledger.node(epoch.node).expect("an epoch's first node is a member");
+            (epoch.clone(), node.peer_address.to_string())
+        });
+        let me = epoch.node.get();
+        let members = openraft::Membership::new(vec![BTreeSet::from([me])], BTreeMap::from([(me, BasicNode { addr })]));
+        let members = members.expect("the only voter is among the nodes");
+        self.machine
+            .apply_offline(id(index + 1), EntryPayload::Membership(members));
+        self.log.save_vote(&Vote::new(term, me)).await?;
+        fence::readmit(&self.disk).await?;
+        self.machine.catch_up_history().await?;
+        Ok(epoch)
+    }
+
+    async fn last_term(&mut self) -> io::Result<u64> {
+        let voted = self.log.read_vote().await?.map(|vote| vote.leader_id().term);
+        let applied = self.machine.applied_id().map(|id| id.committed_leader_id().term);
+        Ok(voted.max(applied).unwrap_or(0))
+    }
+}
+
+fn first_entry(ledger: &Ledger, new: NewEpoch) -> Entry {
+    let version = Meta::CLUSTER_VERSION_NEWEST;
+    let raise = (ledger.cluster_version() < version).then_some(Command::RaiseClusterVersion { version });
+    let last = ledger.seq().epoch().max(new.after.unwrap_or(0));
+    let skipped = (ledger.seq().epoch()..last).map(|before| Command::BeginEpoch { epoch: before + 1 });
+    let begin = Command::BeginEpochFrom(BeginEpoch {
+        number: last.saturating_add(1),
+        id: new.id,
+        cause: new.cause,
+        continues_from: ledger.at(),
+        node: new.node,
+        cluster: new.cluster,
+    });
+    Entry {
+        at: new.now,
+        // No session expires because of the outage.
+        session_time: ledger.session_time(),
+        proposals: raise
+            .into_iter()
+            .chain(skipped)
+            .chain([begin])
+            .map(Proposal::by_system)
+            .collect(),
+    }
+}
