@@ -8,5 +8,5 @@ use std::process::ExitCode;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    usher::cli::main(std::env::args_os())
+    usher_cli::cli::main(std::env::args_os())
 }

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
 use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST};
-use hyper::{Method, Request, Uri};
+use hyper::{HeaderMap, Method, Request, Uri};
 use hyper_util::rt::TokioIo;
 use pasted::{Wanted, read_pem};
 use rustls::{ClientConfig, RootCertStore};
@@ -25,13 +25,21 @@ const CONNECT_WITHIN: Duration = Duration::from_secs(2);
 /// The timeout for a call.
 const ANSWER_WITHIN: Duration = Duration::from_secs(10);
 
+/// After a call to a node failed, this many answers that name it as the leader are ignored.
+const AVOID_FOR: u8 = 20;
+
 /// The measured nodes.
 #[derive(Debug)]
-pub struct Nodes(Vec<Node>);
+pub struct Nodes {
+    all: Vec<Node>,
+    /// Whether clients move to the leader, as those of the SDK do.
+    follows_leader: bool,
+}
 
 struct Node {
     url: String,
     authority: String,
+    base_path: String,
     tls: Option<(TlsConnector, ServerName<'static>)>,
 }
 
@@ -80,24 +88,37 @@ impl Nodes {
             Ok(Node {
                 url: url.clone(),
                 authority: format!("{host}:{port}"),
+                base_path: uri.path().trim_end_matches('/').to_owned(),
                 tls,
             })
         };
-        urls.iter().map(node).collect::<Result<_, _>>().map(Self)
+        Ok(Self {
+            all: urls.iter().map(node).collect::<Result<_, _>>()?,
+            follows_leader: true,
+        })
+    }
+
+    /// The same nodes, whose clients stay where they began.
+    #[must_use]
+    pub fn spread(self) -> Self {
+        Self {
+            follows_leader: false,
+            ..self
+        }
     }
 
     /// The number of nodes.
     pub fn len(&self) -> usize {
-        self.0.len()
+        self.all.len()
     }
 
     /// Whether there are none.
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.all.is_empty()
     }
 
     pub(super) fn urls(&self) -> impl Iterator<Item = &str> {
-        self.0.iter().map(|node| node.url.as_str())
+        self.all.iter().map(|node| node.url.as_str())
     }
 }
 
@@ -153,6 +174,8 @@ impl Silence {
 pub(super) struct Wire {
     nodes: Arc<Nodes>,
     at: usize,
+    /// For each node, for how many answers it is not followed as the leader.
+    avoided: Vec<u8>,
     open: Option<SendRequest<Full<Bytes>>>,
     authorization: Option<String>,
 }
@@ -163,6 +186,7 @@ impl Wire {
         Self {
             nodes: Arc::clone(nodes),
             at: number % nodes.len().max(1),
+            avoided: vec![0; nodes.len()],
             open: None,
             authorization: None,
         }
@@ -179,6 +203,7 @@ impl Wire {
     /// Switches to the next node.
     pub(super) fn turn(&mut self) {
         self.open = None;
+        self.avoided[self.at] = AVOID_FOR;
         self.at = (self.at + 1) % self.nodes.len().max(1);
     }
 
@@ -194,7 +219,7 @@ impl Wire {
     }
 
     async fn exchange(&mut self, method: Method, path: &'static str, body: String) -> Result<Answer, Silence> {
-        let node = &self.nodes.0[self.at];
+        let node = &self.nodes.all[self.at];
         let mut sender = match self.open.take() {
             Some(sender) if !sender.is_closed() => sender,
             _ => timeout(CONNECT_WITHIN, connect(node))
@@ -204,7 +229,7 @@ impl Wire {
         sender.ready().await.map_err(|_| Silence::Broken)?;
         let mut request = Request::builder()
             .method(method)
-            .uri(path)
+            .uri([&node.base_path, path].concat())
             .header(HOST, node.authority.as_str());
         request = request.header(CONTENT_TYPE, "application/json");
         if let Some(authorization) = &self.authorization {
@@ -215,18 +240,29 @@ impl Wire {
             .map_err(|_| Silence::Broken)?;
         let answer = sender.send_request(request).await.map_err(|_| Silence::Broken)?;
         let status = answer.status().as_u16();
+        let leader = self.leader(answer.headers());
         let body = answer
             .into_body()
             .collect()
             .await
             .map_err(|_| Silence::Broken)?
             .to_bytes();
-        self.open = Some(sender);
-        Ok(Answer {
-            node: self.at,
-            status,
-            body,
-        })
+        let node = self.at;
+        for answers in &mut self.avoided {
+            *answers = answers.saturating_sub(1);
+        }
+        match leader {
+            Some(leader) => self.at = leader,
+            None => self.open = Some(sender),
+        }
+        Ok(Answer { node, status, body })
+    }
+
+    /// The leader that an answer names, if this client should move to it.
+    fn leader(&self, headers: &HeaderMap) -> Option<usize> {
+        let named = headers.get("usher-leader").filter(|_| self.nodes.follows_leader)?;
+        let leader = self.nodes.urls().position(|url| url == named)?;
+        (leader != self.at && self.avoided[leader] == 0).then_some(leader)
     }
 }
 

@@ -338,7 +338,8 @@ struct Running {
 impl Running {
     fn start(demo: &Demo, clients: usize) -> anyhow::Result<Self> {
         let urls: Vec<String> = demo.nodes.iter().map(|node| node.api.clone()).collect();
-        let nodes = Arc::new(Nodes::new(&urls, None)?);
+        // Forwarded calls must survive a failover too.
+        let nodes = Arc::new(Nodes::new(&urls, None)?.spread());
         let license_key = demo.bulk_license_key.clone();
         let begin = Instant::now();
         let measure = Arc::new(Measure::without_end(begin, LASTS, nodes.len()));

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use hyper::Method;
 use serde_json::{Value, json};
+use usher::ops::process::{CPU_SECONDS, ProcessFigures, RESIDENT_BYTES};
 
 use super::connection::{Nodes, Wire};
 use super::json_figures::rounded;
-use crate::ops::process::{CPU_SECONDS, ProcessFigures, RESIDENT_BYTES};
 
 /// The name of the load among the processes.
 const LOAD: &str = "usher bench";

@@ -4,12 +4,12 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
+use usher::config::{Resolved, Shown, template};
 
 use super::Answered;
 use super::node::Settings;
 use super::output::{Cell, Output, Style, remark, write_new, write_out};
 use super::parse;
-use crate::config::{Resolved, Shown, template};
 
 /// Write, show or check a server's configuration
 ///

@@ -6,17 +6,22 @@ use std::time::Duration;
 use clap::Args;
 
 use super::failure::Failure;
-use super::parse;
 use super::secret::Secret;
+use super::{own_node, parse};
 use crate::client::{Client, Target};
+
+/// The URL of `usher server --dev`.
+const DEV_URL: &str = "http://127.0.0.1:4600";
 
 /// The server to connect to.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Connection")]
 pub(super) struct Connection {
     /// The API URLs of the nodes, separated by commas; if one does not answer, the next one is used
+    ///
+    /// [default: http://127.0.0.1:4600. Without a token, on a node with [bootstrap] settings: that node, as its admin]
     #[arg(long, env = "USHER_URL", value_name = "URL,…", global = true)]
-    #[arg(value_parser = parse::api_urls, default_value = "http://127.0.0.1:4600")]
+    #[arg(value_parser = parse::api_urls)]
     url: Vec<parse::Urls>,
 
     /// The API token; `usher init` prints the first one [env: USHER_TOKEN]
@@ -53,12 +58,27 @@ impl Connection {
             file: self.token_file.as_deref(),
             reader: pasted::token,
         };
+        let token = token.read()?;
+        let own = (self.url.is_empty() && token.is_none())
+            .then(own_node::config)
+            .flatten();
+        let target = if let Some(config) = own {
+            own_node::target(&config)?
+        } else {
+            let urls = if self.url.is_empty() {
+                vec![DEV_URL.to_owned()]
+            } else {
+                parse::Urls::all(&self.url)
+            };
+            Target {
+                token,
+                ..Target::public(urls, self.cacert.clone())
+            }
+        };
         Ok(Client::new(Target {
-            urls: parse::Urls::all(&self.url),
-            token: token.read()?,
-            cacert: self.cacert.clone(),
             within: self.timeout,
             key: self.idempotency_key.clone(),
+            ..target
         })?)
     }
 }

@@ -2,12 +2,14 @@
 
 use clap::{Args, Subcommand};
 use serde_json::json;
+use usher::api::folded;
 
 use super::Answered;
 use super::connection::Connection;
+use super::export::{self, Exportable};
 use super::output::Output;
-use super::resource::{Kind, Paging, cell, clear, minute, set, text};
-use crate::api::http::sorted_page::folded;
+use super::resource::{Kind, cell, clear, minute, set, text};
+use crate::client::Call;
 
 /// Manage customers: the organisations and people that hold licenses
 #[derive(Debug, Args)]
@@ -42,7 +44,7 @@ Example:
         search: Option<String>,
 
         #[command(flatten)]
-        paging: Paging,
+        paging: Exportable,
     },
     /// Show a customer
     #[command(after_help = "\
@@ -125,7 +127,13 @@ impl Noun {
         let client = self.connection.client()?;
         let item = match self.verb {
             Verb::List { search, paging } => {
-                return KIND.list(&client, output, &paging, &[("search", search)]).await;
+                let found = paging
+                    .fetch(&client, || Call::get(KIND.path).with("search", search.as_ref()))
+                    .await?;
+                if paging.csv {
+                    return export::write(export::CUSTOMER, &found.items);
+                }
+                return KIND.write(output, &found);
             }
             Verb::Show { customer } => KIND.get(&client, &customer).await?,
             Verb::Create(create) => {

@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
+use usher::api::folded;
 
 use super::Answered;
 use super::connection::Connection;
 use super::failure::Failure;
 use super::output::{Cell, Output};
 use super::parse;
-use super::resource::{Kind, Paging, cell, clear, minute, set, text};
+use super::resource::{Kind, Paging, cell, clear, minute, set, text, yes};
 use super::secret::{Secret, as_given};
-use crate::api::http::sorted_page::folded;
 use crate::client::Call;
 
 /// Manage identity providers (OpenID Connect, Google, GitHub)
@@ -246,10 +246,6 @@ const KIND: Kind = Kind {
     order: |item| folded(&text(item, "/name")),
     none: "There are no identity providers; `usher identity-provider create` adds one.",
 };
-
-fn yes(holds: bool) -> Cell {
-    Cell::new(if holds { "yes" } else { "no" })
-}
 
 impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {

@@ -9,15 +9,15 @@ use raft::Identity;
 use raft::seams::Seams;
 use serde_json::json;
 use storage::Directory;
+use usher::config::{Address, ApiUrl, Config, TlsMode};
+use usher::founding::{Founded, Founding, found_in};
+use usher::keys::Keys;
+use usher::private_files::{self, Reserved};
 
 use super::node::{Settings, quoted};
 use super::output::{Cell, Output, Style};
 use super::parse;
-use super::{Answered, Failure, pem};
-use crate::config::{Address, ApiUrl, Config, TlsMode};
-use crate::founding::{Founded, Founding, found_in};
-use crate::keys::Keys;
-use crate::private_files::{self, Reserved};
+use super::{Answered, Failure, pem, seal};
 
 /// Create a new cluster: its keys, its first node, an admin token, and a set-up link for the first owner
 ///
@@ -42,6 +42,10 @@ pub(super) struct Init {
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
     root_key: Option<PathBuf>,
 
+    /// For a site: the vendor's public root file. Seats are granted after `usher grant install`
+    #[arg(long, value_name = "FILE", value_parser = parse::path(), conflicts_with = "root_key")]
+    root: Option<PathBuf>,
+
     /// The directory for the root files; existing files are never overwritten [default: the data directory]
     #[arg(long, value_name = "DIR", value_parser = parse::path())]
     root_out: Option<PathBuf>,
@@ -65,7 +69,19 @@ impl Init {
             return Err(already(&data).into());
         }
         let (peer, api) = announced(&config)?;
+        let public_root = self
+            .root
+            .as_deref()
+            .map(usher::vendor_root::read_public)
+            .transpose()
+            .context("--root")?;
         let root_out = self.root_out.clone().unwrap_or_else(|| data.clone());
+        let seal = seal::first_key(&config).await?;
+        if seal.is_some() && self.root_key.is_none() && self.root.is_none() && root_out.starts_with(&data) {
+            let why = "--root-out: the new root key would be stored unencrypted next to the sealed keys; name another \
+                       directory, or use --root-key";
+            return Err(Failure::Usage(why.to_owned()));
+        }
         private_files::make_directory(&data)?;
         let token_file = self.token_out.as_deref().map(reserve).transpose()?;
         let founding = Founding {
@@ -75,14 +91,14 @@ impl Init {
             root_key: self.root_key.clone(),
         };
         let seams = Seams::system(Arc::new(Directory::open(&data)?));
-        let founded = found_in(&data, &root_out, &founding, seams).await?;
+        let founded = found_in(&data, &root_out, &founding, public_root, seams).await?;
         let ca_file = write_ca_file(&data, &founded.keys.identity)?;
         if let Some(file) = token_file {
             let written = file.fill(format!("{}\n", *founded.admin_token).as_bytes());
             written.context("--token-out: the file cannot be written")?;
         }
         self.print(output, &config, &founded, &ca_file)?;
-        founded.save(&data)?;
+        founded.save(&data, seal.as_ref())?;
         Ok(())
     }
 
@@ -184,7 +200,7 @@ pub(super) fn announced(config: &Config) -> Result<(Address, ApiUrl), Failure> {
 
 pub(super) fn already(data: &Path) -> anyhow::Error {
     anyhow::anyhow!(
-        "{} already contains a node; start it with `usher server --data {0}`",
+        "{} already contains a node; start it with `usher server --data {0}`, or move the directory away to begin a new one",
         data.display()
     )
 }

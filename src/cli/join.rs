@@ -11,17 +11,17 @@ use raft::seams::Seams;
 use raft::{JoinError, JoinToken, Joiner};
 use serde_json::json;
 use storage::Directory;
+use usher::config::Address;
+use usher::joining::join_in;
+use usher::keys::{KeyFile, Keys};
+use usher::{private_files, vendor_root};
 
 use super::Answered;
 use super::init::{already, announced, write_ca_file};
 use super::node::Settings;
 use super::output::{Cell, Output};
-use super::parse;
 use super::secret::Secret;
-use crate::config::Address;
-use crate::joining::join_in;
-use crate::keys::Keys;
-use crate::{private_files, vendor_root};
+use super::{parse, seal};
 
 /// Add this machine as a node to a cluster
 ///
@@ -74,6 +74,7 @@ impl Join {
             let why = "root files are never overwritten; move it away, or choose another directory";
             return Err(anyhow!("{} already exists: {why}", root_file.display()).into());
         }
+        let seal = seal::first_key(&config).await?;
         private_files::make_directory(&data)?;
         let joiner = Joiner {
             name: config.node_name(),
@@ -82,11 +83,11 @@ impl Join {
             replaces: self.replace.map(NodeId::new),
         };
         let seams = Seams::system(Arc::new(Directory::open(&data)?));
-        let admitted = join_in(&data, &self.address.to_string(), &token, joiner, &seams).await;
+        let admitted = join_in(&data, &self.address.to_string(), &token, joiner, &seams, seal.as_ref()).await;
         let node = admitted.map_err(explained)?;
-        let keys = Keys::load(&data)?;
+        let keys = KeyFile::load(&data)?;
         let ca_file = write_ca_file(&data, &keys.identity)?;
-        let root_file = vendor_root::write(&data, &keys.secrets.roots, None)?.public;
+        let root_file = vendor_root::write(&data, &keys.roots, None)?.public;
         let answer = json!({
             "cluster": token.cluster.to_string(),
             "node": node.get(),

@@ -5,20 +5,20 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
 use jiff::Timestamp;
-use raft::seams::{Clock, Entropy, SystemClock, SystemEntropy};
+use raft::seams::{Clock, SystemClock};
 use serde_json::json;
 use trust::{
-    ClusterId, IssuerClaims, IssuerLimits, PathLength, ProductCode, PublicKey, RootKeyFile, RootSet, Seconds,
-    SigningKey, UnixSeconds, issue_certificate, verify_chain_undated,
+    ClusterId, IssuerClaims, IssuerLimits, PathLength, ProductCode, PublicKey, Seconds, UnixSeconds, issue_certificate,
+    verify_chain_undated,
 };
-use zeroize::Zeroizing;
+use usher::keys::{KeyFile, Keys, read_chain};
+use usher::vendor_root;
 
 use super::Answered;
-use super::output::{Cell, Output, remark, write_new};
-use super::parse;
-use super::verify::read_chain;
-use crate::keys::{Keys, Secrets};
-use crate::vendor_root;
+use super::node::Settings;
+use super::output::{Cell, Output, remark, write_new, write_out};
+use super::verify::standard_input;
+use super::{parse, pem};
 
 /// Manage the vendor's root key, and the certificates that it signs for clusters
 #[derive(Debug, Args)]
@@ -49,28 +49,27 @@ Example:
     #[command(after_help = "\
 Example:
   usher key show --data /var/lib/usher")]
-    Show {
-        /// The node's data directory
-        #[arg(long, value_name = "DIR", value_parser = parse::path())]
-        data: PathBuf,
-    },
+    Show(Data),
+    /// Print the cluster's CA certificate, for callers of the API
+    #[command(after_help = "\
+Example:
+  usher key ca > cluster-ca.pem")]
+    Ca(Data),
     /// Install a renewed certificate on a node
     ///
-    /// Its chain must lead from the vendor's root key to the cluster's own key. A running server loads it on SIGHUP,
-    /// and otherwise at the next start. Install it on every node of the cluster.
+    /// Its chain must lead from the vendor's root key to the cluster's own key. A running server loads it within 10
+    /// seconds. The other nodes copy it if it only extends theirs; otherwise install it on each of them.
     #[command(after_help = "\
 Example:
   usher key certify --root-key vendor-root.key.json --data /var/lib/usher --out certificate
-  usher key install certificate --data /var/lib/usher
-  systemctl reload usher")]
+  usher key install certificate --data /var/lib/usher")]
     Install {
-        /// The output of `usher key certify`: one certificate per line, or JSON with a `chain`
+        /// The output of `usher key certify`: one certificate per line, or JSON with a `chain`; - for standard input
         #[arg(value_name = "FILE", value_parser = parse::path())]
         file: PathBuf,
 
-        /// The node's data directory
-        #[arg(long, value_name = "DIR", value_parser = parse::path())]
-        data: PathBuf,
+        #[command(flatten)]
+        data: Data,
     },
 }
 
@@ -86,6 +85,25 @@ Example:
         #[arg(long, value_name = "DIR", value_parser = parse::path())]
         out: PathBuf,
     },
+    /// Print the public root file of a node's cluster
+    #[command(after_help = "\
+Example:
+  usher key root show > vendor-root.json")]
+    Show(Data),
+}
+
+#[derive(Debug, Args)]
+struct Data {
+    /// The node's data directory [default: node.data_dir of the configuration]
+    #[arg(long, value_name = "DIR", value_parser = parse::path())]
+    data: Option<PathBuf>,
+}
+
+impl Data {
+    fn path(self) -> anyhow::Result<PathBuf> {
+        self.data
+            .map_or_else(|| Ok(Settings::default().resolve()?.config.data_dir()), Ok)
+    }
 }
 
 /// The subject and the limits of a certificate.
@@ -93,8 +111,7 @@ Example:
 #[command(after_help = "\
 `usher init` certifies a new cluster automatically. Use this command to renew a certificate, on
 the machine with the root key. `usher key show` prints a node's cluster id and public key, and
-`usher key install` installs the certificate, which every node needs. The certificate is one line
-of text, the first of a chain.
+`usher key install` installs the certificate. It is one line of text, the first of a chain.
 
 Examples:
   usher key certify --root-key vendor-root.key.json --data /var/lib/usher
@@ -129,6 +146,10 @@ struct Certify {
     #[arg(long, value_name = "TIME", value_parser = parse::seconds)]
     grace_max: Option<u64>,
 
+    /// Allow the cluster to issue grants to sites
+    #[arg(long)]
+    sites: bool,
+
     /// Write the certificate to this new file instead of standard output
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
     out: Option<PathBuf>,
@@ -141,40 +162,60 @@ impl Noun {
                 verb: RootVerb::Create { out },
             } => create_root(&out, output),
             Verb::Certify(certify) => certify.run(output),
-            Verb::Show { data } => show(&data, output),
-            Verb::Install { file, data } => install(&file, &data, output),
+            Verb::Root {
+                verb: RootVerb::Show(data),
+            } => {
+                let roots = KeyFile::load(&data.path()?)?.roots.to_json();
+                Ok(write_out(&format!("{}\n", roots.trim_end()))?)
+            }
+            Verb::Ca(data) => {
+                let ca = pem::certificate(&KeyFile::load(&data.path()?)?.identity.authority.certificate);
+                Ok(output.answer(&json!({"certificate": ca}), |_| ca)?)
+            }
+            Verb::Show(data) => show(&data.path()?, output),
+            Verb::Install { file, data } => install(&file, &data.path()?, output),
         }
     }
 }
 
 fn show(data: &Path, output: Output) -> Answered {
-    let Keys { identity, secrets } = Keys::load(data)?;
-    let (cluster, key) = (identity.cluster.to_string(), secrets.signing.public());
-    let verified = verify_chain_undated(&secrets.chain, &secrets.roots)?;
-    let certificate = verified.leaf();
+    let keys = KeyFile::load(data)?;
+    let (cluster, key) = (keys.identity.cluster.to_string(), keys.public_key);
+    let verified = (!keys.chain.is_empty())
+        .then(|| verify_chain_undated(&keys.chain, &keys.roots))
+        .transpose()?;
+    let certificate = verified.as_ref().map(trust::VerifiedChain::leaf);
+    let (by, until) = certificate.map_or_else(
+        || (String::new(), "no certificate yet".to_owned()),
+        |certificate| (certificate.issuer.to_string(), parse::at(certificate.limits.expires_at)),
+    );
     let answer = json!({"cluster": cluster, "public_key": key.to_string(), "certificate": certificate});
     output.answer(&answer, |page| {
         page.details(&[
             ("cluster", Cell::new(cluster)),
             ("public key", Cell::new(key.to_string())),
-            ("certified by", Cell::new(certificate.issuer.to_string())),
-            ("certified until", Cell::new(parse::at(certificate.limits.expires_at))),
+            ("certified by", Cell::new(by)),
+            ("certified until", Cell::new(until)),
         ])
     })?;
     Ok(())
 }
 
 fn install(file: &Path, data: &Path, output: Output) -> Answered {
-    let text = pasted::read_file(file)?;
+    let text = if file == Path::new("-") {
+        standard_input()?
+    } else {
+        pasted::read_file(file)?
+    };
     let chain = read_chain(&text).with_context(|| format!("{} contains no certificates", file.display()))?;
     let now = UnixSeconds::new(SystemClock.unix_ms() / 1_000);
-    let before = certified_until(&Keys::load(data)?.secrets);
+    let before = certified_until(&KeyFile::load(data)?);
     let certificate = Keys::install(data, chain, now)?;
     let ends = certificate.limits.expires_at;
     let answer = json!({"certificate": certificate, "data_dir": data, "certified_until_before": before});
     output.answer(&answer, |page| {
         page.details(&[("certified until", Cell::new(parse::at(ends)))])
-            + "\nA running server loads it on SIGHUP. Install it on every node of the cluster.\n"
+            + "\nA running server loads it within 10 seconds. The other nodes copy it if it only extends theirs.\n"
     })?;
     if let Some(before) = before.filter(|before| before.since(ends) > EARLIER_UNREMARKED) {
         remark(&format!(
@@ -192,17 +233,14 @@ fn install(file: &Path, data: &Path, output: Output) -> Answered {
 const EARLIER_UNREMARKED: Seconds = Seconds::new(86_400);
 
 /// Until when the node's certificate is valid, if its chain leads to a root key.
-fn certified_until(secrets: &Secrets) -> Option<UnixSeconds> {
-    let verified = verify_chain_undated(&secrets.chain, &secrets.roots).ok()?;
+fn certified_until(keys: &KeyFile) -> Option<UnixSeconds> {
+    let verified = verify_chain_undated(&keys.chain, &keys.roots).ok()?;
     Some(verified.leaf().limits.expires_at)
 }
 
 fn create_root(directory: &Path, output: Output) -> Answered {
-    let mut seed = Zeroizing::new([0; 32]);
-    SystemEntropy.fill(&mut seed[..]);
-    let key = SigningKey::from_seed(seed);
-    let (kid, roots) = (key.kid(), RootSet::new([key.public()])?);
-    let written = vendor_root::write(directory, &roots, Some(&RootKeyFile::new(key))).context("--out")?;
+    let (root, written) = vendor_root::create(directory).context("--out")?;
+    let kid = root.key().kid();
     let (private, public) = (written.private.unwrap_or_default(), written.public);
     let answer = json!({"kid": kid, "private_key": private, "root_file": public});
     output.answer(&answer, |page| {
@@ -240,7 +278,7 @@ impl Certify {
             issued_at: UnixSeconds::new(now),
             limits: IssuerLimits {
                 expires_at: UnixSeconds::new(expires),
-                path: PathLength::new(0),
+                path: PathLength::new(self.sites.into()),
                 products: (!self.product.is_empty()).then(|| self.product.iter().cloned().collect()),
                 grace_max: self.grace_max.map(Seconds::new),
             },
@@ -260,11 +298,8 @@ impl Certify {
     /// The cluster and the key to certify.
     fn subject(&self) -> anyhow::Result<(ClusterId, PublicKey)> {
         if let Some(data) = &self.data {
-            let keys = Keys::load(data)?;
-            return Ok((
-                keys.identity.cluster.to_string().parse()?,
-                keys.secrets.signing.public(),
-            ));
+            let keys = KeyFile::load(data)?;
+            return Ok((keys.identity.cluster.to_string().parse()?, keys.public_key));
         }
         match (&self.cluster, self.public_key) {
             (Some(cluster), Some(key)) => Ok((cluster.clone(), key)),

@@ -23,6 +23,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
+use usher::config::ApiUrl;
 use zeroize::Zeroizing;
 
 use super::Answered;
@@ -30,7 +31,6 @@ use super::output::{Output, remark};
 use super::parse;
 use super::resource::text;
 use crate::client::{Call, CallError, Client, Target};
-use crate::config::ApiUrl;
 
 /// How long the user may take in the browser.
 const WITHIN: Duration = Duration::from_secs(300);

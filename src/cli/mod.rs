@@ -4,13 +4,19 @@
 //! Results go to standard output, everything else to standard error.
 
 mod audit;
+mod backup;
 mod bench;
+mod billing;
 mod cluster;
 mod config;
 mod connection;
 mod customer;
 mod demo;
+mod doctor;
+mod export;
 mod failure;
+mod grant;
+mod health;
 mod identity_provider;
 mod import;
 mod init;
@@ -18,29 +24,38 @@ mod join;
 mod key;
 mod license;
 mod login;
+mod mail;
+mod manual;
 mod node;
+mod offer;
 pub(crate) mod output;
+mod own_node;
 mod parse;
 mod pem;
 mod person;
 mod plan;
 mod product;
+mod progress;
 mod refusal;
 mod resource;
 mod retention;
 mod run;
+mod seal;
 mod secret;
 mod server;
 mod session;
+mod setup;
 pub(crate) mod status;
+mod support_bundle;
 mod token;
 mod variables;
 mod verify;
+mod webhook;
 
 use std::ffi::OsString;
 use std::process::ExitCode;
 
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory, Parser, Subcommand};
 
 pub(crate) use failure::Failure;
 use failure::USAGE;
@@ -72,16 +87,23 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     Server(server::Server),
+    Setup(setup::Setup),
     Init(init::Init),
     Join(join::Join),
+    Health(health::Health),
     Demo(demo::Demo),
     Status(status::Status),
+    Doctor(doctor::Doctor),
+    SupportBundle(support_bundle::SupportBundle),
     Cluster(cluster::Noun),
+    Backup(backup::Noun),
     Product(product::Noun),
     Plan(plan::Noun),
     Customer(customer::Noun),
     License(license::Noun),
+    Billing(billing::Noun),
     Import(import::Import),
+    Grant(grant::Noun),
     Session(session::Noun),
     Refusal(refusal::Noun),
     Audit(audit::Noun),
@@ -89,12 +111,18 @@ enum Command {
     IdentityProvider(identity_provider::Noun),
     Token(token::Noun),
     Retention(retention::Noun),
+    Mail(mail::Noun),
+    Webhook(webhook::Noun),
     Login(login::Login),
     Run(run::Run),
     Verify(verify::Verify),
     Key(key::Noun),
+    Seal(seal::Noun),
+    Unseal(seal::Unseal),
     Bench(bench::Bench),
     Config(config::Noun),
+    Completions(manual::Completions),
+    Man(manual::Man),
 }
 
 /// Parses the arguments, runs the command and returns the exit code.
@@ -162,29 +190,42 @@ fn run(command: Command, output: Output) -> Answered {
     let answered = runtime.block_on(async {
         match command {
             Command::Server(command) => command.run(output).await,
+            Command::Setup(command) => command.run(output).await,
+            Command::Health(command) => command.run(output).await,
             Command::Init(command) => command.run(output).await,
             Command::Join(command) => command.run(output).await,
             Command::Demo(command) => command.run(output).await,
             Command::Status(command) => command.run(output).await,
+            Command::Doctor(command) => command.run(output).await,
+            Command::SupportBundle(command) => command.run(output).await,
             Command::Cluster(noun) => noun.run(output).await,
+            Command::Backup(noun) => noun.run(output).await,
             Command::Product(noun) => noun.run(output).await,
             Command::Plan(noun) => noun.run(output).await,
             Command::Customer(noun) => noun.run(output).await,
             Command::License(noun) => noun.run(output).await,
+            Command::Billing(noun) => noun.run(output).await,
             Command::Import(command) => command.run(output).await,
+            Command::Grant(noun) => noun.run(output).await,
             Command::Session(noun) => noun.run(output).await,
             Command::Refusal(noun) => noun.run(output).await,
             Command::Audit(noun) => noun.run(output).await,
             Command::Person(noun) => noun.run(output).await,
             Command::IdentityProvider(noun) => noun.run(output).await,
+            Command::Mail(noun) => noun.run(output).await,
+            Command::Webhook(noun) => noun.run(output).await,
             Command::Token(noun) => noun.run(output).await,
             Command::Retention(noun) => noun.run(output).await,
             Command::Login(command) => command.run(output).await,
             Command::Run(command) => command.run().await,
             Command::Verify(command) => command.run(output),
             Command::Key(noun) => noun.run(output),
+            Command::Seal(noun) => noun.run(output),
+            Command::Unseal(command) => command.run(output),
             Command::Bench(command) => command.run(output).await,
             Command::Config(noun) => noun.run(output),
+            Command::Completions(command) => command.run(Cli::command()),
+            Command::Man(command) => command.run(Cli::command()),
         }
     });
     // A blocking task, such as reading a terminal, must not keep the process from ending.
@@ -195,7 +236,6 @@ fn run(command: Command, output: Output) -> Answered {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use clap::CommandFactory;
 
     #[test]
     fn the_command_line_is_consistent() {

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use usher::config::{ConfigErrors, FileSource, Flag, Resolved, Sources};
 
 use super::parse;
-use crate::config::{ConfigErrors, FileSource, Flag, Resolved, Sources};
 
 /// The environment variable that names the configuration file if --config does not.
 const FILE_VARIABLE: &str = "USHER_CONFIG";

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::builder::{PathBufValueParser, TypedValueParser};
 use jiff::Timestamp;
-use pasted::{Edge, from_now, moment, name, span};
+use pasted::{Edge, from_now, license_time, moment, name, span};
 use raft::seams::{Clock, SystemClock};
 use serde_json::{Map, Value, json};
 use trust::UnixSeconds;
@@ -118,6 +118,10 @@ pub(super) fn until(text: &str) -> Result<Timestamp, String> {
 
 /// When something ends, or `never`.
 pub(super) fn end(text: &str) -> Result<End, String> {
+    or_never(text, until)
+}
+
+fn or_never(text: &str, until: fn(&str) -> Result<Timestamp, String>) -> Result<End, String> {
     if name(text) == "never" {
         return Ok(End::Never);
     }
@@ -128,23 +132,17 @@ pub(super) fn end(text: &str) -> Result<End, String> {
 
 /// When a license starts.
 pub(super) fn license_begin(text: &str) -> Result<Timestamp, String> {
-    refuse_minutes(text)?;
-    begin(text)
+    license_time(text, Edge::Begins, now()).map_err(|fault| format!("it {fault}"))
 }
 
 /// When a license ends, or `never`.
 pub(super) fn license_end(text: &str) -> Result<End, String> {
-    refuse_minutes(text)?;
-    end(text)
+    or_never(text, license_until)
 }
 
-/// Rejects the unit `m`: licenses last for months, but `m` means minutes everywhere else.
-fn refuse_minutes(text: &str) -> Result<(), String> {
-    let mut units = text.split(|character: char| !character.is_ascii_alphabetic());
-    if span(text).is_some() && units.any(|unit| unit == "m") {
-        return Err("m is ambiguous; write 12mo for months, or 12min for minutes".to_owned());
-    }
-    Ok(())
+/// When something that a license has for a time ends.
+pub(super) fn license_until(text: &str) -> Result<Timestamp, String> {
+    license_time(text, Edge::Ends, now()).map_err(|fault| format!("it {fault}"))
 }
 
 /// The start of a past period. A date means the start of that day in UTC.

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use super::Answered;
 use super::connection::Connection;
+use super::offer::Offer;
 use super::output::{Cell, Output};
 use super::parse;
 use super::resource::{Kind, Paging, cell, entitlements, minute, number, set, span};
@@ -71,6 +72,7 @@ Example:
         /// The plan
         plan: String,
     },
+    Offer(Offer),
     /// Change a plan; live sessions receive the new terms with their next heartbeat
     #[command(after_help = "\
 Example:
@@ -270,6 +272,7 @@ impl Noun {
                 let filters = [("product", product), ("search", search)];
                 return KIND.list(&client, output, &paging, &filters).await;
             }
+            Verb::Offer(offer) => return offer.run(&client, output).await,
             Verb::Show { plan } => KIND.get(&client, &plan).await?,
             Verb::Create {
                 product,

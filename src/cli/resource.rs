@@ -1,5 +1,8 @@
 //! What all resources share: lists with pages, the details of one item, and table cells from JSON members.
 
+use std::time::Duration;
+
+use anyhow::anyhow;
 use clap::Args;
 use serde_json::{Value, json};
 
@@ -10,6 +13,10 @@ use crate::client::{Call, CallError, Client, segment};
 
 /// Maximum number of rows in one page of the API.
 const PAGE_ROWS_MAX: usize = 200;
+
+/// How often an item is fetched while a command waits for it, and the pause in between.
+const POLLS_MAX: u32 = 600;
+const POLL_PAUSE: Duration = Duration::from_millis(200);
 
 /// Which part of a list to show.
 #[derive(Debug, Clone, Args)]
@@ -129,24 +136,38 @@ impl Kind {
         paging: &Paging,
         filters: &[(&str, Option<String>)],
     ) -> Answered {
-        self.list_at(self.path, client, output, paging, filters).await
-    }
-
-    /// Like `list`, for a list below another resource.
-    pub(super) async fn list_at(
-        &self,
-        path: &str,
-        client: &Client,
-        output: Output,
-        paging: &Paging,
-        filters: &[(&str, Option<String>)],
-    ) -> Answered {
         let call = || {
             let filters = filters.iter();
-            filters.fold(Call::get(path), |call, (name, value)| call.with(name, value.as_ref()))
+            filters.fold(Call::get(self.path), |call, (name, value)| {
+                call.with(name, value.as_ref())
+            })
         };
         let list = Listing::fetch(client, paging, ("cursor", "next_cursor"), call).await?;
         self.write(output, &list)
+    }
+
+    /// Fetches and writes a list that has no pages.
+    pub(super) async fn list_whole(&self, client: &Client, output: Output) -> Answered {
+        let answer = client.call(Call::get(self.path)).await?;
+        let list = Listing {
+            items: answer["items"].as_array().cloned().unwrap_or_default(),
+            next_cursor: None,
+            kept_from: None,
+        };
+        self.write(output, &list)
+    }
+
+    /// Fetches an item again until it has left these states.
+    pub(super) async fn wait_while(&self, client: &Client, mut item: Value, states: &[&str]) -> Result<Value, Failure> {
+        let id = text(&item, "/id");
+        for _ in 0..POLLS_MAX {
+            if !states.iter().any(|state| item["state"] == *state) {
+                return Ok(item);
+            }
+            tokio::time::sleep(POLL_PAUSE).await;
+            item = self.get(client, &id).await?;
+        }
+        Err(anyhow!("{id} is still {}; check it again later", text(&item, "/state")).into())
     }
 
     /// Writes a list.
@@ -212,6 +233,22 @@ pub(super) fn cell(item: &Value, pointer: &str) -> Cell {
 /// A member as a cell that is aligned to the right.
 pub(super) fn number(item: &Value, pointer: &str) -> Cell {
     Cell::number(text(item, pointer))
+}
+
+/// A boolean as a word.
+pub(super) fn yes(holds: bool) -> Cell {
+    Cell::new(if holds { "yes" } else { "no" })
+}
+
+/// The texts of a list with commas, or `empty`.
+pub(super) fn joined(item: &Value, pointer: &str, empty: &str) -> Cell {
+    let list = item.pointer(pointer).and_then(Value::as_array).into_iter().flatten();
+    let texts: Vec<&str> = list.filter_map(Value::as_str).collect();
+    Cell::new(if texts.is_empty() {
+        empty.to_owned()
+    } else {
+        texts.join(", ")
+    })
 }
 
 /// A duration in seconds, in a readable unit.

@@ -89,6 +89,7 @@ const KIND: Kind = Kind {
         ("sdk", |item| cell(item, "/client/sdk")),
         ("granted", |item| minute(item, "/granted_at")),
         ("last heartbeat", |item| minute(item, "/beat_at")),
+        ("borrowed until", |item| minute(item, "/borrowed_until")),
         ("ends in", |item| span(item, "/expires_in_seconds")),
         ("grace until", |item| minute(item, "/grace_until")),
         ("ended", |item| minute(item, "/ended_at")),

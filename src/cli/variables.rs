@@ -1,9 +1,9 @@
 //! Detects misspelled environment variables, which would otherwise be ignored silently.
 
-use crate::config::variables;
+use usher::config::variables;
 
 /// The variables of the command line and the SDKs. Those of a server's settings are added to them.
-const NAMES: [&str; 26] = [
+const NAMES: [&str; 28] = [
     "USHER_CACERT",
     "USHER_CLIENT_SECRET",
     "USHER_CLIENT_SECRET_FILE",
@@ -26,6 +26,8 @@ const NAMES: [&str; 26] = [
     "USHER_POD_UID",
     "USHER_ROOT",
     "USHER_SESSION_TOKEN",
+    "USHER_SMTP_PASSWORD",
+    "USHER_SMTP_PASSWORD_FILE",
     "USHER_STATE_DIR",
     "USHER_TOKEN",
     "USHER_TOKEN_FILE",

@@ -10,6 +10,7 @@ use raft::seams::{Clock, SystemClock};
 use serde_json::{Value, json};
 use trust::{EntitlementValue, Expectations, FingerprintHash, ProductCode, RootSet, SessionClaims, UnixSeconds};
 use trust::{OfflineMode, VerifiedSession, verify_session};
+use usher::keys::{chain_of, read_chain};
 use zeroize::Zeroizing;
 
 use super::Answered;
@@ -203,14 +204,19 @@ fn for_programs(VerifiedSession { claims, chain }: &VerifiedSession, standing: S
     json!({"verified": true, "standing": standing.word(), "claims": claims, "certificates": chain})
 }
 
+/// The text on standard input.
+pub(super) fn standard_input() -> anyhow::Result<Zeroizing<String>> {
+    let mut bytes = Vec::new();
+    std::io::stdin()
+        .take(INPUT_BYTES_MAX)
+        .read_to_end(&mut bytes)
+        .context("standard input")?;
+    pasted::decode(&bytes).map_err(|fault| anyhow!("standard input {fault}"))
+}
+
 fn find(given: &str) -> anyhow::Result<Found> {
     if given == "-" {
-        let mut text = String::new();
-        std::io::stdin()
-            .take(INPUT_BYTES_MAX)
-            .read_to_string(&mut text)
-            .context("standard input")?;
-        return read_found(&text).context("standard input");
+        return read_found(&standard_input()?).context("standard input");
     }
     let path = given.strip_prefix('@');
     if path.is_none() && given.split('.').count() == 3 && !Path::new(given).exists() {
@@ -233,35 +239,11 @@ fn read_found(text: &str) -> anyhow::Result<Found> {
     let answer: Value = serde_json::from_str(&text).context("the input is not JSON")?;
     let token = answer["signed_token"].as_str();
     let token = token.ok_or_else(|| anyhow!("`signed_token` is missing; use the response to acquire or heartbeat"))?;
-    let chain = answer.get("chain").map(texts).transpose().context("chain")?;
+    let chain = answer.get("chain").map(chain_of).transpose().context("chain")?;
     Ok(Found {
         token: token.to_owned(),
         chain,
     })
-}
-
-/// Certificates as JSON (a list, or an object with a `chain`), or one per line.
-pub(super) fn read_chain(text: &str) -> anyhow::Result<Vec<String>> {
-    let text = pasted::document(text);
-    match text.chars().next() {
-        Some('[') => texts(&serde_json::from_str(&text)?),
-        Some('{') => texts(&serde_json::from_str::<Value>(&text)?["chain"]),
-        _ => Ok(text
-            .lines()
-            .map(|line| line.trim().to_owned())
-            .filter(|line| !line.is_empty())
-            .collect()),
-    }
-}
-
-fn texts(value: &Value) -> anyhow::Result<Vec<String>> {
-    let list = value.as_array().context("expected a list of certificates")?;
-    let text = |item: &Value| {
-        item.as_str()
-            .map(str::to_owned)
-            .context("a certificate must be a string")
-    };
-    list.iter().map(text).collect()
 }
 
 fn read_text(path: &Path) -> anyhow::Result<Zeroizing<String>> {

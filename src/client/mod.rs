@@ -18,9 +18,9 @@ use raft::seams::{Entropy, SystemEntropy};
 use reqwest::StatusCode;
 use serde_json::Value;
 use tokio::time::Instant;
+use usher::config::ApiUrl;
 use zeroize::Zeroizing;
 
-use crate::config::ApiUrl;
 use error::Tried;
 
 pub(crate) use call::{Call, segment};
@@ -57,6 +57,8 @@ pub(crate) struct Target {
     pub(crate) within: Duration,
     /// The idempotency key of calls that change something. By default, each call creates one.
     pub(crate) key: Option<String>,
+    /// The address of the node on this machine, if all calls go to it.
+    pub(crate) own_node: Option<std::net::SocketAddr>,
 }
 
 impl Target {
@@ -68,6 +70,7 @@ impl Target {
             cacert,
             within: WITHIN,
             key: None,
+            own_node: None,
         }
     }
 
@@ -95,6 +98,7 @@ pub(crate) struct Client {
     token: Option<Zeroizing<String>>,
     within: Duration,
     key: Option<String>,
+    is_of_own_node: bool,
 }
 
 /// The result of one attempt.
@@ -152,6 +156,9 @@ impl Client {
             // Loopback addresses are never reached through a proxy.
             http = http.no_proxy();
         }
+        if let Some(address) = target.own_node {
+            http = http.no_proxy().resolve(usher::tls::LOCAL_NAME, address);
+        }
         if let Some(path) = &target.cacert {
             let pem = read_pem(path, Wanted::Certificate).context("--cacert")?;
             let certificates = reqwest::Certificate::from_pem_bundle(pem.as_bytes())
@@ -165,18 +172,24 @@ impl Client {
             token: target.token,
             within: target.within,
             key: target.key,
+            is_of_own_node: target.own_node.is_some(),
         })
     }
 
-    /// The same client for a single node.
+    /// The same client for a single node. A client of this machine's node stays there: it trusts only that one.
     pub(crate) fn at(&self, url: &str) -> Self {
         Self {
             http: self.http.clone(),
-            urls: vec![url.to_owned()],
+            urls: if self.is_of_own_node {
+                self.urls.clone()
+            } else {
+                vec![url.to_owned()]
+            },
             preferred: AtomicUsize::new(0),
             token: self.token.clone(),
             within: self.within,
             key: self.key.clone(),
+            is_of_own_node: self.is_of_own_node,
         }
     }
 

@@ -142,7 +142,7 @@ mod tests {
     #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
     use super::*;
-    use crate::config::{FileSource, Sources};
+    use usher::config::{FileSource, Sources};
 
     #[test]
     fn every_node_has_ports_and_a_directory_of_its_own() {

@@ -11,6 +11,7 @@ use anyhow::{Context, Result, anyhow, bail};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
+use usher::{private_files, vendor_root};
 
 use super::history::{self, Scale};
 use super::layout::{Layout, NODES, Place};
@@ -18,7 +19,6 @@ use super::past_clock::Past;
 use super::process::Process;
 use super::sample;
 use crate::client::{Call, CallError, Client, Target};
-use crate::{private_files, vendor_root};
 
 /// The demo's record in its directory.
 const RECORD: &str = "demo.json";
@@ -192,7 +192,7 @@ impl Demo {
         let first = places.first().context("a demo has nodes")?;
         self.setup_link = past.setup_link(&first.api_url()).await?.to_string();
         let ids: Vec<u64> = past.node_ids().collect();
-        past.end().await;
+        past.end(&places).await?;
         progress("usher server     restarts the nodes with the current time");
         for (place, id) in places.iter().zip(ids) {
             self.start_node(place, id)?;
@@ -406,7 +406,7 @@ fn check_empty(path: &Path) -> Result<()> {
 fn usher() -> Result<Command> {
     let mut command = Command::new(std::env::current_exe().context("cannot find this executable")?);
     for (name, _) in std::env::vars_os() {
-        if name.to_string_lossy().starts_with("USHER_") && name != crate::telemetry::FILTER_VARIABLE {
+        if name.to_string_lossy().starts_with("USHER_") && name != usher::telemetry::FILTER_VARIABLE {
             command.env_remove(name);
         }
     }

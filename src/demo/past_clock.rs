@@ -17,16 +17,16 @@ use reqwest::Method;
 use serde_json::json;
 use storage::Directory;
 use tokio::time::{Instant, sleep};
+use usher::config::{Config, FileSource, Sources};
+use usher::founding::{self, Founding};
+use usher::joining::join_in;
+use usher::keys::Keys;
+use usher::server::{Server, ServerConfig};
+use usher::{private_files, vendor_root};
 use zeroize::Zeroizing;
 
 use super::layout::{Layout, Place};
 use crate::client::{Call, Client, Target};
-use crate::config::{Config, FileSource, Sources};
-use crate::founding::{self, Founding};
-use crate::joining::join_in;
-use crate::keys::Keys;
-use crate::server::{Server, ServerConfig};
-use crate::{private_files, vendor_root};
 
 /// How long the nodes may take to form a cluster, and the cluster to follow its clocks.
 const WITHIN: Duration = Duration::from_secs(60);
@@ -86,9 +86,9 @@ impl Past {
             api_url: first.api_url(),
             root_key: None,
         };
-        let founded = founding::found_in(&data, &layout.directory, &founding, seams(&clock, &data)?).await?;
+        let founded = founding::found_in(&data, &layout.directory, &founding, None, seams(&clock, &data)?).await?;
         let admin_token = founded.admin_token.clone();
-        founded.save(&data)?;
+        founded.save(&data, None)?;
         let urls = places.iter().map(Place::api_url).collect();
         let mut past = Self {
             servers: vec![start(&clock, &config).await?],
@@ -117,7 +117,7 @@ impl Past {
             replaces: None,
         };
         let seams = seams(&self.clock, &data)?;
-        join_in(&data, &first.peer_address(), &token, joiner, &seams).await?;
+        join_in(&data, &first.peer_address(), &token, joiner, &seams, None).await?;
         // The nodes lock their directories while they run.
         drop(seams);
         vendor_root::write(&data, &Keys::load(&data)?.secrets.roots, None)?;
@@ -189,10 +189,14 @@ impl Past {
     }
 
     /// Stops the nodes in order and releases their directories.
-    pub(super) async fn end(self) {
+    pub(super) async fn end(self, places: &[Place]) -> Result<()> {
         for server in self.servers {
             server.shutdown().await;
         }
+        for place in places {
+            unlocked(&configured(place)?.data_dir()).await?;
+        }
+        Ok(())
     }
 }
 
@@ -221,5 +225,15 @@ fn seams(clock: &Arc<LateClock>, data: &Path) -> Result<Seams> {
 
 async fn start(clock: &Arc<LateClock>, config: &Config) -> Result<Server> {
     let data = config.data_dir();
+    unlocked(&data).await?;
     Server::start(ServerConfig::of(config), &Keys::load(&data)?, seams(clock, &data)?).await
+}
+
+/// Waits until a stopped node has released its directory, which it holds until its disk threads have ended.
+async fn unlocked(data: &Path) -> Result<()> {
+    let (lock, deadline) = (std::fs::File::open(data.join("LOCK"))?, Instant::now() + WITHIN);
+    while lock.try_lock().is_err() && Instant::now() < deadline {
+        sleep(LOOK_EVERY).await;
+    }
+    Ok(())
 }

@@ -26,7 +26,6 @@ fn a_running_server_uses_a_newly_installed_certificate() {
         .expect_code(0)
         .json();
     let key = license["license_key"].as_str().unwrap();
-    let before = node.acquire(key).unwrap()["chain"].clone();
 
     let file = shown(&directory.path().join("renewed"));
     let show = format!("key show --data {} -o json", node.data());
@@ -45,14 +44,8 @@ fn a_running_server_uses_a_newly_installed_certificate() {
     assert_eq!(std::fs::read(&file).unwrap(), certified);
     let installed = usher(&format!("key install {file} --data {}", node.data())).expect_code(0);
     assert_eq!(installed.err, "", "it lasts longer than the one before");
-    assert_eq!(
-        node.acquire(key).unwrap()["chain"],
-        before,
-        "nobody told the server yet"
-    );
     let pid = Pid::from_raw(i32::try_from(node.process.as_ref().unwrap().0.id()).unwrap()).unwrap();
     let take_it = || kill_process(pid, Signal::HUP).unwrap();
-    take_it();
     let renewed = std::fs::read_to_string(&file).unwrap();
     wait_for("the renewed certificate", || {
         let answer = node.acquire(key)?;

@@ -289,3 +289,20 @@ fn an_interrupted_init_is_not_a_cluster() {
     let again = usher(&format!("init --data {data}")).expect_code(1);
     assert!(again.err.contains("contains a ledger but no keys"), "{}", again.err);
 }
+
+#[test]
+fn clients_of_a_benchmark_move_to_the_leader_unless_they_are_spread() {
+    let demo = Demo::start();
+    let key = demo.facts["bulk_license_key"].as_str().unwrap();
+    // A client that moves leaves its first node after one answer.
+    let busy_nodes = |more: &str| {
+        let line =
+            format!("bench --license-key {key} --clients 3 --warmup 0s --duration 60s --count 90 -o json {more}");
+        let report = demo.usher(&line).expect_code(0).json();
+        let nodes = report["runs"][0]["nodes"].as_array().unwrap().iter();
+        nodes.filter(|node| node["answers"].as_u64() > Some(1)).count()
+    };
+    // An election moves clients too.
+    wait_for("a run on one node", || (busy_nodes("") == 1).then_some(()));
+    wait_for("a run on all nodes", || (busy_nodes("--spread") == 3).then_some(()));
+}

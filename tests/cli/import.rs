@@ -8,7 +8,7 @@ use crate::usher::{Dev, directory, shown};
 fn keys(imported: &Value) -> Vec<(String, String)> {
     let text = |value: &Value| value.as_str().unwrap().to_owned();
     let licenses = imported["licenses"].as_array().unwrap();
-    let pair = |license: &Value| (text(&license["customer"]["reference"]), text(&license["license_key"]));
+    let pair = |license: &Value| (text(&license["reference"]), text(&license["license_key"]));
     licenses.iter().map(pair).collect()
 }
 
@@ -38,7 +38,8 @@ fn a_repeated_import_creates_what_is_missing_and_shows_the_same_keys() {
     assert_eq!((count(&checked["new_customers"]), count(&license["users"])), (2, 2));
     assert!(dev.usher("customer show CRM-2").code == 1, "a check creates nothing");
     let first = dev.usher(&import).expect_code(0).json();
-    let license = &first["licenses"][0];
+    let id = first["licenses"][0]["id"].as_str().unwrap();
+    let license = dev.usher(&format!("license show {id} -o json")).expect_code(0).json();
     assert_eq!(
         (
             &license["customer"]["name"],
@@ -51,7 +52,6 @@ fn a_repeated_import_creates_what_is_missing_and_shows_the_same_keys() {
             &"2099-12-31T23:59:59.999Z".into()
         )
     );
-    let id = license["id"].as_str().unwrap();
     let assigned = dev
         .usher(&format!("license assignments {id} -o json"))
         .expect_code(0)
@@ -89,6 +89,19 @@ fn a_table_with_a_fault_creates_nothing_and_names_row_and_column() {
             "B,,,coditect:pro,,",
             "row 3, column customer: missing, and there is no customer B yet",
         ),
+        ("B,Bee,,pro,,2001-01-01", "row 3, column ends: in the past"),
+        ("B,Bee,,pro,,12m", "m is ambiguous"),
+        ("B,Bee,,pro,,,1234", "row 3, column key: it has fewer than 8 characters"),
+        (
+            "B,Bee,,pro,,,1.23457E+15",
+            "row 3, column key: the spreadsheet has rounded it",
+        ),
+        ("B,Bee,,pro,,,old-key-1", "row 3, column key: row 2 has the same key"),
+        (
+            "B,Bee,,pro,0,,,b@example.com",
+            "row 3, column user: no seat is left for b@example.com",
+        ),
+        ("B,Bee,,pro,,,,,cancelled", "row 3, column status: cancelled is unknown"),
         (",Bee,,,,", "row 3, column reference: missing"),
         (
             "B,Bee,,,5,",
@@ -100,12 +113,55 @@ fn a_table_with_a_fault_creates_nothing_and_names_row_and_column() {
             "row 3, column plan: row 2 has a license of this customer and plan too",
         ),
     ] {
-        let table = format!("Reference,Customer,Email,Plan,Seats,Ends\nA,Acme,,coditect:pro,,\n{row}\n");
+        let table = format!(
+            "Reference,Customer,Email,Plan,Seats,Ends,Key,User,Status\nA,Acme,,coditect:pro,,,old-key-1\n{row}\n"
+        );
         std::fs::write(&path, table).unwrap();
         let refused = dev.usher(&format!("import {}", shown(&path))).expect_code(1);
         assert!(refused.err.contains(fault), "{row}: {}", refused.err);
     }
     dev.usher("customer show A").expect_code(1);
+}
+
+#[test]
+fn exported_lists_change_nothing_here_and_are_created_on_another_server() {
+    let (here, there) = (Dev::start(), Dev::start());
+    let directory = directory();
+    let path = directory.path().join("list.csv");
+    let import = |dev: &Dev, table: &str| {
+        std::fs::write(&path, table).unwrap();
+        let report = dev
+            .usher(&format!("import {} -o json", shown(&path)))
+            .expect_code(0)
+            .json();
+        ["customers", "licenses", "named_seats"].map(|kind| report["new"][kind].as_u64().unwrap())
+    };
+    let table = "Reference;Customer;Plan;License;Seats;Ends;Key;User;Entitlements\n\
+                 A;=Größe, Ltd;pro;one;7;2099-12-31;old.Key/0001;ann@example.com;{\"gpu\": 2}\nA;;pro;two\n";
+    assert_eq!(import(&here, table), [1, 2, 1]);
+    here.usher("customer create Unreferenced").expect_code(0);
+    for (list, new) in [
+        ("customer list", [2, 0, 0]),
+        ("license list --search old.Key/0001", [0, 1, 0]),
+        ("license list --customer A", [0, 1, 0]),
+        ("license assignments old.Key/0001", [0, 0, 1]),
+    ] {
+        let table = here.usher(&format!("{list} --csv")).expect_code(0).out;
+        assert!(
+            table.starts_with('\u{feff}') && table.contains("\"'=Größe, Ltd\""),
+            "{table}"
+        );
+        assert_eq!((import(&here, &table), import(&there, &table)), ([0; 3], new), "{list}");
+    }
+    let without_ids = |dev: &Dev| -> Vec<String> {
+        let table = dev.usher("license list --customer A --csv").out;
+        table
+            .lines()
+            .map(|line| line.rsplit_once(',').unwrap().0.to_owned())
+            .collect()
+    };
+    assert_eq!(without_ids(&here), without_ids(&there));
+    assert!(without_ids(&there).concat().contains(r#"{""gpu"":2}"#));
 }
 
 #[test]

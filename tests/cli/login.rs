@@ -6,23 +6,29 @@ use std::process::{Child, Stdio};
 use reqwest::{Client, Url};
 use serde_json::{Value, json};
 
-use crate::usher::{DEADLINE, Dev, Ended, Process};
+use crate::node::{Node, token_of};
+use crate::proxy::{Fate, Proxy};
+use crate::usher::{DEADLINE, Dev, Ended, Process, command, usher, wait_for};
 
 const PASSWORD: &str = "correct horse battery";
+const INVITE: &str = "person create ann@example.com Ann --role owner -o json";
 
 /// A person who is signed in to the console.
 struct Person<'a> {
-    dev: &'a Dev,
+    url: &'a str,
     http: Client,
     cookie: String,
 }
 
 impl<'a> Person<'a> {
     async fn new(dev: &'a Dev) -> Self {
-        let made = dev.usher("person create ann@example.com Ann --role owner -o json");
+        Self::invited(dev.fact("url"), dev.usher(INVITE)).await
+    }
+
+    async fn invited(url: &'a str, made: Ended) -> Self {
         let link = made.expect_code(0).json()["link"].as_str().unwrap().to_owned();
         let http = Client::builder().no_proxy().timeout(DEADLINE).build().unwrap();
-        let post = |path: &str, body: Value| http.post(format!("{}/api/v1{path}", dev.fact("url"))).json(&body);
+        let post = |path: &str, body: Value| http.post(format!("{url}/api/v1{path}")).json(&body);
         let secret = link.split_once('#').unwrap().1;
         let set_up = post("/setup", json!({"secret": secret, "password": PASSWORD}));
         assert_eq!(set_up.send().await.unwrap().status(), 200);
@@ -35,7 +41,7 @@ impl<'a> Person<'a> {
             .next()
             .unwrap();
         Self {
-            dev,
+            url,
             cookie: cookie.to_owned(),
             http,
         }
@@ -43,9 +49,7 @@ impl<'a> Person<'a> {
 
     /// Selects *Allow* on the page. Returns the code for its challenge.
     async fn allow(&self, page: &Page) -> String {
-        let call = self
-            .http
-            .post(format!("{}/api/v1/me/login-codes", self.dev.fact("url")));
+        let call = self.http.post(format!("{}/api/v1/me/login-codes", self.url));
         let call = call
             .header("Cookie", &self.cookie)
             .header("Sec-Fetch-Site", "same-origin");
@@ -78,14 +82,20 @@ impl Page {
 
 /// Starts the command.
 fn begin(dev: &Dev) -> (Process, Page) {
-    let mut command = dev.command("login --no-browser");
+    begin_at(dev.fact("url"))
+}
+
+fn begin_at(url: &str) -> (Process, Page) {
+    let mut command = command(&format!("login --no-browser --url {url}"));
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let lines = BufReader::new(child.stderr.as_mut().unwrap()).lines();
-    let address = lines
-        .map_while(Result::ok)
-        .find_map(|line| Url::parse(line.trim()).ok().filter(|url| url.path() == "/allow"));
+    let address = lines.map_while(Result::ok).find_map(|line| {
+        Url::parse(line.trim())
+            .ok()
+            .filter(|url| url.path().ends_with("/allow"))
+    });
     let page = Page(address.expect("the address is printed"));
-    assert!(page.0.as_str().starts_with(dev.fact("url")), "{}", page.0);
+    assert!(page.0.as_str().starts_with(&format!("{url}/allow?")), "{}", page.0);
     (Process(child), page)
 }
 
@@ -175,5 +185,30 @@ async fn a_refused_login_returns_no_token() {
     assert!(
         ended.out.is_empty() && ended.err.contains("Run `usher login` again"),
         "{ended:?}"
+    );
+}
+
+#[tokio::test]
+async fn a_login_stays_below_the_base_path() {
+    let mut node = Node::new();
+    let direct = node.url("127.0.0.1").replace("https", "http");
+    let proxy = Proxy::start(&direct, |_, _| Fate::Pass);
+    let url = format!("{}/licensing", proxy.url);
+    let flags = format!("{} --set api.tls=off --api-advertise {url}", node.listening());
+    let token = token_of(&usher(&format!("init {flags}")).expect_code(0));
+    node.serve(&format!("server {flags}"));
+    let ask = |line: &str| node.ask(&format!("{line} --url {direct}"), &token);
+    wait_for("the node", || (ask("product list").code == 0).then_some(()));
+    let ann = Person::invited(&direct, ask(INVITE)).await;
+    let (mut login, page) = begin_at(&url);
+    let (state, code) = (page.said("state"), ann.allow(&page).await);
+    assert_eq!(ann.go(&page, &[("code", &code), ("state", &state)]).await, 200);
+    assert!(end(&mut login).expect_code(0).out.starts_with("eyJ"));
+    assert_eq!(
+        (
+            proxy.count("POST /licensing/api/v1/user-tokens"),
+            proxy.count("POST /api/v1/user-tokens")
+        ),
+        (1, 0)
     );
 }

@@ -9,7 +9,9 @@
 )]
 
 mod arguments;
+mod backup;
 mod bench;
+mod bootstrap;
 mod certificates;
 mod cluster;
 mod configuration;
@@ -22,6 +24,7 @@ mod login;
 mod node;
 mod pasted;
 mod proxy;
+mod recovery;
 mod repeats;
 mod run;
 mod transcripts;

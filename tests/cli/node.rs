@@ -79,22 +79,18 @@ impl Node {
         now(client.build().unwrap().get(self.url(name)).send()).is_ok()
     }
 
-    /// The answer to an acquire.
+    /// A seat, if one is granted.
     pub(crate) fn acquire(&self, license_key: &str) -> Option<Value> {
+        self.ask_for_seat(license_key)
+            .filter(|answer| answer["session_id"].is_string())
+    }
+
+    /// The answer to an acquire: a seat or a problem.
+    pub(crate) fn ask_for_seat(&self, license_key: &str) -> Option<Value> {
         let url = self.url("127.0.0.1") + "/api/v1/licenses/acquire";
         let body = serde_json::json!({"license_key": license_key, "hardware_id": "one-laptop"});
         let client = self.client().build().unwrap();
-        now(async move {
-            client
-                .post(url)
-                .json(&body)
-                .send()
-                .await?
-                .error_for_status()?
-                .json()
-                .await
-        })
-        .ok()
+        now(async move { client.post(url).json(&body).send().await?.json().await }).ok()
     }
 
     fn client(&self) -> reqwest::ClientBuilder {
@@ -113,7 +109,7 @@ pub(crate) fn token_of(founded: &Ended) -> String {
     line.unwrap_or_else(|| panic!("{founded:?}")).to_owned()
 }
 
-fn now<T>(future: impl Future<Output = T>) -> T {
+pub(crate) fn now<T>(future: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.unwrap().block_on(future)
 }

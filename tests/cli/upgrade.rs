@@ -8,13 +8,16 @@ use crate::usher::{Dev, directory, shown};
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/compat/data-53e2513.tgz");
 
+/// Creates the directory `data` in `place`.
+pub(crate) fn unpack_released_data(place: &std::path::Path) {
+    let unpacked = Command::new("tar").args(["-xzf", DATA, "-C", &shown(place)]).status();
+    assert!(unpacked.unwrap().success());
+}
+
 #[test]
 fn an_earlier_release_can_open_its_data_until_the_upgrade_is_finished() {
     let directory = directory();
-    let unpacked = Command::new("tar")
-        .args(["-xzf", DATA, "-C", &shown(directory.path())])
-        .status();
-    assert!(unpacked.unwrap().success());
+    unpack_released_data(directory.path());
     let data = directory.path().join("data");
     let start = || Dev::start_with(&format!("--data {}", shown(&data)));
     let format = || {
@@ -38,6 +41,7 @@ fn an_earlier_release_can_open_its_data_until_the_upgrade_is_finished() {
     assert_eq!(format().as_deref(), Some("format 1"));
     let shown = dev.usher("cluster upgrade status").expect_code(0).out;
     assert!(shown.contains("run `usher cluster upgrade finish`"), "{shown}");
+    assert!(shown.contains("It is finished automatically at 20"), "{shown}");
 
     // The second call changes nothing.
     for _ in 0..2 {

@@ -14,6 +14,9 @@ use serde_json::Value;
 /// The timeout for everything, on a busy machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
 
+/// The pause between two looks at a condition, which leaves the processor to the servers.
+const LOOK_EVERY: Duration = Duration::from_millis(20);
+
 /// The executable with arguments, split as by a shell; quotes keep words together.
 pub(crate) fn command(line: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_usher"));
@@ -85,7 +88,7 @@ impl Drop for Process {
         terminate(&self.0);
         let deadline = Instant::now() + Duration::from_secs(10);
         while matches!(self.0.try_wait(), Ok(None)) && Instant::now() < deadline {
-            std::thread::yield_now();
+            std::thread::park_timeout(LOOK_EVERY);
         }
         let _ = self.0.kill();
         let _ = self.0.wait();
@@ -109,7 +112,7 @@ pub(crate) fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T 
             return found;
         }
         assert!(Instant::now() < deadline, "{what} did not come in time");
-        std::thread::yield_now();
+        std::thread::park_timeout(LOOK_EVERY);
     }
 }
 

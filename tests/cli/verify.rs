@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::usher::{Dev, directory, redact, shown, usher};
+use crate::usher::{Dev, Ended, command, directory, redact, shown, usher};
 
 #[test]
 fn a_token_from_an_answer_is_valid() {
@@ -48,6 +48,20 @@ fn a_token_from_an_answer_is_valid() {
             .out
             .contains("genuine, but issued later")
     );
+}
+
+#[test]
+fn standard_input_may_be_utf_16() {
+    let (dev, directory) = (Dev::start(), directory());
+    let file = directory.path().join("answer.json");
+    let text = format!("\u{feff}{}\r\n", dev.acquire("the-first-laptop"));
+    std::fs::write(
+        &file,
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>(),
+    )
+    .unwrap();
+    let mut verify = command(&format!("verify - --root {}", dev.fact("root_file")));
+    Ended::from(verify.stdin(std::fs::File::open(file).unwrap()).output().unwrap()).expect_code(0);
 }
 
 #[test]

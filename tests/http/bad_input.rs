@@ -64,6 +64,7 @@ impl Fixture {
             ("/sessions/", &session),
             ("/tokens/", &self.token_id),
             ("/identity-providers/", &self.provider_id),
+            ("/sites/", "clu_00000000000000000000000000"),
             ("/nodes/", "9"),
             ("/people/", &self.person.id),
             ("/logins/", "lgn_0000000000000000"),
@@ -72,7 +73,7 @@ impl Fixture {
         let id = ids
             .into_iter()
             .find(|(part, _)| path.contains(part))
-            .map_or("", |(_, id)| id);
+            .map_or("unknown", |(_, id)| id);
         path.replace("{id}", id)
     }
 
@@ -115,6 +116,11 @@ impl Fixture {
             "LicenseChange" => json!({"if_version": 1, "plan": "pro", "seats": 1, "entitlements": {"gpu": true}}),
             "ReasonRequest" => json!({"reason": "because"}),
             "Extension" => json!({"expires_at": "2999-01-01T00:00:00Z"}),
+            "NewExtraSeats" => json!({"if_version": 1, "seats": 1, "until": "2999-01-01T00:00:00Z"}),
+            "KeyRotation" => json!({"old_key_until": "2999-01-01T00:00:00Z", "end_sessions": false}),
+            "BorrowRequest" => json!({"request": "borrow_0", "until": "2999-01-01T00:00:00Z", "email": "a@b.example"}),
+            "ReturnRequest" => json!({"return_code": "return_0"}),
+            "SetUpLink" => json!({"secret": "inv_0"}),
             "AssignmentRequest" => json!({"email": "a@b.example"}),
             "NewToken" => json!({
                 "name": "new", "scope": "member", "customer": "crm-1", "expires_at": "2999-01-01T00:00:00Z",
@@ -142,6 +148,15 @@ impl Fixture {
             "PasswordProof" => json!({"password": PASSWORD}),
             "NewLogin" => json!({"email": "ann@example.com", "password": PASSWORD, "totp": "123456"}),
             "SetUp" => json!({"secret": "inv_0", "email": "a@b.example", "name": "New", "password": PASSWORD}),
+            "SiteFile" => json!({"file": "a.b.c"}),
+            "NewGrant" => json!({
+                "file": "a.b.c", "licenses": [self.sold.license], "expires_at": "2999-01-01", "allow": true,
+                "self_renewal": true,
+            }),
+            "NewPool" => json!({"name": "New", "plan": "pro", "seats": 1}),
+            "NewUsageReport" => json!({"from": "2020-01-01"}),
+            "KeyCheck" => json!({"license_key": self.sold.key}),
+            "ImportRequest" => json!({"file": "UmVmZXJlbmNl", "encoding": "windows-1252", "check": true}),
             "ExplainRequest" => json!({"link": "why_0000"}),
             "NewJoinToken" | "NewUserToken" => json!({"expires_seconds": 60}),
             "Transfer" => json!({"to": 1}),
@@ -150,7 +165,9 @@ impl Fixture {
             }),
             "Confirmation" => json!({"time": "2999-01-01"}),
             "NewRetention" => json!({"if_version": 0, "session_days": 90, "usage_days": 400}),
-            other => panic!("say what a valid {other} is"),
+            other => valid_for_notices(other)
+                .or_else(|| valid_for_billing(other, &self.sold))
+                .unwrap_or_else(|| panic!("say what a valid {other} is")),
         }
     }
 
@@ -174,10 +191,7 @@ impl Fixture {
                     properties: schema["properties"].as_object().unwrap().clone(),
                     required: required.unwrap_or_default(),
                     valid: self.valid(&name).as_object().unwrap().clone(),
-                    body_is_optional: matches!(
-                        &*name,
-                        "NewJoinToken" | "Transfer" | "NewBranding" | "NewRetention" | "NewUserToken"
-                    ),
+                    body_is_optional: body["required"] != true,
                 });
             }
         }
@@ -208,6 +222,53 @@ impl Fixture {
     }
 }
 
+/// The valid bodies for mail, sign-up and webhooks.
+fn valid_for_notices(schema: &str) -> Option<Value> {
+    let (email, url) = ("a@b.example", "https://127.0.0.1/");
+    Some(match schema {
+        "NewSmtpServer" => json!({
+            "host": "127.0.0.1", "port": 1, "tls": "tls", "username": "u", "password": "p", "ca_certificate": "pem",
+            "from": email, "reply_to": email, "public_url": url,
+        }),
+        "MailTemplateChange" => json!({"enabled": true, "subject": "Subject", "body": "Text"}),
+        "MailDraft" => json!({"kind": "key", "subject": "Subject", "body": "Text"}),
+        "TestMail" => json!({"to": email, "kind": "key"}),
+        "PasswordReset" => json!({"secret": "inv_0", "password": PASSWORD}),
+        "NewSignUp" | "NewPasswordReset" => json!({"email": email, "return_to": "/buy"}),
+        "NewEmailConfirmation" => json!({"return_to": "/buy"}),
+        "MailedLink" => json!({"secret": "inv_0"}),
+        "NewAccount" => json!({"secret": "inv_0", "name": "New", "company": "New", "password": PASSWORD}),
+        "NewWebhook" => json!({"url": url, "events": ["ping"]}),
+        "WebhookChange" => json!({"url": url, "events": ["ping"], "enabled": true}),
+        "SecretRotation" => json!({"overlap_seconds": 1}),
+        "WebhookReplay" => json!({"since": "2020-01-01T00:00:00Z", "include_delivered": true}),
+        _ => return None,
+    })
+}
+
+/// The valid bodies for billing. An offer has the members of all kinds, which are checked after their types.
+fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
+    Some(match schema {
+        "BillingPortalRequest" => json!({"customer_id": sold.customer}),
+        "NewPurchase" => json!({
+            "customer_id": sold.customer, "license_id": sold.license, "plan_id": sold.plan, "price": "price_1",
+            "seats": 1,
+        }),
+        "BillingSettingsChange" => json!({
+            "api_key": "rk_test_1", "webhook_secrets": ["whsec_1"], "automatic_tax": true, "promotion_codes": true,
+            "grace_days": 1, "on_dispute": "suspend", "on_refund": "revoke", "return_url": "https://new.example",
+        }),
+        "BillingSync" => json!({"full": true}),
+        "SubscriptionChange" => json!({"price": "price_1", "seats": 1, "proration_date": 1}),
+        "ChangePreviewRequest" => json!({"price": "price_1", "seats": 1}),
+        "NewOffer" => json!({
+            "kind": "trial", "prices": [], "trial_days": 1, "days_until_due": 1, "seats_min": 1, "seats_max": 1,
+            "description": "New", "features": ["GPU"], "position": 1,
+        }),
+        _ => return None,
+    })
+}
+
 /// The error names this field, or a field inside it.
 #[track_caller]
 fn names(answer: Answer, field: &str, what: &str) {
@@ -234,6 +295,7 @@ fn wrong_values(name: &str, valid: &Value) -> Vec<String> {
     let specific: &[&str] = match valid {
         Value::Number(_) => &["-1", "1.5", "1e30", "18446744073709551616", "\"1\"", "true", "{}"],
         Value::Bool(_) => &["0", "\"true\"", "null", "{}"],
+        Value::Array(_) if name == "features" => &["{}", "\"GPU\"", "null", "[null]", "[5]", "[\"\"]"],
         Value::Array(_) if name == "scopes" => &["{}", "\"openid\"", "null", "[null]", "[5]", "[\"two words\"]"],
         Value::Array(_) => &["{}", "\"sid\"", "null", "[null]", "[5]", "[\"sid_short\"]"],
         Value::Object(_) => &[

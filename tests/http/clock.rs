@@ -110,6 +110,6 @@ async fn synchronised_clocks_are_followed_and_never_back() {
 
     clock.set_wall_ahead(Duration::ZERO, true);
     let notice = notice(&server).await;
-    assert!(notice.contains("never goes back"), "{notice}");
+    assert!(notice.contains("usher cluster recover --clock"), "{notice}");
     assert!(days_ahead(&server.get("/cluster").await.expect(200)) >= 399);
 }

@@ -48,7 +48,8 @@ async fn a_page_runs_only_scripts_of_this_server_and_is_not_cached() {
     assert_eq!(page.header("cross-origin-resource-policy"), "same-origin");
     assert!(page.header("permissions-policy").contains("camera=()"));
     let policy = page.header("content-security-policy");
-    assert!(policy.starts_with("default-src 'none'; script-src 'self'; style-src 'self' 'nonce-"));
+    assert!(policy.starts_with("default-src 'none'; script-src 'self' 'sha256-"));
+    assert!(policy.contains("='; style-src 'self' 'nonce-"));
     assert!(policy.contains("frame-ancestors 'none'"));
     assert!(!policy.contains("unsafe"));
 }
@@ -175,5 +176,26 @@ async fn files_are_only_read() {
         let head = server.client.head(&url).send().await.unwrap();
         assert_eq!(head.status(), 200);
         assert_eq!(head.text().await.unwrap(), "");
+    }
+}
+
+#[tokio::test]
+async fn nothing_is_listed_traced_or_read_from_the_disk() {
+    let server = TestServer::start().await;
+    for path in [
+        "/.git/HEAD",
+        "/Cargo.toml",
+        "/assets/",
+        "/docs/api.md",
+        "/docs/..%2fREADME.md",
+        "/metrics",
+    ] {
+        get(&server, path, &[]).await.problem(404, "INVALID_REQUEST");
+    }
+    for path in ["/", "/docs", "/api/v1/licenses"] {
+        let url = format!("http://{}{path}", server.server.api_address());
+        Answer::of(server.client.request(reqwest::Method::TRACE, url))
+            .await
+            .problem(405, "INVALID_REQUEST");
     }
 }

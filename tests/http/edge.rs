@@ -90,6 +90,9 @@ async fn a_panic_is_answered_and_the_server_keeps_running() {
     let secrets = &server.keys.secrets;
     let signer = Signer::new(Arc::clone(&secrets.signing), secrets.chain.clone(), &secrets.roots).unwrap();
     let api = Api::new(ApiConfig {
+        backups: usher::backups::Backups::default(),
+        finish_upgrade_after: None,
+        stripe_url: None,
         cluster: server.server.node().cluster().clone(),
         lookup: secrets.lookup.clone(),
         signer: Arc::new(signer),
@@ -110,8 +113,13 @@ async fn a_panic_is_answered_and_the_server_keeps_running() {
             .body(axum::body::Body::empty())
             .unwrap()
     };
-    for _ in 0..2 {
-        let response = router.clone().oneshot(request()).await.unwrap();
+    let direct = api::Direct::before(router.clone(), api);
+    for is_direct in [false, true, false, true] {
+        let response = if is_direct {
+            direct.call("/broken", self::broken, request()).await
+        } else {
+            router.clone().oneshot(request()).await.unwrap()
+        };
         assert_eq!(response.status(), 500);
         let body = axum::body::to_bytes(response.into_body(), 10_000).await.unwrap();
         let problem: serde_json::Value = serde_json::from_slice(&body).unwrap();

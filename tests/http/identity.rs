@@ -12,34 +12,37 @@ use crate::provider::{CLIENT, Key, Provider, SECRET, unsigned, with};
 use crate::support::{Answer, MovableClock, Options, SOON, TestServer, text};
 
 /// A browser that does not follow redirects, and whose cookies a test can read.
-struct Browser<'s> {
+pub(crate) struct Browser<'s> {
     server: &'s TestServer,
     client: Client,
+    /// Its `Sec-Fetch-Site`.
+    pub(crate) site: &'static str,
 }
 
 /// A started sign-in: the parameters for the provider, and the browser's cookie.
-struct Begun {
+pub(crate) struct Begun {
     state: String,
-    nonce: String,
-    challenge: String,
+    pub(crate) nonce: String,
+    pub(crate) challenge: String,
     cookie: String,
 }
 
 impl<'s> Browser<'s> {
-    fn of(server: &'s TestServer) -> Self {
+    pub(crate) fn of(server: &'s TestServer) -> Self {
         let client = Client::builder().no_proxy().timeout(SOON).redirect(Policy::none());
         Self {
             server,
             client: client.build().unwrap(),
+            site: "cross-site",
         }
     }
 
     async fn get(&self, path: &str, cookie: &str) -> Answer {
         let request = self.client.get(self.server.url(path));
-        Answer::of(request.header("Cookie", cookie).header("Sec-Fetch-Site", "cross-site")).await
+        Answer::of(request.header("Cookie", cookie).header("Sec-Fetch-Site", self.site)).await
     }
 
-    async fn begin(&self, provider: &str, return_to: Option<&str>) -> Begun {
+    pub(crate) async fn begin(&self, provider: &str, return_to: Option<&str>) -> Begun {
         let page = return_to.map_or_else(String::new, |page| format!("&return_to={page}"));
         let path = format!("/sign-in/start?provider={provider}{page}");
         let answer = self.get(&path, "").await;
@@ -68,7 +71,7 @@ impl<'s> Browser<'s> {
         }
     }
 
-    async fn come_back(&self, begun: &Begun, code: &str) -> Answer {
+    pub(crate) async fn come_back(&self, begun: &Begun, code: &str) -> Answer {
         let path = format!("/sign-in/callback?code={code}&state={}", begun.state);
         self.get(&path, &begun.cookie).await
     }
@@ -122,7 +125,7 @@ pub(crate) fn login_of(answer: &Answer, page: &str) -> String {
     login.split(';').next().unwrap().to_owned()
 }
 
-async fn add(server: &TestServer, issuer: &str, more: Value) -> String {
+pub(crate) async fn add(server: &TestServer, issuer: &str, more: Value) -> String {
     let mut body = json!({
         "name": "Acme", "kind": "oidc", "issuer": issuer, "client_id": CLIENT, "client_secret": SECRET,
     });
@@ -131,7 +134,7 @@ async fn add(server: &TestServer, issuer: &str, more: Value) -> String {
 }
 
 /// The claims of a valid ID token for Ann.
-fn claims(provider: &Provider, nonce: &str, now_ms: u64) -> Value {
+pub(crate) fn claims(provider: &Provider, nonce: &str, now_ms: u64) -> Value {
     json!({
         "iss": provider.issuer, "aud": CLIENT, "sub": "ann-at-acme", "nonce": nonce, "iat": now_ms / 1_000,
         "exp": now_ms / 1_000 + 300, "email": "Ann@Example.com", "email_verified": true, "name": "Ann",

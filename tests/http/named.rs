@@ -361,7 +361,7 @@ async fn a_refusal_finds_the_sessions_of_its_holder() {
     let session = world.server.get(&format!("/sessions/{}", text(&seat["session"]))).await;
     assert_eq!(
         (&listed["items"][0]["host"], &listed["items"][0]["holder"]),
-        (&json!("laptop"), &session.expect(200)["holder"])
+        (&json!("tower"), &session.expect(200)["holder"])
     );
     acquire("laptop", &bob).await.expect(200);
     acquire("laptop", &cid).await.problem(409, "SEAT_LIMIT_REACHED");
@@ -372,7 +372,7 @@ async fn a_refusal_finds_the_sessions_of_its_holder() {
         .await
         .expect(200);
     let refused = &listed["items"].as_array().unwrap()[0];
-    assert_eq!((&refused["host"], &refused["tries"]), (&Value::Null, &json!(1)));
+    assert_eq!((&refused["host"], &refused["tries"]), (&json!("laptop"), &json!(1)));
 }
 
 #[tokio::test]

@@ -67,14 +67,26 @@ fn every_operation_has_a_unique_name_and_a_description() {
 fn every_admin_operation_needs_a_token_and_the_seat_calls_do_not() {
     for (place, operation) in operations(&parsed()) {
         let public = [
+            "/offers",
+            "/billing/webhook",
             "/acquire",
             "/heartbeat",
             "/release",
             "/openapi.json",
             "/setup",
+            "/sites/renewals",
+            "/setup/preview",
+            "/licenses/check",
+            "/licenses/return",
             "/refusals/explain",
             "POST /api/v1/logins",
             "GET /api/v1/branding",
+            "/password-reset",
+            "/password-reset/preview",
+            "/password-reset/finish",
+            "/sign-up",
+            "/sign-up/preview",
+            "/sign-up/finish",
             "/sign-in/providers",
             "/sign-in/start",
             "/sign-in/callback",
@@ -138,6 +150,10 @@ fn no_request_accepts_unknown_fields() {
         let Some(body) = operation.pointer("/requestBody/content/application~1json/schema") else {
             continue;
         };
+        // Stripe defines its events, and adds members to them.
+        if place.ends_with("/billing/webhook") {
+            continue;
+        }
         let pointer = body["$ref"].as_str().unwrap().trim_start_matches('#');
         let schema = document.pointer(pointer).unwrap();
         assert_eq!(schema["additionalProperties"], false, "{place}: {pointer}");

@@ -1,8 +1,12 @@
 //! Probes and metrics.
 
-use serde_json::json;
+use std::time::Duration;
 
-use crate::support::{TestServer, until};
+use serde_json::json;
+use storage::disk::Lane;
+use tokio::time::Instant;
+
+use crate::support::{SOON, TestServer, until};
 
 async fn probe(server: &TestServer, path: &str) -> (u16, String) {
     let response = server.client.get(server.ops_url(path)).send().await.unwrap();
@@ -19,10 +23,51 @@ async fn a_new_node_is_alive_and_ready() {
     .await;
     let (status, report) = probe(&server, "/readyz?verbose").await;
     assert_eq!(status, 200);
-    let checks = ["storage", "draining", "leader", "recovered", "member", "signer"];
+    let checks = [
+        "storage",
+        "draining",
+        "formed",
+        "leader",
+        "majority",
+        "recovered",
+        "member",
+        "signer",
+    ];
     assert_eq!(report, checks.map(|check| format!("{check}: ok\n")).concat());
     let (_, report) = probe(&server, "/readyz?verbose&exclude=leader&exclude=signer").await;
     assert!(!report.contains("leader") && !report.contains("signer") && report.contains("storage"));
+}
+
+#[tokio::test]
+async fn a_stalled_disk_is_reported_after_five_seconds_and_no_probe_waits_for_it() {
+    let server = TestServer::start().await;
+    let (resume, stalled) = std::sync::mpsc::channel::<()>();
+    server.seams.disk.perform(
+        Lane::Log,
+        Box::new(move || {
+            let _ = stalled.recv();
+            Box::new(|| ())
+        }),
+    );
+    let (since, mut times) = (Instant::now(), Vec::new());
+    let report = loop {
+        let asked = Instant::now();
+        let (status, report) = probe(&server, "/livez").await;
+        times.push(asked.elapsed());
+        if status != 200 || since.elapsed() > SOON {
+            break report;
+        }
+    };
+    assert!(report.contains("the disk has not responded"), "{report}");
+    assert!(since.elapsed() >= Duration::from_secs(5));
+    // Kubernetes waits one second. The median, because a busy machine delays single answers.
+    times.sort();
+    assert!(times[times.len() / 2] < Duration::from_secs(1), "{times:?}");
+    drop(resume);
+    until("recovery", async || {
+        (probe(&server, "/livez").await.0 == 200).then_some(())
+    })
+    .await;
 }
 
 #[tokio::test]

@@ -24,6 +24,7 @@ async fn a_license_key_works_however_it_was_pasted() {
     }
     for (wrong, cause) in [
         (key.replace(&key[9..20], "…"), "an ellipsis"),
+        ([&key[..10], &key[11..]].concat(), "not a whole license key"),
         (key[..20].to_owned(), "not a whole license key"),
         (key.replace("CODITECT", "OTHER"), "mistyped"),
     ] {
@@ -91,7 +92,7 @@ async fn a_license_is_found_by_its_complete_key() {
         .await
         .expect(200);
     assert!(ids(by_header(&former).await.expect(200)).is_empty());
-    let problem = by_header("CODITECT-1").await.problem(400, "INVALID_REQUEST");
+    let problem = by_header("CODI-1").await.problem(400, "INVALID_REQUEST");
     assert_eq!(problem["errors"][0]["field"], "License-Key");
 }
 
@@ -172,5 +173,17 @@ async fn an_api_token_works_however_it_was_pasted() {
     }
     for value in ["Basic dXNlcjpwYXNz", "Bearer", "Bearer usher_…"] {
         call(value.to_owned()).await.problem(401, "UNAUTHENTICATED");
+    }
+}
+
+#[tokio::test]
+async fn an_invitation_still_works_after_a_wrong_address() {
+    let server = TestServer::start().await;
+    let ann = json!({"email": "ann@example.com", "name": "Ann", "role": "auditor"});
+    let link = text(&server.post("/people", ann).await.expect(201)["link"]);
+    let (_, secret) = link.split_once('#').unwrap();
+    for (email, status) in [("anne@example.com", 400), ("ann@example.com", 200)] {
+        let form = json!({"secret": secret, "email": email, "password": crate::people::PASSWORD});
+        server.public("POST", "/setup", &form).await.expect(status);
     }
 }

@@ -246,6 +246,13 @@ async fn a_second_factor_is_required_and_each_code_works_once() {
             .await
     };
     sign_in(None).await.problem(401, "TOTP_REQUIRED");
+    let reset = server
+        .post(&format!("/people/{}/invitation", ann.id), json!({}))
+        .await
+        .expect(200);
+    let chosen = json!({"secret": secret_of(&reset["link"]), "password": PASSWORD});
+    server.public("POST", "/setup", &chosen).await.expect(200);
+    sign_in(None).await.problem(401, "TOTP_REQUIRED");
     let code = code(&secret, now());
     sign_in(Some(&code)).await.expect(201);
     sign_in(Some(&code)).await.problem(401, "SIGN_IN_REFUSED");
@@ -301,6 +308,33 @@ async fn a_changed_password_ends_every_other_login() {
         .expect(201);
     server.call_as(&ann, "DELETE", "/logins", json!({})).await.expect(204);
     server.get_as(&ann, "/me").await.problem(401, "UNAUTHENTICATED");
+}
+
+#[tokio::test]
+async fn a_long_password_is_compared_exactly() {
+    let server = TestServer::start().await;
+    let ann = server.person("ann@example.com", "Ann", "operator", None).await;
+    let new = "Abc ".repeat(32);
+    let change = json!({"old": PASSWORD, "new": new});
+    server.call_as(&ann, "PUT", "/me/password", change).await.expect(204);
+    for (password, status) in [(new.trim_end(), 401), (&new.to_lowercase(), 401), (&new, 201)] {
+        server
+            .sign_in(json!({"email": ann.email, "password": password}))
+            .await
+            .expect(status);
+    }
+}
+
+#[tokio::test]
+async fn an_owner_ends_the_logins_of_another_person() {
+    let server = TestServer::start().await;
+    let ann = server.person("ann@example.com", "Ann", "owner", None).await;
+    let bob = server.person("bob@example.com", "Bob", "operator", None).await;
+    let ended = server
+        .call_as(&ann, "DELETE", &format!("/people/{}/logins", bob.id), json!({}))
+        .await;
+    ended.expect(204);
+    server.get_as(&bob, "/me").await.problem(401, "UNAUTHENTICATED");
 }
 
 #[tokio::test]

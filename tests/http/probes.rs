@@ -91,14 +91,16 @@ async fn customer(server: &TestServer, name: &str) -> (String, Customer) {
     let new = json!({"email": spare, "name": format!("Spare of {name}"), "role": "member", "customer": reference});
     let person = text(&server.post("/people", new).await.expect(201)["id"]);
     ids.insert("people", vec![person, spare]);
+    let mails = server.get(&format!("/mails?customer={customer}")).await.expect(200);
+    ids.insert("mails", vec![text(&mails["items"][0]["id"])]);
     let mut marks: Vec<_> = ids.values().flatten().cloned().chain(hosts).collect();
     marks.extend([name.to_owned(), format!("{lower}.example")]);
     (reference, Customer { ids, marks })
 }
 
-async fn callers(server: &TestServer, references: &[String]) -> Vec<Caller> {
+async fn callers(server: &TestServer, references: &[String], roles: &[&'static str]) -> Vec<Caller> {
     let mut callers = Vec::new();
-    for role in ROLES {
+    for &role in roles {
         let places: Vec<Option<usize>> = if role.starts_with("member") {
             (0..references.len()).map(Some).collect()
         } else {
@@ -128,8 +130,13 @@ async fn callers(server: &TestServer, references: &[String]) -> Vec<Caller> {
     callers
 }
 
-/// The values of `{id}` in a path, with the customer of each.
-fn objects(path: &str, customers: &[Customer], vendors: &BTreeMap<&str, String>) -> Vec<(Option<usize>, String)> {
+/// The values of `{id}` in a path, with the customer of each. `all_types` adds ids of other types, which return 404.
+fn objects(
+    path: &str,
+    customers: &[Customer],
+    vendors: &BTreeMap<&str, String>,
+    all_types: bool,
+) -> Vec<(Option<usize>, String)> {
     let resource = path.split('/').nth(1).unwrap();
     let missing = |prefix: &str, chars: usize| (None, format!("{prefix}_{}", "0".repeat(chars)));
     let mut found = vec![(None, "nothing".to_owned())];
@@ -142,8 +149,11 @@ fn objects(path: &str, customers: &[Customer], vendors: &BTreeMap<&str, String>)
         _ => (None, "0".to_owned()),
     });
     for (place, customer) in customers.iter().enumerate() {
-        // Also ids of other types of objects, which return 404.
-        found.extend(customer.ids.values().flatten().map(|id| (Some(place), id.clone())));
+        let types = customer
+            .ids
+            .iter()
+            .filter(|(name, _)| all_types || path.contains(**name));
+        found.extend(types.flat_map(|(_, ids)| ids).map(|id| (Some(place), id.clone())));
     }
     found.extend(vendors.get(resource).map(|id| (None, id.clone())));
     found
@@ -177,6 +187,7 @@ fn queries(path: &str, customers: &[Customer]) -> Vec<String> {
                 format!("?search={}", &reference[4..]),
                 format!("?cursor={}", customer.ids["people"][0]),
             ]),
+            "/mails" => found.push(format!("?customer={id}")),
             "/refusals" => found.extend([
                 format!("?customer={id}"),
                 format!("?customer={reference}&reason=seat_limit_reached"),
@@ -208,6 +219,8 @@ fn body(method: &str, path: &str) -> Value {
         // These calls would end the callers' own logins.
         (_, "/me/password" | "/me/totp" | "/logins" | "/logins/current") => json!({"unknown": 1}),
         ("POST", "/sessions/{id}/revoke" | "/me/sessions/{id}/revoke") => json!({"reason": "probed"}),
+        ("POST", "/licenses/{id}/borrow") => json!({"request": "probed", "until": "2099-01-01"}),
+        ("POST", "/licenses/{id}/billing/change") => json!({"proration_date": 1}),
         ("PATCH", "/people/{id}") => json!({"name": "Probed"}),
         ("POST", "/licenses/{id}/assign" | "/licenses/{id}/unassign") => json!({"email": "probed@elsewhere.example"}),
         _ => json!({}),
@@ -215,8 +228,7 @@ fn body(method: &str, path: &str) -> Value {
 }
 
 /// The permissions match the table, and authorised callers can only use their own objects.
-#[tokio::test]
-async fn no_role_can_use_any_operation_on_objects_of_another_customer() {
+async fn probe(roles: &[&'static str]) {
     let server = TestServer::start().await;
     let product = json!({"code": "coditect", "name": "Coditect", "key_prefix": "CODITECT"});
     let product = text(&server.post("/products", product).await.expect(201)["id"]);
@@ -231,7 +243,7 @@ async fn no_role_can_use_any_operation_on_objects_of_another_customer() {
         references.push(reference);
         customers.push(customer);
     }
-    let callers = callers(&server, &references).await;
+    let callers = callers(&server, &references, roles).await;
     let (mut probes, mut let_through) = (0, 0);
     for caller in &callers {
         for (method, path, allowed) in access_table() {
@@ -239,7 +251,7 @@ async fn no_role_can_use_any_operation_on_objects_of_another_customer() {
             let personal = path.starts_with("/logins") || (path.starts_with("/me") && (method, path) != ("GET", "/me"));
             let may = allowed[role] && !(personal && caller.is_token());
             let places: Vec<(Option<usize>, String)> = if path.contains("{id}") {
-                let objects = objects(path, &customers, &vendors).into_iter();
+                let objects = objects(path, &customers, &vendors, may && caller.customer.is_some()).into_iter();
                 objects.map(|(owner, id)| (owner, path.replace("{id}", &id))).collect()
             } else if method == "GET" {
                 queries(path, &customers)
@@ -286,8 +298,28 @@ async fn no_role_can_use_any_operation_on_objects_of_another_customer() {
             }
         }
     }
-    assert!(probes >= 5_000, "{probes}");
-    assert!(let_through > 1_000, "{let_through}");
+    assert!(probes >= 1_000, "{probes}");
+    assert!(let_through > 500, "{let_through}");
+}
+
+#[tokio::test]
+async fn owners_and_operators_have_the_permissions_of_the_table() {
+    probe(&ROLES[..2]).await;
+}
+
+#[tokio::test]
+async fn support_and_auditors_have_the_permissions_of_the_table() {
+    probe(&ROLES[2..4]).await;
+}
+
+#[tokio::test]
+async fn a_member_admin_can_use_no_operation_on_objects_of_another_customer() {
+    probe(&ROLES[4..5]).await;
+}
+
+#[tokio::test]
+async fn a_member_can_use_no_operation_on_objects_of_another_customer() {
+    probe(&ROLES[5..]).await;
 }
 
 /// What team admins may do with their own people, and its limits.

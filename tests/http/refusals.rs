@@ -3,11 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use licensing::time::Span;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, MovableClock, Options, Sold, TestServer, leap, text};
 
-async fn with_clock() -> (TestServer, Arc<MovableClock>) {
+pub(crate) async fn with_clock() -> (TestServer, Arc<MovableClock>) {
     let clock = Arc::new(MovableClock::default());
     let server = TestServer::with(Options {
         clock: clock.clone(),
@@ -186,7 +187,7 @@ async fn a_refusal_shows_who_held_the_seats_at_that_time() {
     let view = server.get(&format!("/refusals/{id}")).await.expect(200);
     let holders = view["holders"].as_array().unwrap();
     let hosts: Vec<_> = holders.iter().map(|holder| holder["host"].as_str()).collect();
-    assert_eq!(hosts, [Some("first"), None], "{view}");
+    assert_eq!(hosts, [Some("first"), Some("second")], "{view}");
     assert!(holders[0]["since"].as_str() < holders[1]["since"].as_str());
     assert!(holders[0]["ended_at"].is_null() && holders[1]["ended_at"].is_string());
     assert_eq!(view["now"], json!({"limit": 2, "in_use": 2}));
@@ -411,4 +412,42 @@ async fn a_link_is_valid_for_thirty_days() {
     explain(&server, &link).await.expect(200);
     leap(&server, &clock, Duration::from_secs(2 * 86_400)).await;
     explain(&server, &link).await.problem(404, "NOT_FOUND");
+}
+
+#[tokio::test]
+async fn a_refusal_names_its_computer_and_the_holders_that_have_left() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 1})).await;
+    let seat = ask(&server, &sold.key, "first").await.expect(200);
+    ask(&server, &sold.key, "second").await.expect(409);
+    server.release(&text(&seat["session_id"])).await.expect(200);
+    let listed = refusals(&server, "").await;
+    assert_eq!(listed[0]["host"], "second");
+    let shown = server.get(&format!("/refusals/{}", text(&listed[0]["id"]))).await;
+    assert_eq!(shown.expect(200)["holders"][0]["host"], "first");
+    let granted = server.get("/audit?event=granted").await.expect(200);
+    assert_eq!(granted["items"][0]["host"], "first");
+}
+
+#[tokio::test]
+async fn ghosts_are_listed_with_their_computers() {
+    let (server, clock) = with_clock().await;
+    let sold = server
+        .sell(json!({"seats": 2, "ttl_seconds": 4, "heartbeat_seconds": 1}))
+        .await;
+    for host in ["first", "second"] {
+        ask(&server, &sold.key, host).await.expect(200);
+    }
+    server.pass(&clock, Span::from_secs(6)).await;
+    server.server.node().cluster().latest_history().await.unwrap();
+    let path = format!("/licenses/{}/ghosts?limit=1", sold.license);
+    let one = server.get(&path).await.expect(200);
+    let other = server
+        .get(&format!("{path}&cursor={}", text(&one["next_cursor"])))
+        .await
+        .expect(200);
+    assert_eq!(other["next_cursor"], Value::Null);
+    let mut hosts = [one, other].map(|page| text(&page["items"][0]["host"]));
+    hosts.sort();
+    assert_eq!(hosts, ["first", "second"]);
 }

@@ -6,9 +6,11 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use futures::StreamExt;
 use licensing::merkle::TreeHash;
 use raft::seams::Clock;
 use serde_json::{Value, json};
+use usher::audit_export::{Checkpoint, verify};
 
 use crate::support::{Answer, MovableClock, Options, Sold, TestServer, leap, text, until};
 
@@ -45,6 +47,25 @@ impl World {
 
     async fn put(&self, body: Value) -> Answer {
         Answer::of(self.server.request("PUT", "/retention").json(&body)).await
+    }
+
+    async fn checkpoint(&self) -> Checkpoint {
+        serde_json::from_value(self.server.post("/audit/checkpoints", json!({})).await.expect(200)).unwrap()
+    }
+
+    async fn export(&self) -> String {
+        let checkpoint = self.checkpoint().await;
+        let (mut export, mut next) = (checkpoint.line(), Some(0));
+        while let Some(start) = next {
+            let page = self
+                .server
+                .get(&format!("/audit/export?start={start}&size={}", checkpoint.size))
+                .await
+                .expect(200);
+            export += &text(&page["lines"]);
+            next = page["next"].as_u64();
+        }
+        export
     }
 
     async fn retention(&self) -> Value {
@@ -256,4 +277,34 @@ async fn old_history_is_deleted_and_reported_as_deleted_and_the_rest_is_complete
             .all(|hour| text(&hour["hour"]) >= since),
         "{hours}"
     );
+}
+
+#[tokio::test]
+async fn an_export_with_deleted_history_matches_checkpoints_that_were_signed_under_load() {
+    let world = World::new().await;
+    let mut earlier = Vec::new();
+    // More than one page.
+    for round in 0..6 {
+        let devices: Vec<_> = (0..180).map(|nth| format!("{round}-{nth}")).collect();
+        let calls =
+            futures::stream::iter(&devices).for_each_concurrent(30, async |device| drop(world.acquire(device).await));
+        earlier.push(tokio::join!(calls, world.checkpoint()).1);
+    }
+    let check = |export: String| verify(export.as_bytes(), &world.server.keys.secrets.roots, &earlier, drop).unwrap();
+    let whole = check(world.export().await);
+    assert!(whole.checkpoint.size > 1_080 && whole.deleted == 0, "{whole:?}");
+    world.put(json!({"session_days": 7})).await.expect(200);
+    world.days(9).await;
+    until("the refusals to be deleted", async || {
+        let page = world.server.get("/audit?event=refused&limit=1").await.expect(200);
+        (page["items"] == json!([])).then_some(())
+    })
+    .await;
+    let rest = check(world.export().await);
+    assert!(rest.deleted >= 1_078 && rest.complete_from.is_some(), "{rest:?}");
+    world
+        .server
+        .get("/audit/export?start=0&size=99999")
+        .await
+        .problem(400, "INVALID_REQUEST");
 }

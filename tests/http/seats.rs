@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use trust::{Expectations, FingerprintHash, Seq, UnixSeconds, verify_session};
 
-use crate::support::{TestServer, text, until};
+use crate::support::{Options, TestServer, text, until};
 
 const LAPTOP: &str = "laptop-fingerprint";
 const DESKTOP: &str = "desktop-fingerprint";
@@ -417,4 +417,26 @@ async fn an_empty_batch_has_an_empty_answer() {
         .await
         .unwrap();
     assert_eq!(answer.json::<Value>().await.unwrap(), json!({"results": []}));
+}
+
+#[tokio::test]
+async fn a_follower_names_the_leader_unless_they_share_a_url() {
+    for (api_url, named) in [("http://127.0.0.1:4600", true), ("http://127.0.0.1:4601", false)] {
+        let leader = TestServer::with(Options {
+            api_url,
+            ..Options::default()
+        })
+        .await;
+        let follower = leader.join().await;
+        let sold = leader.sell(json!({})).await;
+        let seat = leader.acquire(&sold.key, LAPTOP).await;
+        assert!(!seat.headers.contains_key("usher-leader"));
+        let session = session_id(&seat.expect(200));
+        let renewed = until("the follower to answer", || async {
+            Some(follower.heartbeat(&session).await).filter(|answer| answer.status == 200)
+        })
+        .await;
+        let header = renewed.headers.get("usher-leader");
+        assert_eq!(header.map(|url| url.to_str().unwrap()), named.then_some(api_url));
+    }
 }

@@ -98,6 +98,8 @@ pub(crate) struct Options {
     pub(crate) clock: Arc<dyn Clock>,
     /// The address for peers. Port 0 is for a node that stays alone.
     pub(crate) peer_address: String,
+    /// The advertised URL.
+    pub(crate) api_url: &'static str,
     /// The initial cluster version.
     pub(crate) cluster_version: u32,
 }
@@ -114,6 +116,7 @@ impl Default for Options {
             disk: Arc::new(MemoryDisk::new().unwrap()),
             clock: Arc::new(SystemClock),
             peer_address: "127.0.0.1:0".to_owned(),
+            api_url: "http://127.0.0.1:4600",
             cluster_version: Meta::CLUSTER_VERSION_NEWEST,
         }
     }
@@ -177,7 +180,7 @@ impl TestServer {
         let founding = Founding {
             name: "test".to_owned(),
             peer_address: advertised.to_owned(),
-            api_url: "http://127.0.0.1:4600".to_owned(),
+            api_url: options.api_url.to_owned(),
             root_key: None,
         };
         let now = UnixSeconds::new(seams.clock.unix_ms() / 1_000);
@@ -235,7 +238,9 @@ impl TestServer {
             ..Seams::system(Arc::new(MemoryDisk::new().unwrap()))
         };
         let dir = tempfile::tempdir().unwrap();
-        join_in(dir.path(), &founder, &token, joiner, &seams).await.unwrap();
+        join_in(dir.path(), &founder, &token, joiner, &seams, None)
+            .await
+            .unwrap();
         let keys = Keys::load(dir.path()).unwrap();
         let server = Server::start(on_loopback(peer_address), &keys, seams.clone())
             .await
@@ -385,8 +390,13 @@ pub(crate) fn on_loopback(peer_listen: String) -> ServerConfig {
         api_limits: ApiLimits::default(),
         serve_limits: ServeLimits::default(),
         proxies: TrustedProxies::default(),
+        webhook_networks: usher::networks::Networks::default(),
         drain: Duration::ZERO,
+        backup: None,
+        finish_upgrade_after: None,
+        stripe_url: None,
         peer_tls: true,
+        discovery: raft::Discovery::default(),
     }
 }
 

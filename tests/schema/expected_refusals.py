@@ -34,6 +34,9 @@ FIGURES = ("get_peaks", "get_heat_map", "get_duration_curve", "get_idle_seats", 
 # A plan can be named by its id, its code, or `product:plan`.
 NO_PLAN = "^there is no plan|^there is no product|^the product .* has no plan|^several products have a plan"
 
+# Generated text, or a file from one of this cluster's own answers.
+NO_SITE_FILE = "not the .* file|^the (request|usage report) |^certificate |own request|different kind of artefact"
+
 EXPECTED = [
     # A schema does not contain the existing ids.
     Expected("unknown id", "create_plan", "product", "^no product has this id"),
@@ -50,6 +53,9 @@ EXPECTED = [
     Expected("only the person can set it up", "change_person", "totp", "^only the person themselves"),
     Expected("ends before it starts", "*_license", "expires_at", "^give a date after starts_at"),
     Expected("in the past", "create_token", "expires_at", "^give a date in the future"),
+    Expected("in the past", "set_extra_seats", "until", "^give a date in the future"),
+    Expected("in the past", "rotate_license_key", "old_key_until", "^give a date in the future"),
+    Expected("excludes an overlap", "rotate_license_key", "end_sessions", "^leave out this or"),
     Expected("too long for a token", "*_plan", "entitlements", "^a session token has room"),
     Expected("too long for a token", "*_license", "entitlements", "^a session token has room"),
     *(
@@ -65,6 +71,16 @@ EXPECTED = [
     Expected("does not match the kind", "*_identity_provider", "*", "^GitHub |^Google's is|^nobody can sign in"),
     Expected("not an HTTPS address", "create_identity_provider", "issuer", " is neither an https:// address"),
     Expected("no usable key", "*_identity_provider", "keys", "^not a JSON web key|^no key in it|^more than 64"),
+    # The rules for a wording depend on the kind of mail.
+    Expected("does not match the kind", "*_mail*", "*", "^unknown variable|^empty; write|^this mail cannot be"),
+    Expected("not valid for SMTP", "start_sign_up", "email", "^mail cannot be sent to it"),
+    # The fields of an offer depend on its kind, and those of a purchase on the offer and the caller.
+    Expected("does not match the kind", "set_offer", "*", "^does not apply to this kind|for the kinds subscription"),
+    Expected("below the minimum", "set_offer", "seats_max", "^expected [0-9]+ to "),
+    Expected("required for staff", "*", "customer_id", "^missing; the vendor's staff"),
+    Expected("does not match the offer", "*purchase", "*", "^this plan is not for|^only for paid|^it is for another"),
+    Expected("no secret of Stripe", "change_billing_settings", "*", "^expected a restricted key|signing secrets"),
+    Expected("no host", "change_billing_settings", "return_url", ""),
     # RFC 3339 allows years that the server rejects, as its document explains.
     Expected("time out of range", "*", "*", "^expected a time after 1970|too far in the future|in the year"),
     Expected("time out of range", "*", "*", "write a date such as"),
@@ -74,13 +90,26 @@ EXPECTED = [
     Expected("too short without white space", "*", "key_prefix", "^it has 1 characters"),
     Expected("too short without white space", "*", "email", "^it is incomplete or contains an invalid character"),
     Expected("too short without white space", "*", "entitlements.*", "^invalid length"),
-    # A regular expression cannot verify check digits.
-    Expected("wrong check digits", "list_licenses", "License-Key", "check digits|not a whole license key"),
-    Expected("wrong check digits", "acquire_seat", "license_key", "check digits|not a whole license key"),
+    # A schema cannot describe the keys that exist, or the contents of a table.
+    Expected("no key", "list_licenses", "License-Key", "copy it again|is empty"),
+    Expected("no key", "*", "license_key", "check digits|copy it again|is empty"),
+    Expected("no table", "import_table", "file", "base64|^no row has the headings|^the file "),
+    Expected("no table", "import_table", "encoding", "^unknown encoding|not saved as UTF-8"),
+    Expected("no request of a machine", "borrow_seat", "request", "^expected the machine's|copy it again"),
+    Expected("no return code", "return_seat", "return_code", "^expected return_"),
+    Expected("no checkpoint", "export_audit", "size", "^give the size of a checkpoint"),
+    # A schema cannot describe a signature.
+    Expected("not signed by Stripe", "*", "Stripe-Signature", "^matches none of"),
+    *(
+        Expected("no signed file", operation, "file", NO_SITE_FILE)
+        for operation in ("install_grant", "issue_grant", "fetch_renewal", "import_site_usage")
+    ),
     # A cursor is valid only for the list, filter and order that it came from.
     Expected("cursor of another list", "list_sessions", "cursor", "^not a cursor of this list"),
     Expected("cursor of another list", "list_customers", "cursor", "^not a cursor of this list"),
     Expected("cursor of another list", "list_licenses", "cursor", "^not a cursor of this list"),
+    Expected("cursor of another list", "list_subscriptions", "cursor", "^not a cursor of this list"),
+    Expected("cursor of another list", "list_loans", "cursor", "^not a cursor of this list"),
     Expected("cursor of another list", "list_people", "cursor", "^not a cursor of this list"),
     Expected("cursor of another list", "list_assignments", "cursor", "^not a cursor of this list"),
 ]

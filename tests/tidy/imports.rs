@@ -148,29 +148,29 @@ fn owner<T>(files: &BTreeMap<Name, T>, passed_on: &BTreeMap<Name, Name>, item: &
     }
 }
 
-/// The folders of `src/api` by layer, the lowest first. A folder may import only from lower layers.
+/// The folders of `server/src/api` by layer, the lowest first. A folder may import only from lower layers.
 const API_LAYERS: [&[&str]; 8] = [
     &["http"],
     &["auth"],
     &["catalogue", "cluster"],
     &["licenses", "people"],
-    &["sessions", "history"],
-    &["audit", "analytics", "refusals"],
-    &["seats"],
-    &["openapi"],
+    &["sessions", "history", "import"],
+    &["audit", "analytics", "refusals", "sites"],
+    &["seats", "billing", "mail", "sign_up", "webhooks"],
+    &["loans", "openapi"],
 ];
 
 #[test]
 fn api_folders_import_only_from_lower_layers() {
     let layer = |file: &str| {
-        let folder = file.strip_prefix("src/api/")?.split_once('/')?.0;
+        let folder = file.strip_prefix("server/src/api/")?.split_once('/')?.0;
         let layer = API_LAYERS.iter().position(|folders| folders.contains(&folder));
         Some((
-            layer.unwrap_or_else(|| panic!("src/api/{folder} is missing in API_LAYERS")),
+            layer.unwrap_or_else(|| panic!("server/src/api/{folder} is missing in API_LAYERS")),
             folder.to_owned(),
         ))
     };
-    let imports = Imports::of_crate(&root(), "src");
+    let imports = Imports::of_crate(&root(), "server/src");
     let found = imports.pairs().filter_map(|(from, to)| {
         let ((from_layer, from_folder), (to_layer, to_folder)) = (layer(from)?, layer(to)?);
         (from_folder != to_folder && from_layer <= to_layer).then(|| format!("{from} imports {to}"))
@@ -190,6 +190,7 @@ fn no_circle_of_imports_has_more_than_three_files() {
     let mut found = Vec::new();
     for directory in [
         "src",
+        "server/src",
         "licensing/src",
         "trust/src",
         "storage/src",

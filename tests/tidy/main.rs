@@ -90,7 +90,7 @@ fn the_ledger_has_no_clock_no_chance_no_floats_and_no_hash_order() {
 #[test]
 fn only_one_file_reads_a_clock_and_draws_randomness() {
     let mut files = Vec::new();
-    for dir in ["src", "raft/src", "storage/src", "trust/src"] {
+    for dir in ["src", "server/src", "raft/src", "storage/src", "trust/src"] {
         files.extend(sources(&root().join(dir), &[".rs"]));
     }
     let files = without(files, &["raft/src/seams.rs"]);
@@ -114,7 +114,7 @@ fn only_one_file_reads_a_clock_and_draws_randomness() {
 #[test]
 fn only_the_raft_crate_names_openraft() {
     let mut files = Vec::new();
-    for dir in ["src", "storage/src", "trust/src", "licensing/src"] {
+    for dir in ["src", "server/src", "storage/src", "trust/src", "licensing/src"] {
         files.extend(sources(&root().join(dir), &[".rs"]));
     }
     none(
@@ -172,6 +172,22 @@ fn lines_end_cleanly() {
         &lines(&files, |line| line.ends_with([' ', '\t'])),
         "no white space at the end of a line",
     );
+}
+
+/// `make test` does not run documentation tests: each would cost a link of its whole crate.
+#[test]
+fn examples_in_comments_are_marked_as_text_because_nothing_runs_them() {
+    let mut is_inside = false;
+    let found = lines(&sources(&root(), &[".rs"]), |line| {
+        let line = line.trim_start();
+        let comment = line.strip_prefix("///").or_else(|| line.strip_prefix("//!"));
+        let Some(language) = comment.and_then(|comment| comment.trim_start().strip_prefix("```")) else {
+            return false;
+        };
+        is_inside = !is_inside;
+        is_inside && !language.starts_with("text")
+    });
+    none(&found, "write a unit test instead, or begin the block with ```text");
 }
 
 /// Phrases that readers have to decode, with plain ones.

@@ -14,8 +14,8 @@ pub fn check(bytes: &[u8]) {
         let typed = typed.map(|argument| OsString::from_vec(argument.to_vec()));
         std::iter::once(OsString::from("usher")).chain(typed)
     };
-    match usher::cli::understood(arguments()) {
-        Ok(_) => assert!(usher::cli::understood(arguments()).is_ok()),
+    match usher_cli::cli::understood(arguments()) {
+        Ok(_) => assert!(usher_cli::cli::understood(arguments()).is_ok()),
         Err(told) => assert!(!told.trim().is_empty()),
     }
 }

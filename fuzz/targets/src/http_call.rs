@@ -239,16 +239,22 @@ async fn start() -> (Server, Router, String) {
     let (keys, _) = founding::make_keys(&founding, &*seams.entropy, now).expect("keys can be made");
     // No request uses the network, but a server needs listeners.
     let config = ServerConfig {
+        discovery: raft::Discovery::default(),
         peer_listen: "127.0.0.1:0".to_owned(),
         api_listen: "127.0.0.1:0".to_owned(),
         ops_listen: None,
-        api_transport: ApiTransport::Plain,
+        // Such a server sends no mails or webhooks, whose hosts would come from the input.
+        api_transport: ApiTransport::Simulated,
         advertise: None,
         tuning: Tuning::default(),
         api_limits: ApiLimits::default(),
         serve_limits: ServeLimits::default(),
         proxies: TrustedProxies::default(),
+        webhook_networks: usher::networks::Networks::default(),
         drain: std::time::Duration::ZERO,
+        backup: None,
+        finish_upgrade_after: None,
+        stripe_url: None,
         peer_tls: true,
     };
     let server = Server::start(config, &keys, seams.clone())
@@ -260,6 +266,9 @@ async fn start() -> (Server, Router, String) {
     let secrets = &keys.secrets;
     let signer = Signer::new(Arc::clone(&secrets.signing), secrets.chain.clone(), &secrets.roots);
     let api = Api::new(ApiConfig {
+        backups: usher::backups::Backups::default(),
+        finish_upgrade_after: None,
+        stripe_url: None,
         cluster: server.node().cluster().clone(),
         lookup: secrets.lookup.clone(),
         signer: Arc::new(signer.expect("the keys fit together")),

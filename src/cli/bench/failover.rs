@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use usher::config::{LogFormat, LogLevel};
+use usher::telemetry;
 
 use super::tables;
 use super::target::{Page, with_machine};
@@ -10,9 +12,7 @@ use crate::bench::{Document, Failover as Killing, FailoverReport, Kill, Machine}
 use crate::cli::output::{Cell, Output, Page as Paper, Style, remark};
 use crate::cli::parse;
 use crate::cli::{Answered, Failure};
-use crate::config::{LogFormat, LogLevel};
 use crate::demo::Demo;
-use crate::telemetry;
 
 /// Repeatedly kill the leader of a demo and measure each failover
 ///

@@ -16,7 +16,7 @@ use super::output::Output;
 
 /// Measure the throughput and latency of a cluster
 ///
-/// Virtual clients acquire, renew and release seats. Each has its own connection, and they are spread over the nodes.
+/// Virtual clients acquire, renew and release seats. Each has its own connection, and moves to the leader (see --spread).
 /// By default, a client sends its next call when the previous one is answered. With --rate, calls are sent at that
 /// rate, even while earlier ones are unanswered, and latency is measured from the scheduled time. The license needs one
 /// seat per client. All seats are released at the end.

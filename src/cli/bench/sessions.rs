@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use anyhow::Context;
 use clap::Args;
 use serde_json::json;
+use usher::private_files;
 
 use super::tables;
 use super::target::{Target, with_machine};
@@ -12,7 +13,6 @@ use crate::bench::{Machine, Sessions as Acquiring};
 use crate::cli::output::Output;
 use crate::cli::parse;
 use crate::cli::{Answered, Failure};
-use crate::private_files;
 
 /// Acquire many sessions with different holders and leave them live
 #[derive(Debug, Args)]

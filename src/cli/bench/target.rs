@@ -26,6 +26,10 @@ pub(super) struct Target {
     #[arg(value_parser = parse::api_urls, default_value = "http://127.0.0.1:4600")]
     url: Vec<parse::Urls>,
 
+    /// Keep the clients spread over all nodes, as a load balancer does; by default they move to the leader
+    #[arg(long)]
+    spread: bool,
+
     /// A file with the CA certificate to trust, in PEM format; required for https
     #[arg(long, env = "USHER_CACERT", value_name = "FILE", value_parser = parse::path())]
     cacert: Option<PathBuf>,
@@ -45,10 +49,8 @@ pub(super) struct Target {
 
 impl Target {
     pub(super) fn nodes(&self) -> anyhow::Result<Arc<Nodes>> {
-        Ok(Arc::new(Nodes::new(
-            &parse::Urls::all(&self.url),
-            self.cacert.as_deref(),
-        )?))
+        let nodes = Nodes::new(&parse::Urls::all(&self.url), self.cacert.as_deref())?;
+        Ok(Arc::new(if self.spread { nodes.spread() } else { nodes }))
     }
 
     pub(super) fn license_key(&self) -> Result<String, Failure> {
@@ -76,7 +78,11 @@ impl Target {
     }
 
     pub(super) fn settings(&self) -> Vec<(&'static str, String)> {
-        vec![("nodes", parse::Urls::all(&self.url).join(", "))]
+        let routing = if self.spread { "spread" } else { "follows Usher-Leader" };
+        vec![
+            ("nodes", parse::Urls::all(&self.url).join(", ")),
+            ("routing", routing.to_owned()),
+        ]
     }
 }
 

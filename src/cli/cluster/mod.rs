@@ -1,6 +1,7 @@
 //! `usher cluster`: manages the nodes of a cluster.
 
 mod clock;
+mod recover;
 mod upgrade;
 
 use std::time::Duration;
@@ -73,6 +74,18 @@ Example:
         #[arg(value_name = "NODE")]
         node: u64,
     },
+    /// Check whether the cluster keeps its majority and its history while a node is stopped
+    #[command(after_help = "\
+Exit codes: 0 the node can stop, 2 it should not, 1 failure.
+
+Example:
+  usher cluster can-stop 3 && ssh usher-3 reboot")]
+    CanStop {
+        /// The node's number
+        #[arg(value_name = "NODE")]
+        node: u64,
+    },
+    Recover(Box<recover::Recover>),
     /// Confirm that the system clocks are right, so that the cluster clock follows them
     #[command(after_help = clock::HELP)]
     Clock {
@@ -119,27 +132,45 @@ const JOIN_TOKEN: Kind = Kind {
 
 impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {
-        let client = self.connection.client()?;
+        let client = || self.connection.client();
         match self.verb {
-            Verb::Status => status::print(&client, output).await,
+            Verb::Recover(recover) => recover.run(output).await,
+            Verb::CanStop { node } => can_stop(&client()?, output, node).await,
+            Verb::Status => status::print(&client()?, output).await,
             Verb::JoinToken {
                 verb: Some(JoinTokenVerb::List { paging }),
                 ..
-            } => JOIN_TOKEN.list(&client, output, &paging, &[]).await,
+            } => JOIN_TOKEN.list(&client()?, output, &paging, &[]).await,
             Verb::JoinToken { verb: None, expires } => {
+                let client = client()?;
                 let mut body = json!({});
                 set(&mut body, "expires_seconds", expires);
                 let token = JOIN_TOKEN.create(&client, &body).await?;
                 created(&client, output, &token).await
             }
-            Verb::Transfer { to } => transfer(&client, output, to).await,
+            Verb::Transfer { to } => transfer(&client()?, output, to).await,
             Verb::Remove { node } => {
+                let client = client()?;
                 let cluster = client.call(Call::delete(&format!("/cluster/nodes/{node}"))).await?;
-                removed(&client, output, node, cluster).await
+                removed(&client, output, node, cluster).await?;
+                super::output::remark(KEEP_OUT);
+                Ok(())
             }
-            Verb::Clock { verb } => verb.run(&client, output).await,
-            Verb::Upgrade { verb } => verb.run(&client, output).await,
+            Verb::Clock { verb } => verb.run(&client()?, output).await,
+            Verb::Upgrade { verb } => verb.run(&client()?, output).await,
         }
+    }
+}
+
+async fn can_stop(client: &Client, output: Output, node: u64) -> Answered {
+    let answer = client
+        .call(Call::get(&format!("/cluster/nodes/{node}/can-stop")))
+        .await?;
+    output.answer(&answer, |_| text(&answer, "/reason") + "\n")?;
+    if answer["can_stop"] == true {
+        Ok(())
+    } else {
+        Err(super::Failure::Code(2))
     }
 }
 
@@ -161,6 +192,10 @@ async fn created(client: &Client, output: Output, token: &Value) -> Answered {
     );
     JOIN_TOKEN.show_with(output, token, &remark)
 }
+
+const KEEP_OUT: &str = "With [bootstrap] settings, the machine joins again when its data directory is empty. To prevent this, \
+     change bootstrap.secret_file on the other nodes, and revoke the admin token in its data directory. Erase its \
+     disk: it has the keys of the cluster.";
 
 /// How long to wait for the new membership after a removal.
 const FOLLOWS_WITHIN: Duration = Duration::from_secs(5);

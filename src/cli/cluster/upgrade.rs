@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::cli::Answered;
 use crate::cli::output::{Cell, Output, Page, Style};
-use crate::cli::resource::{cell, number, text};
+use crate::cli::resource::{cell, minute, number, text};
 use crate::client::{Call, Client};
 
 #[derive(Debug, Subcommand)]
@@ -19,7 +19,7 @@ Example:
     ///
     /// Run this after every node runs the new release. Until then, you can return any node to the previous release.
     /// Afterwards, the previous release refuses the nodes' data. The command changes nothing while a node does not respond
-    /// or runs an earlier release.
+    /// or runs an earlier release. Without it, the upgrade is finished when all nodes have run the new release for a day.
     #[command(after_help = "\
 Example:
   usher cluster upgrade finish")]
@@ -66,6 +66,21 @@ fn shown(page: Page, upgrade: &Value) -> String {
     format!("{version}\n{nodes}\n{}", what_next(upgrade))
 }
 
+fn automatic_finish(upgrade: &Value) -> String {
+    if !upgrade["finishes_at"].is_null() {
+        return format!(
+            "It is finished automatically at {}. To prevent this, set upgrade.finish to manual on any node.\n",
+            minute(upgrade, "/finishes_at").as_text()
+        );
+    }
+    let held_by = upgrade["held_by"].as_array().into_iter().flatten();
+    let held_by: Vec<&str> = held_by.filter_map(Value::as_str).collect();
+    format!(
+        "It is not finished automatically, because upgrade.finish is manual on {}.\n",
+        held_by.join(", ")
+    )
+}
+
 fn what_next(upgrade: &Value) -> String {
     if upgrade["finished"] == true {
         return "The upgrade is finished.\n".to_owned();
@@ -75,7 +90,8 @@ fn what_next(upgrade: &Value) -> String {
         let target = text(upgrade, "/target_version");
         return format!(
             "Every node supports version {target}. To finish the upgrade, run `usher cluster upgrade finish`. Until then, you \
-             can return any node to its previous release.\n"
+             can return any node to its previous release.\n{}",
+            automatic_finish(upgrade)
         );
     }
     let lines = waiting_for

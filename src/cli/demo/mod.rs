@@ -8,13 +8,13 @@ use std::path::PathBuf;
 use anyhow::Context;
 use clap::Args;
 use serde_json::json;
+use usher::config::{LogFormat, LogLevel};
+use usher::telemetry;
 
 use super::Answered;
 use super::output::{Cell, Output, Page, remark};
 use crate::cli::parse;
-use crate::config::{LogFormat, LogLevel};
 use crate::demo::{Demo as Running, Layout, Scale};
-use crate::telemetry;
 
 /// Run a cluster of three nodes on this machine, to try a failover
 ///

@@ -36,7 +36,12 @@ pub(super) async fn show(demo: &mut Demo) -> Result<()> {
     };
     say("\nKeys: k kills the leader, r restarts killed nodes, s shows the nodes, q quits.\n")?;
     let urls: Vec<String> = demo.nodes.iter().map(|node| node.api.clone()).collect();
-    let load = Load::start(&Arc::new(Nodes::new(&urls, None)?), &demo.license_key, CLIENTS, PAUSE);
+    let load = Load::start(
+        &Arc::new(Nodes::new(&urls, None)?.spread()),
+        &demo.license_key,
+        CLIENTS,
+        PAUSE,
+    );
     let shown = watch(demo, &client, &load, &mut terminal).await;
     say("\nReleasing the seats …")?;
     load.stop(GIVE_BACK_WITHIN).await;

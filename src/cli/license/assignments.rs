@@ -5,8 +5,9 @@ use serde_json::{Value, json};
 
 use super::Which;
 use crate::cli::Answered;
+use crate::cli::export::{self, Exportable};
 use crate::cli::output::{Cell, Output, remark};
-use crate::cli::resource::{Kind, Paging, cell, minute, number, text};
+use crate::cli::resource::{Kind, cell, minute, number, text};
 use crate::client::{Call, Client};
 
 /// How assigned seats are shown.
@@ -55,15 +56,30 @@ pub(super) struct List {
     search: Option<String>,
 
     #[command(flatten)]
-    paging: Paging,
+    paging: Exportable,
 }
 
 impl List {
     pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
         let path = self.which.path(KIND.path);
         let kind = if self.search.is_some() { FOUND } else { KIND };
-        let filters = [("sort", Some("email".to_owned())), ("search", self.search)];
-        kind.list_at(&path, client, output, &self.paging, &filters).await
+        let call = || {
+            Call::get(&path)
+                .with("sort", Some("email"))
+                .with("search", self.search.as_ref())
+        };
+        let found = self.paging.fetch(client, call).await?;
+        if !self.paging.csv {
+            return kind.write(output, &found);
+        }
+        let license = super::KIND.get(client, &self.which.license).await?;
+        let row = |seat: &Value| {
+            let mut row = license.clone();
+            row["user"] = seat["email"].clone();
+            row
+        };
+        let columns = [export::LICENSE, &[("User", &["/user"])]].concat();
+        export::write(&columns, &found.items.iter().map(row).collect::<Vec<_>>())
     }
 }
 

@@ -1,6 +1,8 @@
 //! `usher license`: manages licenses, which grant a number of seats until a date.
 
 mod assignments;
+mod loans;
+mod temporary;
 mod usage;
 
 use anyhow::anyhow;
@@ -10,10 +12,11 @@ use serde_json::{Value, json};
 
 use super::Answered;
 use super::connection::Connection;
+use super::export::{self, Exportable};
 use super::output::{Cell, Output, Style};
 use super::parse::{self, End};
 use super::resource::{Kind, Listing, Paging, cell, end, entitlements, minute, set, state, text};
-use crate::client::{Call, Client};
+use crate::client::{Call, CallError, Client, segment};
 
 /// Manage licenses: each grants a number of seats of a plan until a date
 #[derive(Debug, Args)]
@@ -88,11 +91,28 @@ Example:
         #[arg(long, value_name = "TIME|never", value_parser = parse::license_end)]
         until: End,
     },
-    /// Give a license a new key; the old key is invalid immediately, live sessions continue
+    /// Give a license extra seats that end by themselves, instead of any that it has
     #[command(after_help = "\
 Example:
-  usher license rotate-key lic_…")]
-    RotateKey(Which),
+  usher license extra-seats lic_… --seats 10 --until 30d")]
+    ExtraSeats(temporary::ExtraSeats),
+    /// End a license's extra seats now; live sessions continue
+    #[command(after_help = "\
+Example:
+  usher license end-extra-seats lic_…")]
+    EndExtraSeats(Which),
+    /// Give a license a new key; by default the old key is invalid immediately and live sessions continue
+    #[command(after_help = "\
+Examples:
+  usher license rotate-key lic_…
+  usher license rotate-key lic_… --old-key-until 14d
+  usher license rotate-key lic_… --end-sessions")]
+    RotateKey(temporary::RotateKey),
+    /// Stop accepting a license's previous key now; live sessions continue
+    #[command(after_help = "\
+Example:
+  usher license end-previous-key lic_…")]
+    EndPreviousKey(Which),
     /// List the seats that are assigned to people, and who is using theirs
     #[command(after_help = "\
 Example:
@@ -121,6 +141,8 @@ Examples:
 Example:
   usher license unassign lic_… ann@example.com")]
     Unassign(assignments::WithAddress),
+    #[command(flatten)]
+    Loan(loans::Verb),
 }
 
 #[derive(Debug, Args)]
@@ -133,15 +155,12 @@ impl Which {
     /// Replaces a complete license key by the license's id. URLs are logged on their way, so they must not contain a
     /// key.
     async fn find(&mut self, client: &Client) -> Answered {
-        let Ok(key) = LicenseKey::parse(&self.license) else {
+        let key = LicenseKey::parse_any(&self.license).ok();
+        let Some(key) = key.filter(|key| !key.reveal().starts_with("lic_")) else {
             return Ok(());
         };
-        let call = Call::get("/licenses").with("search", Some(key.hint()));
-        let found = client.call(call.with_license_key(Some(&key))).await?;
-        let items = found["items"].as_array().map(Vec::as_slice).unwrap_or_default();
-        // Servers of version 0.1 only know the last characters of a key.
-        let mut of_key = items.iter().filter(|item| item["key_hint"] == key.hint());
-        match (of_key.next(), of_key.next()) {
+        let found = with_key(client, &key).await?;
+        match (found.first(), found.get(1)) {
             (Some(license), None) => self.license = text(license, "/id"),
             (None, _) => return Err(anyhow!("no license has this key; the key may have been rotated").into()),
             (Some(_), Some(_)) => {
@@ -155,6 +174,29 @@ impl Which {
     fn path(&self, name: &str) -> String {
         format!("{}/{name}", KIND.one(&self.license))
     }
+}
+
+/// The licenses that can have this key: servers of version 0.1 only compare its last characters.
+async fn with_key(client: &Client, key: &LicenseKey) -> Result<Vec<Value>, CallError> {
+    let call = || {
+        Call::get("/licenses")
+            .with("search", Some(key.hint()))
+            .with_license_key(Some(key))
+    };
+    let mut found = Listing::fetch(client, &Paging::all(), ("cursor", "next_cursor"), call)
+        .await?
+        .items;
+    found.retain(|item| item["key_hint"] == key.hint() || item["previous_key"]["key_hint"] == key.hint());
+    Ok(found)
+}
+
+/// The key, if a search text is one. Only the server can tell a key from another system from a name.
+async fn searched_key(client: &Client, text: &str) -> Result<Option<LicenseKey>, CallError> {
+    let Ok(key) = LicenseKey::parse_any(text) else {
+        return Ok(None);
+    };
+    let is_key = LicenseKey::parse(text).is_ok() || !with_key(client, &key).await?.is_empty();
+    Ok(is_key.then_some(key))
 }
 
 #[derive(Debug, Args)]
@@ -174,8 +216,12 @@ struct Create {
     plan: String,
 
     /// The customer's id or reference
-    #[arg(long)]
-    customer: String,
+    #[arg(long, required_unless_present = "new_customer")]
+    customer: Option<String>,
+
+    /// Instead, create a customer with this text as name and reference, unless it exists
+    #[arg(long, value_name = "NAME", conflicts_with = "customer")]
+    new_customer: Option<String>,
 
     /// The number of seats, instead of the plan's
     #[arg(long, value_name = "N")]
@@ -222,7 +268,7 @@ struct List {
     search: Option<String>,
 
     #[command(flatten)]
-    paging: Paging,
+    paging: Exportable,
 }
 
 /// The status of a license.
@@ -285,12 +331,16 @@ const KIND: Kind = Kind {
             Some(key) => Cell::new(key).styled(Style::Strong),
             None => Cell::new(format!("…{}", text(item, "/key_hint"))),
         }),
+        ("previous key", temporary::previous_key),
+        ("previous key ends", |item| minute(item, "/previous_key/until")),
         ("status", |item| state(item, "/status")),
         ("reason", |item| cell(item, "/reason")),
         ("customer", |item| cell(item, "/customer/name")),
         ("customer id", |item| cell(item, "/customer/id")),
         ("plan", |item| Cell::new(plan(item))),
         ("seats in use", |item| Cell::new(seats(item))),
+        ("extra seats", |item| cell(item, "/seats/extra/seats")),
+        ("extra seats end", |item| minute(item, "/seats/extra/until")),
         ("seats assigned", assigned),
         ("sessions", |item| cell(item, "/seats/sessions")),
         ("ghosts", |item| cell(item, "/seats/ghosts")),
@@ -327,7 +377,14 @@ impl Verb {
     fn which(&mut self) -> Option<&mut Which> {
         Some(match self {
             Self::Create(_) | Self::List(_) => return None,
-            Self::Show(which) | Self::Reinstate(which) | Self::RotateKey(which) | Self::Extend { which, .. } => which,
+            Self::Loan(verb) => return verb.which(),
+            Self::Show(which)
+            | Self::Reinstate(which)
+            | Self::EndExtraSeats(which)
+            | Self::EndPreviousKey(which)
+            | Self::Extend { which, .. } => which,
+            Self::ExtraSeats(extra) => &mut extra.which,
+            Self::RotateKey(rotate) => &mut rotate.which,
             Self::Update(update) => &mut update.which,
             Self::Suspend(verb) | Self::Revoke(verb) => &mut verb.which,
             Self::Assignments(list) => &mut list.which,
@@ -348,7 +405,7 @@ impl Noun {
             Verb::List(list) => {
                 let status = list.status.and_then(|status| status.to_possible_value());
                 let status = status.map(|status| status.get_name().replace('-', "_"));
-                let key = list.search.as_deref().and_then(|text| LicenseKey::parse(text).ok());
+                let key = searched_key(&client, list.search.as_deref().unwrap_or_default()).await?;
                 let search = key.as_ref().map(LicenseKey::hint).or(list.search.as_deref());
                 let call = || {
                     Call::get(KIND.path)
@@ -360,16 +417,20 @@ impl Noun {
                         .with("search", search)
                         .with_license_key(key.as_ref())
                 };
-                let found = Listing::fetch(&client, &list.paging, ("cursor", "next_cursor"), call).await?;
+                let found = list.paging.fetch(&client, call).await?;
+                if list.paging.csv {
+                    return export::write(export::LICENSE, &found.items);
+                }
                 return KIND.write(output, &found);
             }
             Verb::Assignments(list) => return list.run(&client, output).await,
+            Verb::Loan(verb) => return verb.run(&client, output).await,
             Verb::Usage(usage) => return usage.run(&client, output).await,
             Verb::Assign(address) => return address.assign(&client, output).await,
             Verb::Unassign(address) => return address.unassign(&client, output).await,
             Verb::Create(create) => return KIND.show_with(output, &create.send(&client).await?, KEY_ONCE),
-            Verb::RotateKey(which) => {
-                let item = act(&which, "rotate-key", json!({})).await?;
+            Verb::RotateKey(rotate) => {
+                let item = act(&rotate.which, "rotate-key", rotate.body()).await?;
                 return KIND.show_with(output, &item, KEY_ONCE);
             }
             Verb::Show(which) => KIND.get(&client, &which.license).await?,
@@ -384,6 +445,9 @@ impl Noun {
             }
             Verb::Suspend(WithReason { which, reason }) => act(&which, "suspend", json!({"reason": reason})).await?,
             Verb::Revoke(WithReason { which, reason }) => act(&which, "revoke", json!({"reason": reason})).await?,
+            Verb::ExtraSeats(extra) => act(&extra.which, "extra-seats", extra.body()).await?,
+            Verb::EndExtraSeats(which) => act(&which, "end-extra-seats", json!({})).await?,
+            Verb::EndPreviousKey(which) => act(&which, "end-previous-key", json!({})).await?,
             Verb::Reinstate(which) => act(&which, "reinstate", json!({})).await?,
             Verb::Extend { which, until } => act(&which, "extend", json!({"expires_at": until.to_json()})).await?,
         };
@@ -395,12 +459,27 @@ impl Create {
     async fn send(self, client: &Client) -> Result<Value, super::Failure> {
         let mut body = json!({
             "plan": self.plan,
-            "customer": self.customer,
+            "customer": self.customer.as_ref().or(self.new_customer.as_ref()),
             "expires_at": self.expires.to_json(),
             "entitlements": parse::entitlements(&self.entitlements)?,
         });
         set(&mut body, "seats", self.seats);
         set(&mut body, "starts_at", self.starts.map(|at| at.to_string()));
+        if let Some(name) = &self.new_customer {
+            // A mistyped plan must not leave a customer behind.
+            client
+                .call(Call::get(&format!("/plans/{}", segment(&self.plan))))
+                .await?;
+            if client
+                .call(Call::get(&format!("/customers/{}", segment(name))))
+                .await
+                .is_err()
+            {
+                client
+                    .call(Call::post("/customers", &json!({"name": name, "reference": name})))
+                    .await?;
+            }
+        }
         Ok(KIND.create(client, &body).await?)
     }
 }

@@ -9,19 +9,19 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use storage::{Directory, MemoryDisk};
 use trust::UnixSeconds;
+use usher::config::{Address, Config, FileSource, Flag, Sources};
+use usher::founding::{self, Founding};
+use usher::keys::Keys;
+use usher::server::ServerConfig;
+use usher::{private_files, telemetry, vendor_root};
 
-use super::{Running, Signals, gone, serve};
+use super::{Running, Signals, gone, serve, stop};
 use crate::cli::Answered;
 use crate::cli::failure::Failure;
 use crate::cli::node::Settings;
 use crate::cli::output::{Cell, Output, Page, Style};
 use crate::client::{Client, Target};
-use crate::config::{Address, Config, FileSource, Flag, Sources};
 use crate::demo::sample;
-use crate::founding::{self, Founding};
-use crate::keys::Keys;
-use crate::server::ServerConfig;
-use crate::{private_files, telemetry, vendor_root};
 
 /// The file in the data directory that stores the development server's secrets.
 const REMEMBERED: &str = "dev.json";
@@ -50,7 +50,7 @@ pub(super) async fn run(settings: &Settings, seats: u32, output: Output) -> Answ
     served
 }
 
-async fn run_in(place: &Place, config: &Config, seats: u32, signals: Signals, output: Output) -> Answered {
+async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals, output: Output) -> Answered {
     let remembered = place.remembered()?;
     let (keys, root_file) = place.keys(remembered.is_some(), config)?;
     let surroundings = match &place.data {
@@ -66,7 +66,7 @@ async fn run_in(place: &Place, config: &Config, seats: u32, signals: Signals, ou
     let mut server_config = ServerConfig::of(config);
     // The peer port uses any free port, and no other node needs to know it.
     server_config.advertise = None;
-    let server = Running::start(server_config, &keys, surroundings).await?;
+    let mut server = Running::start(server_config, &keys, surroundings).await?;
     let url = format!("http://{}", server.api_address());
     let shown = if let Some(shown) = remembered {
         shown
@@ -94,7 +94,8 @@ async fn run_in(place: &Place, config: &Config, seats: u32, signals: Signals, ou
     output.answer(&answer, |page| {
         welcome(*page, &url, &shown, &root_file, place.data.as_deref())
     })?;
-    serve(server, signals, place.data.as_deref()).await
+    serve(&mut server, &mut signals, place.data.as_deref(), None).await?;
+    stop(server, signals).await
 }
 
 /// Without its ledger, a development server would start but reject its own license key.

@@ -5,25 +5,30 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail};
 use clap::Args;
-use raft::seams::Seams;
+use raft::seams::{Seams, Tcp};
+use storage::disk::Disk;
 use storage::{Contents, Directory, Error as StorageError};
 use tokio::signal::unix::{Signal, SignalKind, signal};
+use usher::config::Config;
+use usher::keys::{KeyFile, Keys};
+use usher::recovery;
+use usher::sealing::{Keeper, control};
+use usher::server::{Server as Running, ServerConfig};
+use usher::telemetry;
 
-use super::Answered;
 use super::node::Settings;
 use super::output::{Output, remark};
-use crate::config::Config;
-use crate::keys::Keys;
-use crate::server::{Server as Running, ServerConfig};
-use crate::telemetry;
+use super::{Answered, own_node};
 
 mod dev;
+mod empty;
+mod systemd;
 
 /// Run a node of a cluster
 ///
-/// First, prepare the data directory with `usher init` (new cluster) or `usher join` (existing cluster). SIGTERM and
-/// Ctrl-C stop the node gracefully: it transfers its leadership and answers pending requests. SIGHUP reloads the API's
-/// certificate and a certificate that was renewed with `usher key install`.
+/// First, prepare the data directory with `usher init` (new cluster) or `usher join` (existing cluster). With the
+/// [bootstrap] settings, the server does this automatically. SIGTERM and Ctrl-C stop the node gracefully: it transfers its
+/// leadership and answers pending requests. Changed certificates are loaded within 10 seconds, or at once on SIGHUP.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
@@ -56,21 +61,76 @@ impl Server {
         let config = self.settings.resolve()?.config;
         telemetry::start(config.log.level, config.log.format)
             .with_context(|| format!("{} is not a valid log filter", telemetry::FILTER_VARIABLE))?;
-        let signals = Signals::catch()?;
-        let data = config.data_dir();
-        let keys = Keys::load(&data)?;
-        let disk = Directory::open(&data)?;
-        check_whole(&disk, &data, &keys)?;
-        let seams = Seams::system(Arc::new(disk));
-        let server = Running::start(ServerConfig::of(&config), &keys, seams).await?;
-        log_start(&server, &config, &keys, &data);
-        serve(server, signals, Some(&data)).await
+        run(&config).await
+    }
+}
+
+async fn run(config: &Config) -> Answered {
+    let (starting, data) = (systemd::Starting::begin(), config.data_dir());
+    let mut settings = ServerConfig::of(config);
+    settings.discovery.secret = empty::secret(config)?;
+    if config.restore.from.get().is_some() && raft::bootstrap::has_cluster(&Tcp, &settings.discovery).await? {
+        tracing::warn!(
+            "restore.from is ignored, because another node has data. Remove the setting, or delete that data"
+        );
+    } else {
+        super::backup::restore::by_settings(config).await?;
+    }
+    let mut signals = Signals::catch()?;
+    let is_automatic = settings.discovery.secret.is_some();
+    if !is_automatic {
+        // Reports a directory without a node before anything is created in it.
+        KeyFile::load(&data)?;
+    }
+    let seams = Seams::system(Arc::new(Directory::open(&data)?));
+    tokio::spawn(systemd::feed_watchdog(Arc::clone(&seams.disk)));
+    let bootstrap = empty::bootstrap(config, &settings, &seams);
+    let keeper = Arc::new(Keeper::new(config));
+    control::listen(Arc::clone(&keeper))?;
+    loop {
+        if is_automatic && !Keys::path(&data).exists() {
+            starting.finish();
+            tokio::select! {
+                found = empty::find_cluster(config, &bootstrap, &keeper) => found?,
+                () = signals.stop.wait() => return Ok(()),
+            }
+        }
+        let file = KeyFile::load(&data)?;
+        check_whole(&*seams.disk, &data, &file)?;
+        recovery::follow_setting(config.epoch_to_begin(), &file.identity, &seams, &settings).await?;
+        let while_sealed = async {
+            starting.finish();
+            systemd::status("sealed; `usher seal status` shows why");
+            signals.stop.wait().await;
+        };
+        let started = Running::unseal(settings.clone(), &file, &keeper, seams.clone(), while_sealed);
+        let Some((mut server, keys)) = Box::pin(started).await? else {
+            return Ok(());
+        };
+        bootstrap.initialise(server.node(), &keys).await?;
+        log_start(&server, config, &keys, &data);
+        starting.finish();
+        systemd::status(&format!("node {} of {}", keys.identity.node, keys.identity.cluster));
+        let cluster = server.node().cluster().clone();
+        let certificate = config.signing.certificate_file.get().map(usher::config::Path::as_path);
+        tokio::select! {
+            ended = serve(&mut server, &mut signals, Some(&data), certificate) => {
+                ended?;
+                return stop(server, signals).await;
+            }
+            Err(error) = own_node::write_files(&data, &keys, &cluster, &keeper), if is_automatic => return Err(error.into()),
+            never = keeper.maintain(&keys, &cluster) => match never {},
+            () = cluster.abandoned() => {}
+        }
+        tracing::warn!("the first node lost its data before the cluster had formed; this node begins again");
+        server.shutdown().await;
+        bootstrap.leave().await?;
     }
 }
 
 /// A node that has lost its log no longer knows its votes and what it acknowledged. Under its old identity, it could
 /// break the cluster's guarantees, so it does not start.
-fn check_whole(disk: &Directory, data: &Path, keys: &Keys) -> anyhow::Result<()> {
+pub(super) fn check_whole(disk: &dyn Disk, data: &Path, keys: &KeyFile) -> anyhow::Result<()> {
     let node = keys.identity.node.get();
     let gone = match gone(disk) {
         Ok(None) => return Ok(()),
@@ -95,32 +155,12 @@ fn check_whole(disk: &Directory, data: &Path, keys: &Keys) -> anyhow::Result<()>
 }
 
 /// What is missing from the disk of a node that has its keys.
-fn gone(disk: &Directory) -> Result<Option<&'static str>, StorageError> {
+fn gone(disk: &dyn Disk) -> Result<Option<&'static str>, StorageError> {
     Ok(match storage::contents(disk)? {
         Contents::Whole => None,
         Contents::Part { missing } => Some(missing),
         Contents::Nothing => Some("the ledger"),
     })
-}
-
-/// Reloads the certificates while the server runs. If one cannot be used, the old one stays in use.
-fn reload(server: &Running, data: Option<&Path>) {
-    match server.reload() {
-        Ok(()) => tracing::info!("reloaded the API's certificate"),
-        Err(error) => tracing::error!(
-            error = format!("{error:#}"),
-            "cannot reload the API's certificate; the old one stays in use"
-        ),
-    }
-    let renewed = data.map(|data| Keys::load(data).and_then(|keys| server.renew(&keys.secrets)));
-    match renewed {
-        Some(Ok(true)) => tracing::info!("tokens are now signed with the renewed certificate"),
-        Some(Err(error)) => tracing::error!(
-            error = format!("{error:#}"),
-            "cannot reload the cluster's certificate; the old one stays in use"
-        ),
-        Some(Ok(false)) | None => {}
-    }
 }
 
 fn log_start(server: &Running, config: &Config, keys: &Keys, data: &Path) {
@@ -140,6 +180,10 @@ fn log_start(server: &Running, config: &Config, keys: &Keys, data: &Path) {
 /// The signals that a server handles.
 struct Signals {
     hang_up: Signal,
+    stop: Stop,
+}
+
+struct Stop {
     terminate: Signal,
     interrupt: Signal,
 }
@@ -150,27 +194,45 @@ impl Signals {
     fn catch() -> std::io::Result<Self> {
         Ok(Self {
             hang_up: signal(SignalKind::hangup())?,
-            terminate: signal(SignalKind::terminate())?,
-            interrupt: signal(SignalKind::interrupt())?,
+            stop: Stop {
+                terminate: signal(SignalKind::terminate())?,
+                interrupt: signal(SignalKind::interrupt())?,
+            },
         })
     }
 }
 
-/// Runs until a signal or a fatal error. `data` is the directory with renewed certificates.
-async fn serve(mut server: Running, mut signals: Signals, data: Option<&Path>) -> Answered {
-    loop {
+impl Stop {
+    async fn wait(&mut self) {
         tokio::select! {
-            // Not a graceful stop: the node's disk or ledger may be damaged, and it must not answer any more requests.
-            why = server.failed() => return Err(anyhow!("the node cannot continue: {why}").into()),
-            _ = signals.hang_up.recv() => reload(&server, data),
-            _ = signals.terminate.recv() => break,
-            _ = signals.interrupt.recv() => break,
+            _ = self.terminate.recv() => {}
+            _ = self.interrupt.recv() => {}
         }
     }
+}
+
+/// Runs until a signal to stop, or a fatal error. `data` and `certificate` have renewed certificates.
+async fn serve(
+    server: &mut Running,
+    signals: &mut Signals,
+    data: Option<&Path>,
+    certificate: Option<&Path>,
+) -> Answered {
+    let renewal = server.renewal(data.map(Path::to_owned), certificate.map(Path::to_owned));
+    tokio::select! {
+        // Not a graceful stop: the node's disk or ledger may be damaged, and it must not answer any more requests.
+        why = server.failed() => Err(anyhow!("the node cannot continue: {why}").into()),
+        never = renewal.run(&mut signals.hang_up) => match never {},
+        () = signals.stop.wait() => Ok(()),
+    }
+}
+
+async fn stop(server: Running, mut signals: Signals) -> Answered {
     tracing::info!("stopping: transferring the leadership and answering pending requests");
+    systemd::stopping();
     tokio::select! {
         () = server.shutdown() => Ok(()),
-        _ = signals.interrupt.recv() => {
+        _ = signals.stop.interrupt.recv() => {
             remark("Interrupted again: stopping immediately.");
             Err(super::Failure::Code(1))
         }

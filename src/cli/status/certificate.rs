@@ -12,7 +12,7 @@ const RENEW_WITHIN: SignedDuration = SignedDuration::from_hours(30 * 24);
 
 /// How to renew it.
 const REMEDY: &str = "create a new one with `usher key certify` where the root key is, and install it on \
-     each node with `usher key install`";
+     one node with `usher key install`";
 
 /// The certificate of the node that answered, by the cluster's clock.
 #[derive(Debug, Clone, Copy)]
@@ -34,10 +34,24 @@ impl<'a> Certificate<'a> {
         self.left <= SignedDuration::ZERO
     }
 
+    /// Whether the cluster was never certified.
+    pub(super) fn is_missing(self) -> bool {
+        self.cluster["certified_until"]
+            .as_str()
+            .is_some_and(|until| until.starts_with("1970-"))
+    }
+
     /// When it expires. If that is soon, also the remaining time and how to renew it.
     pub(super) fn in_words(self) -> Cell {
         let until = minute(self.cluster, "/certified_until");
         let until = until.as_text();
+        if self.is_missing() {
+            return Cell::new("no certificate yet").styled(Style::Bad);
+        }
+        // The cluster's notices say how to renew a grant.
+        if self.cluster["site"] == true {
+            return Cell::new(format!("{until}, with the grant"));
+        }
         if self.is_over() {
             return Cell::new(format!("{until}, expired: {REMEDY}")).styled(Style::Bad);
         }

@@ -1,6 +1,8 @@
 //! `usher status`: the cluster's health, as text for people and as an exit code for scripts and probes.
 
+mod backups;
 mod certificate;
+mod sealed;
 
 use std::time::Duration;
 
@@ -23,7 +25,7 @@ use certificate::Certificate;
 #[command(after_help = "\
 Exit codes:
   0   healthy: all requests are answered, and one more node may fail
-  2   degraded: the cluster stops if one more node fails, or its certificate has expired
+  2   degraded: the cluster stops if one more node fails, a node is sealed, or its certificate has expired
   3   no quorum: no seat is granted until a majority of the nodes is back
   1   no node answered, or another failure
   64  usage error
@@ -45,6 +47,8 @@ enum State {
     Degraded,
     /// The nodes are healthy, but their certificate has expired.
     Uncertified,
+    /// The cluster has its majority, but some nodes answer no calls.
+    Sealed,
     NoQuorum,
 }
 
@@ -63,7 +67,7 @@ impl State {
     const fn word(self) -> &'static str {
         match self {
             Self::Healthy { .. } => "healthy",
-            Self::Degraded | Self::Uncertified => "degraded",
+            Self::Degraded | Self::Uncertified | Self::Sealed => "degraded",
             Self::NoQuorum => "no_quorum",
         }
     }
@@ -71,7 +75,7 @@ impl State {
     const fn exit_code(self) -> u8 {
         match self {
             Self::Healthy { .. } => 0,
-            Self::Degraded | Self::Uncertified => 2,
+            Self::Degraded | Self::Uncertified | Self::Sealed => 2,
             Self::NoQuorum => 3,
         }
     }
@@ -87,10 +91,17 @@ impl State {
                 Cell::new("degraded, as is normal for a single node: it has no replica; `usher join` adds nodes")
                     .styled(Style::Warning)
             }
+            Self::Uncertified if Certificate::of(cluster).is_some_and(Certificate::is_missing) => {
+                Cell::new("degraded: no certificate yet; no seat can be acquired").styled(Style::Bad)
+            }
             Self::Uncertified => Cell::new("degraded: the certificate has expired; no seat can be acquired or renewed")
                 .styled(Style::Bad),
+            Self::Sealed => Cell::new("degraded: sealed nodes answer no calls").styled(Style::Warning),
             Self::Degraded => Cell::new("degraded: no further node may fail").styled(Style::Warning),
-            Self::NoQuorum => Cell::new("no quorum: restart the missing nodes").styled(Style::Bad),
+            Self::NoQuorum => {
+                Cell::new("no quorum: restart the missing nodes; if they are lost, see `usher cluster recover --help`")
+                    .styled(Style::Bad)
+            }
         }
     }
 }
@@ -103,20 +114,41 @@ impl Status {
 
 /// Checks the cluster and prints its health. Unless it is healthy, returns the exit code as a failure.
 pub(super) async fn print(client: &Client, output: Output) -> Answered {
-    let cluster = look(client).await?;
+    let mut cluster = look(client).await?;
     let answers = match client.call(Call::get("/products").with("limit", Some(1)).once()).await {
         Ok(_) => true,
         Err(error) if error.may_pass() => false,
         Err(error) => return Err(error.into()),
     };
-    let state = State::of(&cluster, answers);
+    let upgrade = client.call(Call::get("/cluster/upgrade").once().within(ONE_NODE_WITHIN));
+    let (sealed, backups, upgrade) = tokio::join!(
+        sealed::look(client, &cluster, ONE_NODE_WITHIN),
+        backups::look(client),
+        async { upgrade.await.unwrap_or_default() }
+    );
+    let state = match State::of(&cluster, answers) {
+        State::Healthy { .. } if !sealed.is_empty() => State::Sealed,
+        state => state,
+    };
+    if let Some(notices) = cluster.get_mut("notices").and_then(Value::as_array_mut) {
+        notices.extend(sealed.into_iter().map(Value::from));
+    }
+    let unfinished = if upgrade["finished"] == false {
+        "\nAn upgrade is not finished; see `usher cluster upgrade status`.\n"
+    } else {
+        ""
+    };
     let answer = json!({
-        "state": state.word(),
-        "reason": state.in_words(&cluster).as_text(),
-        "exit_code": state.exit_code(),
-        "cluster": cluster,
-    });
-    output.answer(&answer, |page| table(*page, &cluster, state))?;
+           "state": state.word(),
+           "reason": state.in_words(&cluster).as_text(),
+           "exit_code": state.exit_code(),
+           "cluster": cluster,
+           "backups": backups,
+    "upgrade": upgrade,
+       });
+    output.answer(&answer, |page| {
+        table(*page, &cluster, state) + &backups::in_words(&backups) + unfinished
+    })?;
     match state.exit_code() {
         0 => Ok(()),
         code => Err(Failure::Code(code)),
@@ -183,6 +215,7 @@ fn table(page: Page, cluster: &Value, state: State) -> String {
         ("cluster", cell(cluster, "/id")),
         ("state", state.in_words(cluster)),
         ("leader", Cell::new(leader)),
+        ("epoch", cell(cluster, "/epoch")),
         ("term", cell(cluster, "/term")),
         ("applied", cell(cluster, "/applied")),
         ("audit records", cell(cluster, "/audit/size")),
@@ -204,9 +237,11 @@ fn table(page: Page, cluster: &Value, state: State) -> String {
     };
     let rows: Vec<Vec<Cell>> = nodes.iter().map(row).collect();
     let nodes = page.table(&["NODE", "NAME", "ROLE", "LAG", "HEARD", "API"], &rows);
-    let clock_notice = cluster["clock_notice"].as_str();
-    let clock_notice = clock_notice.map(|notice| format!("\nwarning: {notice}\n"));
-    format!("{facts}\n{nodes}{}", clock_notice.unwrap_or_default())
+    let notices = cluster["notices"].as_array().into_iter().flatten();
+    let warnings = notices.chain([&cluster["clock_notice"]]).filter_map(Value::as_str);
+    warnings.fold(format!("{facts}\n{nodes}"), |text, warning| {
+        format!("{text}\nwarning: {warning}\n")
+    })
 }
 
 /// A node that has been silent for this long is not up to date, whatever its role is.

@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+use usher::private_files;
 
 use super::hardware::Hardware;
 use super::{Fingerprint, Grade, hex, hmac};
-use crate::private_files;
 
 /// The version of the file's format.
 const VERSION: u32 = 1;

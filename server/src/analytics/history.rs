@@ -1,0 +1,185 @@
+//! The history of one license in a period: the sessions at its beginning, and the events since.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use licensing::audit::{AuditEvent, LeafV1};
+use licensing::command::{Command, UpdateLicense};
+use licensing::id::{HolderKey, LicenseId, PlanId, SessionNo};
+use licensing::time::At;
+use licensing::usage::Refusal;
+
+/// A period of time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Period {
+    /// The start, inclusive.
+    pub(crate) from: At,
+    /// The end, exclusive; not before `from`.
+    pub(crate) to: At,
+}
+
+/// A session that holds a seat.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Held {
+    /// Its number.
+    pub(crate) no: SessionNo,
+    /// The holder that the seat is counted for.
+    pub(crate) holder: HolderKey,
+    /// When it was granted; `None` if that is no longer known.
+    pub(crate) since: Option<At>,
+}
+
+/// An event.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Event {
+    /// The time.
+    pub(crate) at: At,
+    /// The kind.
+    pub(crate) what: What,
+}
+
+/// The kinds of events.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum What {
+    /// A session was granted.
+    Granted(SessionNo, HolderKey),
+    /// A session ended.
+    Ended(SessionNo),
+    /// An acquire was refused.
+    Refused(HolderKey, Refusal),
+    /// The seat limit changed to this.
+    Limit(u32),
+    /// A site reported that it used this many seats from now on, and refused this many acquires.
+    AtSite { in_use: u32, refused: u32 },
+}
+
+/// A license's history in a period.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct History {
+    /// The period.
+    pub(crate) period: Period,
+    /// The seat limit at its beginning.
+    pub(crate) limit: u32,
+    /// The sessions that held seats at its beginning, by number.
+    pub(crate) opening: Vec<Held>,
+    /// The events in chronological order.
+    pub(crate) events: Vec<Event>,
+    /// Whether the history is complete. A node that was restored from a snapshot lacks older events, and retention
+    /// deletes old ones.
+    pub(crate) complete: bool,
+    /// The start of the retained history; `None` if none was deleted.
+    pub(crate) kept_from: Option<At>,
+}
+
+impl History {
+    /// The event in a leaf, if it concerns seats or refusals.
+    pub(crate) fn event(leaf: &LeafV1) -> Option<Event> {
+        let what = match &leaf.event {
+            AuditEvent::Granted { no, holder, .. } => What::Granted(*no, *holder),
+            AuditEvent::Ended { no, .. } => What::Ended(*no),
+            AuditEvent::Refused {
+                holder: Some(holder),
+                rejection,
+                ..
+            } => What::Refused(*holder, Refusal::of(rejection)),
+            AuditEvent::Refused { holder: None, .. }
+            | AuditEvent::Changed { .. }
+            | AuditEvent::Identified { .. }
+            | AuditEvent::Dropped { .. }
+            | AuditEvent::Linked { .. } => return None,
+        };
+        Some(Event { at: leaf.at, what })
+    }
+}
+
+/// The sessions that held seats before `leaves`. `leaves` are all events since then, and `live` are the sessions that
+/// hold seats after them. The end event of a session contains only its number, so `grant` looks up the rest.
+pub(crate) fn open_before(
+    leaves: &[LeafV1],
+    live: impl IntoIterator<Item = Held>,
+    grant: impl Fn(SessionNo) -> Option<Held>,
+) -> Vec<Held> {
+    let granted: BTreeSet<SessionNo> = leaves.iter().filter_map(granted).collect();
+    let before = |no: &SessionNo| !granted.contains(no);
+    let ended = leaves.iter().filter_map(ended).filter(before);
+    let known = ended.map(|no| grant(no).unwrap_or_else(|| unknown(no)));
+    let mut open: Vec<Held> = live.into_iter().filter(|held| before(&held.no)).chain(known).collect();
+    open.sort_unstable_by_key(|held| held.no);
+    open
+}
+
+/// The numbers of sessions that ended in `leaves` and were granted before them.
+pub(crate) fn granted_before(leaves: &[LeafV1]) -> Vec<SessionNo> {
+    let granted: BTreeSet<SessionNo> = leaves.iter().filter_map(granted).collect();
+    let ended = leaves.iter().filter_map(ended);
+    ended.filter(|no| !granted.contains(no)).collect()
+}
+
+fn granted(leaf: &LeafV1) -> Option<SessionNo> {
+    match leaf.event {
+        AuditEvent::Granted { no, .. } => Some(no),
+        _ => None,
+    }
+}
+
+fn ended(leaf: &LeafV1) -> Option<SessionNo> {
+    match leaf.event {
+        AuditEvent::Ended { no, .. } => Some(no),
+        _ => None,
+    }
+}
+
+/// A session whose holder is no longer known. It counts as a separate holder.
+fn unknown(no: SessionNo) -> Held {
+    let mut holder = [0xff; 16];
+    holder[8..].copy_from_slice(&no.get().to_be_bytes());
+    Held {
+        no,
+        holder: HolderKey::from_bytes(holder),
+        since: None,
+    }
+}
+
+/// The seat limit of a license, calculated from the changes of the license and its plans.
+#[derive(Debug, Default)]
+pub(crate) struct Limits {
+    plans: BTreeMap<PlanId, (u32, u32)>,
+    plan: Option<PlanId>,
+    seats: Option<u32>,
+    extra_seats: u32,
+}
+
+impl Limits {
+    /// Applies a change and returns the new limit, if it is known.
+    pub(crate) fn take(&mut self, license: LicenseId, command: &Command) -> Option<u32> {
+        match command {
+            Command::CreatePlan(create) => {
+                let terms = (create.terms.seats, create.terms.overage_max);
+                self.plans.insert(create.id, terms);
+            }
+            Command::UpdatePlan(update) => {
+                if let Some(terms) = &update.terms {
+                    self.plans.insert(update.id, (terms.seats, terms.overage_max));
+                }
+            }
+            Command::CreateLicense(create) if create.id == license => {
+                (self.plan, self.seats) = (Some(create.plan), create.seats);
+            }
+            Command::UpdateLicense(update) if update.id == license => self.update(update),
+            Command::SetExtraSeats { extra, .. } if extra.license == license => self.extra_seats = extra.seats,
+            Command::EndExtraSeats { license: of } if *of == license => self.extra_seats = 0,
+            _ => {}
+        }
+        self.limit()
+    }
+
+    fn update(&mut self, update: &UpdateLicense) {
+        self.plan = update.plan.or(self.plan);
+        self.seats = update.seats.unwrap_or(self.seats);
+    }
+
+    fn limit(&self) -> Option<u32> {
+        let (seats, overage) = self.plans.get(&self.plan?)?;
+        let seats = self.seats.unwrap_or(*seats).saturating_add(self.extra_seats);
+        Some(seats.saturating_add(*overage))
+    }
+}

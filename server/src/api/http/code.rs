@@ -1,0 +1,169 @@
+//! The permanent error codes that clients match on. A code's meaning and status never change.
+
+use axum::http::StatusCode;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+macro_rules! codes {
+    ($($(#[doc = $doc:literal])+ $name:ident = $wire:literal, $status:ident, $title:literal;)+) => {
+        /// The error code. Codes are permanent: match on them, never on texts.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, ToSchema)]
+        pub enum Code {
+            $($(#[doc = $doc])+ #[serde(rename = $wire)] $name,)+
+        }
+
+        impl Code {
+            /// Every code, in the order of the documentation.
+            pub const ALL: &[Self] = &[$(Self::$name),+];
+
+            /// The code as clients receive it.
+            pub const fn name(self) -> &'static str {
+                match self { $(Self::$name => $wire,)+ }
+            }
+
+            /// The default HTTP status.
+            pub const fn status(self) -> StatusCode {
+                match self { $(Self::$name => StatusCode::$status,)+ }
+            }
+
+            /// The problem's title, always the same for a code.
+            pub const fn title(self) -> &'static str {
+                match self { $(Self::$name => $title,)+ }
+            }
+
+            /// Meaning and remedy, for the documentation.
+            pub const fn meaning(self) -> &'static str {
+                match self { $(Self::$name => concat!($($doc),+),)+ }
+            }
+        }
+    };
+}
+
+codes! {
+    /// The request is invalid; `errors` lists the invalid fields. Correct them and send the request again.
+    InvalidRequest = "INVALID_REQUEST", BAD_REQUEST, "Invalid request";
+    /// The call needs an API token in `Authorization: Bearer usher_…` or a login. It is missing or invalid.
+    Unauthenticated = "UNAUTHENTICATED", UNAUTHORIZED, "An API token or a login is required";
+    /// The e-mail address, password or code is wrong, or the account is not allowed to sign in. All cases get the same
+    /// response.
+    SignInRefused = "SIGN_IN_REFUSED", UNAUTHORIZED, "Sign-in failed";
+    /// The password is correct, and the account has a second factor. Sign in again with its code.
+    TotpRequired = "TOTP_REQUIRED", UNAUTHORIZED, "A code is required";
+    /// Another token, such as a join token or a user's `jwt_token`, is invalid. `detail` explains why.
+    TokenInvalid = "TOKEN_INVALID", UNAUTHORIZED, "Invalid token";
+    /// The license counts seats by user, so the request needs a `jwt_token`.
+    UserRequired = "USER_REQUIRED", UNAUTHORIZED, "A signed-in user is required";
+    /// The API token or login is valid, but its scope or role does not permit the call, or the call came from another
+    /// site's page.
+    Forbidden = "FORBIDDEN", FORBIDDEN, "Permission denied";
+    /// No license has this key or id.
+    LicenseNotFound = "LICENSE_NOT_FOUND", NOT_FOUND, "No such license";
+    /// No session has this id, or it ended long ago. Acquire a new seat.
+    SessionNotFound = "SESSION_NOT_FOUND", NOT_FOUND, "No such session";
+    /// No resource has this id or code.
+    NotFound = "NOT_FOUND", NOT_FOUND, "Not found";
+    /// Every seat is in use. Wait for `retry_after`, close the application on another device, or buy more seats.
+    SeatLimitReached = "SEAT_LIMIT_REACHED", CONFLICT, "Every seat is in use";
+    /// Seats are free, but too many disconnected clients may still be running in their offline grace.
+    GhostLimitReached = "GHOST_LIMIT_REACHED", CONFLICT, "Too many clients are offline";
+    /// The holder has reached the plan's limit of sessions.
+    HolderLimitReached = "HOLDER_LIMIT_REACHED", CONFLICT, "Too many sessions for one holder";
+    /// The license's seats are assigned by name, and this user has none. Ask the license administrator to assign one.
+    SeatNotAssigned = "SEAT_NOT_ASSIGNED", FORBIDDEN, "No seat is assigned to you";
+    /// All seats of the license are assigned. Unassign one first, or add seats to the license.
+    SeatsAllAssigned = "SEATS_ALL_ASSIGNED", CONFLICT, "Every seat is assigned";
+    /// The license has expired. Renew it, at `renewal_url` if present.
+    LicenseExpired = "LICENSE_EXPIRED", FORBIDDEN, "The license has expired";
+    /// The license has not started yet.
+    LicenseNotStarted = "LICENSE_NOT_STARTED", FORBIDDEN, "The license has not started";
+    /// The license is suspended. Ask the vendor.
+    LicenseSuspended = "LICENSE_SUSPENDED", FORBIDDEN, "The license is suspended";
+    /// The license was permanently revoked. Ask the vendor.
+    LicenseRevoked = "LICENSE_REVOKED", FORBIDDEN, "The license was revoked";
+    /// The session received no heartbeat in time, and its seat was freed. Acquire a new seat.
+    SessionExpired = "SESSION_EXPIRED", GONE, "The session has expired";
+    /// An operator ended the session, or its license ended.
+    SessionRevoked = "SESSION_REVOKED", GONE, "The session was revoked";
+    /// The client released the session. Acquire a new seat with a new `request_id`.
+    SessionReleased = "SESSION_RELEASED", GONE, "The session was released";
+    /// The link for choosing a password is unknown, already used, or expired. All cases get the same response.
+    InvitationInvalid = "INVITATION_INVALID", GONE, "Invalid link";
+    /// The resource's state or version does not allow the change. Read it again before you retry.
+    Conflict = "CONFLICT", CONFLICT, "The change conflicts with the resource's current state";
+    /// Another resource already has this value, which must be unique.
+    AlreadyExists = "ALREADY_EXISTS", CONFLICT, "Already exists";
+    /// The request id or idempotency key was already used for a different request. Use a new one.
+    RequestIdReused = "REQUEST_ID_REUSED", CONFLICT, "The request id was already used";
+    /// The request took too long to arrive and was not executed. Send it again with a new request id.
+    RequestTooLate = "REQUEST_TOO_LATE", CONFLICT, "The request arrived too late";
+    /// Too many failed lookups or sign-ins from this address, or for this account. Wait for `retry_after`.
+    RateLimited = "RATE_LIMITED", TOO_MANY_REQUESTS, "Too many requests";
+    /// The cluster currently has no leader. Nothing was changed. Retry, on this or another node.
+    NoLeader = "NO_LEADER", SERVICE_UNAVAILABLE, "The cluster has no leader";
+    /// This node is overloaded or shutting down. Nothing was changed. Retry, on this or another node.
+    Overloaded = "OVERLOADED", SERVICE_UNAVAILABLE, "The server is busy";
+    /// This node cannot decrypt its keys yet, and answers no call. Nothing was changed. Retry on another node.
+    NodeSealed = "NODE_SEALED", SERVICE_UNAVAILABLE, "The node is sealed";
+    /// The identity provider does not respond, and its keys are needed to verify the user's token. Retry later.
+    ProviderUnavailable = "PROVIDER_UNAVAILABLE", SERVICE_UNAVAILABLE, "The identity provider does not respond";
+    /// Stripe does not respond. Retry with the same `Idempotency-Key`.
+    StripeUnavailable = "STRIPE_UNAVAILABLE", SERVICE_UNAVAILABLE, "Stripe does not respond";
+    /// Stripe refused the call, for example because a card was declined. `detail` has its explanation.
+    StripeRefused = "STRIPE_REFUSED", CONFLICT, "Stripe refused the call";
+    /// The server's certificate has expired, so it cannot sign tokens. The operator must install a new one.
+    CertificateExpired = "CERTIFICATE_EXPIRED", SERVICE_UNAVAILABLE, "The server's certificate has expired";
+    /// The license would be refused, but the cluster was restored or recovered less than a day ago and may lack recent
+    /// changes. Continue in offline grace and retry.
+    RecentlyRestored = "RECENTLY_RESTORED", SERVICE_UNAVAILABLE, "The server was restored recently";
+    /// The key is unknown, but the cluster has no license at all, so it may have lost its data. Continue in offline grace
+    /// and retry.
+    NoLicensesYet = "NO_LICENSES_YET", SERVICE_UNAVAILABLE, "The server has no licenses yet";
+    /// It is unknown whether the request was executed. Repeat it with the same `request_id`: this is safe.
+    OutcomeUnknown = "OUTCOME_UNKNOWN", GATEWAY_TIMEOUT, "The outcome is unknown";
+    /// An unexpected error occurred in the server. Report it with the `request_id`.
+    Internal = "INTERNAL", INTERNAL_SERVER_ERROR, "Internal server error";
+}
+
+impl Code {
+    /// The URI that identifies the code, used as `type`.
+    pub fn uri(self) -> String {
+        format!(
+            "https://usher.dev/problems/{}",
+            self.name().to_ascii_lowercase().replace('_', "-")
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use super::*;
+
+    #[test]
+    fn a_code_is_the_same_in_json_and_in_logs() {
+        for code in Code::ALL {
+            assert_eq!(serde_json::to_value(code).unwrap(), code.name());
+        }
+    }
+
+    #[test]
+    fn the_documentation_lists_every_code_with_its_status() {
+        let contract = include_str!("../../../../docs/api.md");
+        for code in Code::ALL {
+            let row = contract
+                .lines()
+                .find(|line| line.starts_with('|') && line.contains(&format!("`{}`", code.name())));
+            let row = row.unwrap_or_else(|| panic!("docs/api.md has no row for {}", code.name()));
+            assert!(row.contains(code.status().as_str()), "{}: {row}", code.name());
+        }
+    }
+
+    #[test]
+    fn the_type_is_the_code_in_lower_case() {
+        assert_eq!(
+            Code::SeatLimitReached.uri(),
+            "https://usher.dev/problems/seat-limit-reached"
+        );
+    }
+}

@@ -1,0 +1,35 @@
+//! Licenses: the right to a number of seats of a plan until a date.
+
+pub(crate) mod assignments;
+pub(crate) mod change;
+pub(crate) mod ghosts;
+pub(crate) mod list;
+pub(crate) mod recorded_hosts;
+pub(crate) mod rotate_key;
+pub(crate) mod temporary;
+pub(crate) mod usage;
+pub(crate) mod view;
+
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Api;
+
+pub(super) fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::default()
+        .routes(routes!(list::list_licenses, list::create_license))
+        .routes(routes!(list::get_license, change::change_license))
+        .routes(routes!(change::suspend_license))
+        .routes(routes!(change::reinstate_license))
+        .routes(routes!(change::revoke_license))
+        .routes(routes!(change::extend_license))
+        .routes(routes!(rotate_key::rotate_license_key))
+        .routes(routes!(temporary::set_extra_seats))
+        .routes(routes!(temporary::end_extra_seats))
+        .routes(routes!(temporary::end_previous_key))
+        .routes(routes!(assignments::list_assignments))
+        .routes(routes!(assignments::assign_seat))
+        .routes(routes!(assignments::unassign_seat))
+        .routes(routes!(ghosts::list_ghosts))
+        .routes(routes!(usage::get_usage))
+}

@@ -1,0 +1,103 @@
+//! What a license has only until a date: extra seats, and its previous key.
+
+use axum::extract::State;
+use licensing::command::Command;
+use licensing::temporary::{self, SINCE};
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use super::view::{License, named, shown};
+use crate::api::Api;
+use crate::api::auth::caller::Caller;
+use crate::api::http::code::Code;
+use crate::api::http::extract::{InPath, Json, MaybeJson};
+use crate::api::http::problem::ApiError;
+use crate::api::http::request_body::Nothing;
+use crate::api::http::resource::Shown;
+use crate::api::http::time::{Timestamp, until};
+
+/// Extra seats until a date.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewExtraSeats {
+    /// The license's expected version. If the current version differs, the change fails with a conflict.
+    if_version: Option<u32>,
+    /// The number of seats in addition to the license's own or its plan's.
+    #[schema(minimum = 1, maximum = 10_000_000)]
+    seats: u32,
+    /// When they end. A date without a time means its last moment in UTC.
+    #[serde(deserialize_with = "until")]
+    until: Timestamp,
+}
+
+/// Give a license extra seats until a date. They replace any extra seats that it has, and end by themselves.
+#[utoipa::path(
+    post, path = "/licenses/{id}/extra-seats", tag = "licenses", request_body = NewExtraSeats,
+    security(("api_token" = [])), params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The updated license.", body = License)),
+)]
+pub(crate) async fn set_extra_seats(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<NewExtraSeats>,
+) -> Result<Shown<License>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    check_upgraded(&api, "Extra seats")?;
+    let NewExtraSeats {
+        if_version,
+        seats,
+        until: Timestamp(until),
+    } = request.value;
+    let extra = temporary::ExtraSeats { license, seats, until };
+    let command = Command::SetExtraSeats { extra, if_version };
+    caller.change(&api, &request.bytes, command).await?;
+    shown(&api, license)
+}
+
+/// End a license's extra seats now. Live sessions continue.
+#[utoipa::path(
+    post, path = "/licenses/{id}/end-extra-seats", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The updated license.", body = License)),
+)]
+pub(crate) async fn end_extra_seats(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<Shown<License>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    check_upgraded(&api, "Extra seats")?;
+    let command = Command::EndExtraSeats { license };
+    caller.change(&api, &request.bytes, command).await?;
+    shown(&api, license)
+}
+
+/// Stop accepting a license's previous key now. Live sessions continue.
+#[utoipa::path(
+    post, path = "/licenses/{id}/end-previous-key", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The updated license.", body = License)),
+)]
+pub(crate) async fn end_previous_key(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<Shown<License>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    check_upgraded(&api, "Key changes with an overlap")?;
+    let command = Command::EndPreviousKey { license };
+    caller.change(&api, &request.bytes, command).await?;
+    shown(&api, license)
+}
+
+/// Keeps commands out of the log while a node may be unable to read them.
+pub(super) fn check_upgraded(api: &Api, features: &str) -> Result<(), ApiError> {
+    if api.cluster().ledger(|ledger| ledger.has_reached(SINCE)) {
+        return Ok(());
+    }
+    let detail = format!("{features} are available after the upgrade is finished; see `usher cluster upgrade status`.");
+    Err(ApiError::new(Code::Conflict, detail))
+}

@@ -1,0 +1,227 @@
+//! Finds, changes and removes one person: one of the vendor's staff, or a member of a customer.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use licensing::command::{Command, UpdatePerson};
+use licensing::id::{CustomerId, PersonId};
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use licensing::person::{Person as Row, Role};
+use pasted::name;
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use super::person_view::{Person, view};
+use crate::api::Api;
+use crate::api::auth::caller::Caller;
+use crate::api::auth::role::RoleName;
+use crate::api::catalogue::customers::customer_id;
+use crate::api::http::email_text::Email;
+use crate::api::http::extract::{InPath, Json, MaybeJson};
+use crate::api::http::problem::ApiError;
+use crate::api::http::rejection::not_found;
+use crate::api::http::request_body::Nothing;
+use crate::api::http::resource::{SeenVersion, Shown, given};
+use crate::api::http::text::{Handle, Name};
+use crate::email;
+
+/// Changes to a person. Missing members are not changed.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct PersonChange {
+    /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
+    if_version: Option<u32>,
+    email: Option<Email>,
+    name: Option<Name>,
+    role: Option<RoleName>,
+    /// The id or reference of a member's customer.
+    customer: Option<Handle>,
+    /// `true` ends all logins and links of the person and prevents new ones. `false` allows the person to sign in
+    /// again.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(value_type = bool, required = false)]
+    disabled: Option<bool>,
+    /// `false` removes a lost second factor. Only the person can set up a new one, so `true` is rejected.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(value_type = bool, required = false)]
+    totp: Option<bool>,
+}
+
+/// Finds a person by id or e-mail address. Includes everything that was acknowledged before the call.
+pub(super) async fn named(api: &Api, caller: &Caller, text: &str) -> Result<Row, ApiError> {
+    api.cluster().barrier().await?;
+    let find = |ledger: &Ledger| {
+        let by_id = || name(text).parse().ok().and_then(|id| ledger.person(id));
+        let by_email = |text: &str| ledger.person_by_email(&email::canonical(text));
+        // Version 0.1 stored a full stop after an address as part of it.
+        let found = by_id()
+            .or_else(|| by_email(text))
+            .or_else(|| by_email(&pasted::email(text)));
+        found.filter(|person| caller.sees_person(person)).cloned()
+    };
+    api.cluster().ledger(find).ok_or_else(|| not_found(Kind::Person))
+}
+
+fn shown(api: &Api, id: PersonId) -> Result<Shown<Person>, ApiError> {
+    let person = view(api, id)?;
+    let version = person.version;
+    Ok(Shown::at_version(person, version))
+}
+
+/// The customer in a request, if the caller may see it. For members, the default is their own customer.
+pub(super) fn customer(api: &Api, caller: &Caller, text: Option<&Handle>) -> Result<Option<CustomerId>, ApiError> {
+    let Some(text) = text else {
+        return Ok(caller.customer());
+    };
+    let found = api.cluster().ledger(|ledger| customer_id(ledger, text));
+    let found = found.filter(|id| caller.sees(*id));
+    let unknown = || ApiError::field("customer", "no customer has this id or reference");
+    found.map(Some).ok_or_else(unknown)
+}
+
+/// The role in a request. Members can only assign the roles of their own customer.
+pub(super) fn role(caller: &Caller, name: RoleName, customer: Option<CustomerId>) -> Result<Role, ApiError> {
+    let is_member = matches!(name, RoleName::Member | RoleName::MemberAdmin);
+    if caller.customer().is_some() && !is_member {
+        return Err(ApiError::field("role", "expected member or member-admin"));
+    }
+    name.at(customer)
+}
+
+/// Get a person.
+#[utoipa::path(
+    get, path = "/people/{id}", tag = "people", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The person's id or e-mail address.")),
+    responses((status = 200, description = "The person.", body = Person)),
+)]
+pub(crate) async fn get_person(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+) -> Result<Shown<Person>, ApiError> {
+    let person = named(&api, &caller, &text).await?;
+    shown(&api, person.id)
+}
+
+/// Change a person. The last owner who can sign in cannot be demoted or disabled.
+#[utoipa::path(
+    patch, path = "/people/{id}", tag = "people", request_body = PersonChange, security(("api_token" = [])),
+    params(("id" = String, Path, description = "The person's id or e-mail address.")),
+    responses((status = 200, description = "The updated person.", body = Person)),
+)]
+pub(crate) async fn change_person(
+    State(api): State<Api>,
+    caller: Caller,
+    seen: SeenVersion,
+    InPath(text): InPath,
+    request: Json<PersonChange>,
+) -> Result<Shown<Person>, ApiError> {
+    let person = named(&api, &caller, &text).await?;
+    let change = request.value;
+    if change.totp == Some(true) {
+        return Err(ApiError::field(
+            "totp",
+            "only the person themselves can set up a second factor",
+        ));
+    }
+    let given = seen.or(change.if_version);
+    let command = Command::UpdatePerson(UpdatePerson {
+        id: person.id,
+        if_version: given.or_else(|| as_seen(&caller, &person)),
+        email: change.email.map(Into::into),
+        name: change.name.map(Into::into),
+        role: new_role(&api, &caller, &person, change.role, change.customer.as_ref())?,
+        disabled: change.disabled,
+        forget_totp: change.totp == Some(false),
+    });
+    caller.change(&api, &request.bytes, command).await?;
+    shown(&api, person.id)
+}
+
+/// For callers who belong to a customer, the change only applies to the version that was checked. Otherwise, the person
+/// could have moved to another customer in the meantime.
+fn as_seen(caller: &Caller, person: &Row) -> Option<u32> {
+    caller.customer().map(|_| person.version)
+}
+
+fn new_role(
+    api: &Api,
+    caller: &Caller,
+    person: &Row,
+    name: Option<RoleName>,
+    text: Option<&Handle>,
+) -> Result<Option<Role>, ApiError> {
+    if name.is_none() && text.is_none() {
+        return Ok(None);
+    }
+    let name = name.unwrap_or_else(|| person.role.into());
+    let is_member = matches!(name, RoleName::Member | RoleName::MemberAdmin);
+    let named = text
+        .map(|text| customer(api, caller, Some(text)))
+        .transpose()?
+        .flatten();
+    // A member keeps their customer unless the request names another one.
+    let customer = named.or(person.role.customer().filter(|_| is_member));
+    role(caller, name, customer).map(Some)
+}
+
+/// Delete a person. They can no longer sign in. The audit log keeps their actions under their id.
+#[utoipa::path(
+    delete, path = "/people/{id}", tag = "people", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The person's id or e-mail address.")),
+    responses((status = 204, description = "The person is deleted.")),
+)]
+pub(crate) async fn remove_person(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<StatusCode, ApiError> {
+    let person = named(&api, &caller, &text).await?;
+    let command = Command::RemovePerson {
+        id: person.id,
+        if_version: as_seen(&caller, &person),
+    };
+    caller.change(&api, &request.bytes, command).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// End all logins of a person. They must sign in again.
+#[utoipa::path(
+    delete, path = "/people/{id}/logins", tag = "people", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The person's id or e-mail address.")),
+    responses((status = 204, description = "All logins have ended.")),
+)]
+pub(crate) async fn end_logins(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<StatusCode, ApiError> {
+    let person = named(&api, &caller, &text).await?;
+    let command = Command::SignOutEverywhere { person: person.id };
+    caller.change(&api, &request.bytes, command).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Remove the links to a person's accounts at identity providers, for example if they have a new account there. All
+/// their logins end. The next sign-in links an account by its e-mail address again.
+#[utoipa::path(
+    delete, path = "/people/{id}/identities", tag = "people", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The person's id or e-mail address.")),
+    responses((status = 204, description = "The links are removed.")),
+)]
+pub(crate) async fn unlink_identities(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<StatusCode, ApiError> {
+    let person = named(&api, &caller, &text).await?;
+    let command = Command::UnlinkIdentities {
+        person: person.id,
+        if_version: as_seen(&caller, &person),
+    };
+    caller.change(&api, &request.bytes, command).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

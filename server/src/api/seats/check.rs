@@ -1,0 +1,69 @@
+//! Checks a license key without taking a seat.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::acquire::license_of;
+use crate::api::Api;
+use crate::api::auth::lookup_limit::Source;
+use crate::api::catalogue::license_status::Status;
+use crate::api::http::extract::Json;
+use crate::api::http::problem::ApiError;
+use crate::api::http::rejection::not_found;
+use crate::api::http::seat_text::KeyText;
+use crate::api::http::time::Timestamp;
+use crate::api::licenses::view::reason;
+
+/// A key to check.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct KeyCheck {
+    /// The license key.
+    license_key: KeyText,
+}
+
+/// What the holder of a key may know about its license. It is not signed, and grants nothing.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct KeyStatus {
+    status: Status,
+    /// The operator's reason for the suspension or revocation.
+    reason: Option<String>,
+    starts_at: Timestamp,
+    /// When the license expires; `null` means never.
+    expires_at: Option<Timestamp>,
+    /// The page where the license can be renewed.
+    renewal_url: Option<String>,
+}
+
+/// Check a license key, for diagnosis. No seat is taken and nothing is recorded.
+#[utoipa::path(
+    post, path = "/licenses/check", tag = "seats", request_body = KeyCheck,
+    responses((status = 200, description = "The status of the key's license.", body = KeyStatus)),
+)]
+pub(in crate::api) async fn check_license_key(
+    State(api): State<Api>,
+    source: Source,
+    request: Json<KeyCheck>,
+) -> Result<Answer<KeyStatus>, ApiError> {
+    let id = license_of(&api, source, &request.value.license_key.0).await?;
+    api.cluster().barrier().await?;
+    let status = |ledger: &Ledger| {
+        let license = ledger.license(id)?;
+        let product = ledger.product(ledger.plan(license.plan)?.product)?;
+        Some(KeyStatus {
+            status: Status::of(ledger, license),
+            reason: reason(&license.status),
+            starts_at: Timestamp(license.starts_at),
+            expires_at: license.expires_at.map(Timestamp),
+            renewal_url: product.renewal_url.as_deref().map(str::to_owned),
+        })
+    };
+    api.cluster()
+        .ledger(status)
+        .map(Answer)
+        .ok_or_else(|| not_found(Kind::License))
+}

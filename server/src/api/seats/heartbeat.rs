@@ -1,0 +1,62 @@
+//! Renews a seat.
+
+use axum::extract::State;
+use axum::response::Response;
+use licensing::outcome::Kind;
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use super::after_recovery::soften;
+use super::measured::{CallKind, measured};
+use super::response::respond;
+use super::{Seat, check_certificate, find_own_session, seat};
+use crate::api::Api;
+use crate::api::http::extract::Json;
+use crate::api::http::problem::ApiError;
+use crate::api::http::rejection::not_found;
+use crate::api::http::seat_text::SessionSecret;
+use crate::keyed_hash::SessionId;
+
+/// A session, identified by its secret id.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SessionRequest {
+    /// The `session_id` from the acquire response.
+    pub(super) session_id: SessionSecret,
+}
+
+/// Renew a seat. The response has the same members as for acquire, with a new token.
+#[utoipa::path(
+    put,
+    path = "/licenses/heartbeat",
+    tag = "seats",
+    request_body = SessionRequest,
+    responses((status = 200, description = "The renewed session.", body = Seat)),
+)]
+pub(in crate::api) async fn keep_seat(
+    State(api): State<Api>,
+    request: Json<SessionRequest>,
+) -> Result<Response, ApiError> {
+    let SessionSecret(secret) = request.value.session_id;
+    let result = measured(&api, CallKind::Heartbeat, keep(&api, &secret))
+        .await
+        .map_err(|error| soften(&api, error));
+    api.metrics().heartbeat(match &result {
+        Ok(_) => "renewed",
+        Err(error) => error.code().name(),
+    });
+    result.map(|seat| respond(&api, &seat))
+}
+
+async fn keep(api: &Api, secret: &SessionId) -> Result<Seat, ApiError> {
+    let session = find_own_session(api, secret)
+        .await?
+        .ok_or_else(|| not_found(Kind::Session))?;
+    check_certificate(api)?;
+    let mut beats = api.heartbeat(vec![session]).await?;
+    match beats.answers.pop() {
+        Some(Ok(grant)) => seat(api, secret, &grant, beats.seq, beats.at),
+        Some(Err(rejection)) => Err(rejection.into()),
+        None => Err(ApiError::internal("a heartbeat returned no result")),
+    }
+}

@@ -1,0 +1,157 @@
+//! Makes the first node of a cluster from a backup.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::{Context, Result, ensure};
+use backup::Reader;
+use jiff::{SignedDuration, Timestamp};
+use licensing::cluster::Node;
+use licensing::command::NewNode;
+use licensing::epoch::{Epoch, EpochCause, FirstNode};
+use licensing::id::EpochId;
+use licensing::time::At;
+use raft::seams::Seams;
+use raft::{NewEpoch, NodeKey, StoppedNode};
+use storage::{Contents, Directory};
+use trust::UnixSeconds;
+
+use super::load::{Progress, load};
+use super::survivors;
+use super::time::system_time;
+use crate::founding::{Founding, make_keys};
+use crate::keys::Keys;
+use crate::sealing::DataKey;
+use crate::{private_files, vendor_root};
+
+/// While this file exists, the ledger beside it belongs to an unfinished restore, and the next one may delete it.
+const UNFINISHED: &str = "RESTORING";
+
+/// Applications reject tokens that are more than this much older than the last one that they saw.
+const CLOCK_BEHIND_MAX: SignedDuration = SignedDuration::from_mins(5);
+
+/// How long a confirmation of the time is valid.
+const CONFIRMATION_VALID: SignedDuration = SignedDuration::from_hours(1);
+
+/// What a backup is restored as.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Purpose {
+    /// The lost cluster, with its id and keys.
+    Replacement,
+    /// Another cluster with the same data, which may run beside the original.
+    Copy,
+}
+
+/// A node that can be started.
+pub struct Restored {
+    /// The keys of the node.
+    pub keys: Keys,
+    /// The epoch that began.
+    pub epoch: Epoch,
+    /// The root key files that were written.
+    pub root: vendor_root::Written,
+    /// The members of the cluster when the backup was made.
+    pub former_nodes: Vec<Node>,
+}
+
+/// Checks the system clock, at which the cluster starts, against the time that the operator gave.
+pub fn confirm_time(confirmed: Timestamp) -> Result<()> {
+    let system = system_time();
+    ensure!(
+        (-CLOCK_BEHIND_MAX..=CONFIRMATION_VALID).contains(&system.duration_since(confirmed)),
+        "{confirmed:.0} differs from this machine's clock, which shows {system:.0}. Correct the clock, or give the current \
+         time with its offset from UTC"
+    );
+    Ok(())
+}
+
+/// Restores a backup into `data`, which must not contain a node. It can be repeated after a failure or a crash.
+pub async fn restore(
+    reader: &mut Reader,
+    data: &Path,
+    node: &Founding,
+    purpose: Purpose,
+    seal: Option<&DataKey>,
+    progress: Progress<'_>,
+) -> Result<Restored> {
+    private_files::make_directory(data)?;
+    let seams = Seams::system(Arc::new(Directory::open(data)?));
+    let (disk, marker) = (&*seams.disk, data.join(UNFINISHED));
+    ensure!(
+        !Keys::path(data).exists() && (marker.exists() || storage::contents(disk)? == Contents::Nothing),
+        "{} contains the data of a node, which is never overwritten; move it away, or use another directory",
+        data.display()
+    );
+    private_files::write(&marker, b"").with_context(|| format!("{} cannot be written", marker.display()))?;
+    storage::erase(disk)?;
+    let restored = Box::pin(fill(reader, data, node, purpose, &seams, progress)).await;
+    match &restored {
+        // With its keys, the directory belongs to a node.
+        Ok(restored) => restored.keys.save_sealed(data, seal)?,
+        Err(_) => storage::erase(disk)?,
+    }
+    disk.remove(UNFINISHED)?;
+    restored
+}
+
+async fn fill(
+    reader: &mut Reader,
+    data: &Path,
+    node: &Founding,
+    purpose: Purpose,
+    seams: &Seams,
+    progress: Progress<'_>,
+) -> Result<Restored> {
+    let now = || seams.clock.unix_ms();
+    let copy = (purpose == Purpose::Copy).then(|| make_keys(node, &*seams.entropy, UnixSeconds::new(now() / 1_000)));
+    let copy = copy.transpose()?;
+    let (original, imported) = Box::pin(load(reader, Arc::clone(&seams.disk), progress)).await?;
+    let former_nodes = survivors::members(&imported.ledger);
+    drop(imported);
+    let (mut keys, root_key) = if let Some((mut keys, root_key)) = copy {
+        // The ledger's license keys, tokens and passwords are hashed with it.
+        keys.secrets.lookup = original.secrets.lookup;
+        (keys, root_key)
+    } else {
+        let addresses = former_nodes.iter().map(|node| &*node.peer_address);
+        let running = survivors::find(addresses, &original.identity, &*seams.net).await?;
+        ensure!(
+            running.is_empty(),
+            "the cluster still runs at {}, and two clusters would grant the same seats. To replace it, stop its nodes first. \
+             To keep its newer data, use `usher join` or `usher cluster recover`. To try the backup, use `usher backup restore --copy`",
+            running.join(", ")
+        );
+        (original, None)
+    };
+
+    progress("preparing the node", 0);
+    let (identity, key, mut id) = (&mut keys.identity, NodeKey::generate()?, [0; 16]);
+    seams.entropy.fill(&mut id);
+    let stopped = StoppedNode::open(Arc::clone(&seams.disk)).await?;
+    let epoch = NewEpoch {
+        id: EpochId::from_bytes(id),
+        after: reader.file().newest_epoch(system_time()).await,
+        cause: EpochCause::Restored,
+        node: FirstNode::New(NewNode {
+            name: node.name.as_str().into(),
+            peer_address: node.peer_address.as_str().into(),
+            api_url: node.api_url.as_str().into(),
+            spki: key.spki(),
+        }),
+        cluster: (purpose == Purpose::Copy).then_some(identity.cluster),
+        now: At::from_ms(now()),
+    };
+    let epoch = stopped.begin_epoch(epoch).await?;
+    identity.node = epoch.node;
+    identity.certificate = identity
+        .authority
+        .certify(identity.cluster, epoch.node, &key.public())?;
+    identity.key = key.private();
+    let root = vendor_root::write(data, &keys.secrets.roots, root_key.as_ref())?;
+    Ok(Restored {
+        keys,
+        epoch,
+        root,
+        former_nodes,
+    })
+}

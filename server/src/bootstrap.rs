@@ -1,0 +1,147 @@
+//! Creates or joins a cluster without a command. `raft::bootstrap` decides which; this file writes the node's disk.
+//!
+//! The disk is marked as forming first, and the keys are written last. A marked disk without keys is erased, so every step
+//! can be interrupted.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use raft::bootstrap::{EmptyNode, Invitation, forming};
+use raft::seams::Seams;
+use raft::{Discovery, Joiner, Node};
+use sha2::{Digest, Sha256};
+use storage::{Contents, notes};
+use tokio::sync::watch;
+use zeroize::Zeroizing;
+
+use crate::founding::{Founding, add_admin_token};
+use crate::keyed_hash::token_text;
+use crate::keys::{KEYS_FILE, KeyFile, Keys, Secrets};
+use crate::sealing::DataKey;
+
+/// The pause after a failed join. Each attempt adds entries to the cluster's log.
+const JOIN_AGAIN_AFTER: Duration = Duration::from_secs(3);
+
+/// A node and its configured peers.
+pub struct Bootstrap {
+    /// Its name and addresses.
+    pub node: Founding,
+    /// The listen address for peers.
+    pub listen: String,
+    /// Its peers.
+    pub discovery: Discovery,
+    /// Its environment.
+    pub seams: Seams,
+}
+
+impl Bootstrap {
+    /// The keys on the disk. Without them, waits until the node has joined a cluster, or is to create one with `new_keys`,
+    /// which an `objection` of any node prevents. `report` gets the reason for waiting. `seal` seals the new key file.
+    pub async fn keys(
+        &self,
+        new_keys: impl Fn() -> Result<Keys>,
+        seal: Option<&DataKey>,
+        objection: watch::Receiver<Option<String>>,
+        report: impl Fn(String),
+    ) -> Result<Keys> {
+        let disk = &self.seams.disk;
+        if let Some(text) = notes::read(disk, KEYS_FILE).await?.map(Zeroizing::new) {
+            return Keys::parse(text.as_bytes());
+        }
+        if forming::voters_needed(disk).await?.is_some() {
+            storage::erase(&**disk)?;
+            forming::end(disk).await?;
+        }
+        ensure!(
+            storage::contents(&**disk)? == Contents::Nothing,
+            "the data directory has a ledger but no {KEYS_FILE}. Put the file back, or empty the directory so that the node \
+             joins as a new one"
+        );
+        let empty = EmptyNode {
+            seams: &self.seams,
+            name: &self.node.name,
+            listen: &self.listen,
+            discovery: &self.discovery,
+            objection,
+        };
+        loop {
+            let invited = empty.wait(&report).await;
+            match invited.with_context(|| format!("the peer port {} cannot be opened", self.listen))? {
+                None => match new_keys() {
+                    Ok(keys) => return self.save(keys, seal, true).await,
+                    Err(error) => report(format!("cannot create the cluster: {error:#}")),
+                },
+                Some((address, invitation)) => match self.join(&address, &invitation).await {
+                    Ok(keys) => return self.save(keys, seal, invitation.is_forming).await,
+                    Err(error) => {
+                        report(format!("cannot join: {error}"));
+                        tokio::time::sleep(JOIN_AGAIN_AFTER).await;
+                    }
+                },
+            }
+        }
+    }
+
+    async fn join(&self, address: &str, invitation: &Invitation) -> Result<Keys> {
+        let joiner = Joiner {
+            name: self.node.name.clone(),
+            peer_address: self.node.peer_address.clone(),
+            api_url: self.node.api_url.clone(),
+            replaces: invitation.replaces,
+        };
+        let (identity, secrets) = raft::join(&*self.seams.net, address, &invitation.token.parse()?, joiner).await?;
+        let secrets = Secrets::from_bytes(&secrets)?;
+        Ok(Keys { identity, secrets })
+    }
+
+    async fn save(&self, keys: Keys, seal: Option<&DataKey>, is_forming: bool) -> Result<Keys> {
+        let disk = &self.seams.disk;
+        forming::begin(disk, &self.discovery).await?;
+        raft::prepare(Arc::clone(disk)).await?;
+        let text = KeyFile::of(&keys, seal)?.to_json()?;
+        notes::write(disk, KEYS_FILE, String::from_utf8(text.to_vec())?).await?;
+        if !is_forming {
+            forming::end(disk).await?;
+        }
+        Ok(keys)
+    }
+
+    /// On the first node of a forming cluster, writes the first commands, unless an earlier start has.
+    pub async fn initialise(&self, node: &Node, keys: &Keys) -> Result<()> {
+        let cluster = node.cluster();
+        // Other nodes are invited only after these commands.
+        if !cluster.is_forming() || cluster.me().get() != 1 {
+            return Ok(());
+        }
+        let is_done = || {
+            cluster.status().member_list.members.len() > 1
+                || cluster.ledger(|ledger| ledger.api_tokens(None).next().is_some())
+        };
+        let written = async {
+            node.found(self.node.first_node(keys)?).await?;
+            add_admin_token(cluster, &keys.secrets.lookup, &*self.seams.entropy, &admin_token(keys)).await
+        };
+        if is_done() {
+            return Ok(());
+        }
+        // The log may have had them before they were applied.
+        written
+            .await
+            .or_else(|error| if is_done() { Ok(()) } else { Err(error) })
+    }
+
+    /// Makes a stopped node empty again, after its cluster was [abandoned](raft::Cluster::abandoned).
+    pub async fn leave(&self) -> Result<()> {
+        Ok(notes::remove(&self.seams.disk, KEYS_FILE).await?)
+    }
+}
+
+/// The first admin token of a cluster that formed automatically. Every node can derive it, so it is not lost with one
+/// volume. It comes from the CA's key, which can already admit nodes, and which a restored copy does not have.
+pub fn admin_token(keys: &Keys) -> Zeroizing<String> {
+    let hash = Sha256::new_with_prefix(b"usher admin token")
+        .chain_update(&keys.identity.authority.key)
+        .finalize();
+    token_text(hash.first_chunk().expect("a hash has 32 bytes"))
+}

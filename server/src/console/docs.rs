@@ -1,0 +1,32 @@
+//! The manual at `/docs`, for sites without internet access. It needs no login.
+
+use axum::extract::Request;
+use axum::http::StatusCode;
+use axum::http::header::{ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
+use axum::response::{IntoResponse, Redirect, Response};
+
+use super::encoding::Encoding;
+
+const POLICY: &str =
+    "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'";
+
+/// The answer if the request is for a file of the manual.
+pub(super) fn answer(request: &Request) -> Option<Response> {
+    let name = match request.uri().path().strip_prefix("/docs")? {
+        // The pages have relative links, so that they work below any base path.
+        "" => return Some(Redirect::temporary("/docs/").into_response()),
+        "/" => web_ui::INDEX,
+        rest => rest.strip_prefix('/')?,
+    };
+    let file = web_ui::DOCS.iter().find(|file| file.name == name)?;
+    if !Encoding::Gzip.accepted(request.headers().get_all(ACCEPT_ENCODING).iter()) {
+        let why = "The documentation is stored as gzip only. Use a browser, or `curl --compressed`.\n";
+        return Some((StatusCode::NOT_ACCEPTABLE, why).into_response());
+    }
+    let headers = [
+        (CONTENT_TYPE, file.content_type),
+        (CONTENT_ENCODING, Encoding::Gzip.name()),
+        (CONTENT_SECURITY_POLICY, POLICY),
+    ];
+    Some((headers, file.gzip).into_response())
+}

@@ -1,0 +1,41 @@
+//! Joins a cluster: exchanges a one-time token for an identity and the cluster's secrets.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::{Result, bail};
+use licensing::id::NodeId;
+use raft::seams::Seams;
+use raft::{JoinToken, Joiner};
+
+use crate::keys::{Keys, Secrets};
+use crate::sealing::DataKey;
+
+/// Joins the cluster of the node at the peer address `address`, and leaves a directory that `usher server` can start
+/// from.
+pub async fn join_in(
+    data_dir: &Path,
+    address: &str,
+    token: &JoinToken,
+    joiner: Joiner,
+    seams: &Seams,
+    seal: Option<&DataKey>,
+) -> Result<NodeId> {
+    let path = Keys::path(data_dir);
+    if path.exists() {
+        bail!(
+            "{} exists already: this data directory belongs to a node",
+            path.display()
+        );
+    }
+    // Test the disk before using up the token. The keys are written last: if they exist, everything does.
+    raft::prepare(Arc::clone(&seams.disk)).await?;
+    let (identity, secrets) = raft::join(&*seams.net, address, token, joiner).await?;
+    let node = identity.node;
+    Keys {
+        identity,
+        secrets: Secrets::from_bytes(&secrets)?,
+    }
+    .save_sealed(data_dir, seal)?;
+    Ok(node)
+}

@@ -1,0 +1,37 @@
+//! Writes metrics that have a single value.
+
+use std::fmt;
+use std::time::Duration;
+
+use licensing::time::At;
+use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric, MetricEncoder};
+use prometheus_client::metrics::MetricType;
+use prometheus_client::metrics::counter::ConstCounter;
+use prometheus_client::metrics::gauge::ConstGauge;
+use prometheus_client::registry::Unit;
+
+pub(super) fn gauge(encoder: &mut DescriptorEncoder, name: &str, help: &str, value: i64) -> fmt::Result {
+    ConstGauge::new(value).encode(encoder.encode_descriptor(name, help, None, MetricType::Gauge)?)
+}
+
+pub(super) fn counter(encoder: &mut DescriptorEncoder, name: &str, help: &str, value: u64) -> fmt::Result {
+    let metric: MetricEncoder<'_> = encoder.encode_descriptor(name, help, None, MetricType::Counter)?;
+    ConstCounter::new(value).encode(metric)
+}
+
+pub(super) fn time(encoder: &mut DescriptorEncoder, name: &str, help: &str, at: At) -> fmt::Result {
+    seconds(encoder, name, help, Duration::from_millis(at.ms()))
+}
+
+pub(super) fn seconds(encoder: &mut DescriptorEncoder, name: &str, help: &str, value: Duration) -> fmt::Result {
+    let descriptor = encoder.encode_descriptor(name, help, Some(&Unit::Seconds), MetricType::Gauge)?;
+    ConstGauge::new(value.as_secs_f64()).encode(descriptor)
+}
+
+pub(super) fn whole(number: u64) -> i64 {
+    i64::try_from(number).unwrap_or(i64::MAX)
+}
+
+pub(super) fn count(number: usize) -> i64 {
+    i64::try_from(number).unwrap_or(i64::MAX)
+}

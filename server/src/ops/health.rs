@@ -1,0 +1,161 @@
+//! Metrics that warn before a node or the cluster stops: majority, peers, disk space and certificates.
+
+use std::fmt;
+use std::time::Duration;
+
+use licensing::cluster::Node;
+use licensing::id::ClusterId;
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use prometheus_client::collector::Collector;
+use prometheus_client::encoding::DescriptorEncoder;
+use prometheus_client::metrics::MetricType;
+use raft::{ClusterStatus, Member, Notice};
+
+use super::encode::{count, counter, gauge, seconds, time, whole};
+use super::probes::Probes;
+use crate::tls::ApiTls;
+use crate::{telemetry, x509};
+
+/// The values for one scrape.
+#[derive(Debug)]
+pub(super) struct Health {
+    status: ClusterStatus,
+    has_majority: bool,
+    cluster: Option<ClusterId>,
+    version: u32,
+    epoch: u16,
+    conflicts: usize,
+    nodes: Vec<Node>,
+    free_bytes: Option<u64>,
+    snapshot: Option<(At, Duration)>,
+    certified_until: At,
+    api_certified_until: Option<At>,
+    granted_until: Option<At>,
+}
+
+impl Health {
+    pub(super) async fn read(probes: &Probes, api_tls: Option<&ApiTls>) -> Self {
+        let cluster = &probes.cluster;
+        let has_majority = cluster.hears_majority().await;
+        let is_conflict = |notice: &&Notice| matches!(notice, Notice::OtherEpoch { .. } | Notice::RunsTwice(_));
+        let is_present = |node: &&Node| node.removed_at.is_none();
+        Self {
+            status: cluster.status(),
+            has_majority,
+            cluster: cluster.ledger(Ledger::cluster_id),
+            version: cluster.ledger(Ledger::cluster_version),
+            epoch: cluster.ledger(|ledger| ledger.seq().epoch()),
+            conflicts: cluster.notices().iter().filter(is_conflict).count(),
+            nodes: cluster.ledger(|ledger| ledger.nodes().filter(is_present).cloned().collect()),
+            free_bytes: probes.seams.disk.free_bytes().ok(),
+            snapshot: cluster.last_snapshot(),
+            certified_until: probes.signer.certified_until(),
+            granted_until: cluster.ledger(crate::sites::expiry::first_end),
+            api_certified_until: api_tls.and_then(|tls| x509::expiry(&tls.certificate())),
+        }
+    }
+
+    fn encode_cluster(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
+        let help = "Whether this node is in contact with a majority";
+        gauge(encoder, "raft_has_majority", help, self.has_majority.into())?;
+        gauge(encoder, "sealed", "Whether this node waits for its seal key", 0)?;
+        gauge(encoder, "cluster_version", "The cluster version", self.version.into())?;
+        gauge(encoder, "cluster_epoch", "Restores and recoveries", self.epoch.into())?;
+        let help = "Nodes that run twice or in another epoch";
+        gauge(encoder, "cluster_conflicts", help, count(self.conflicts))?;
+        let me = self.nodes.iter().find(|node| node.id == self.status.node);
+        if let Some((me, cluster)) = me.zip(self.cluster) {
+            let [node, name] = labels(me);
+            let mut info = encoder.encode_descriptor("node", "This node", None, MetricType::Info)?;
+            info.encode_info(&[node, name, ("cluster_id", cluster.to_string())])?;
+        }
+        Ok(())
+    }
+
+    fn encode_peers(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
+        type Figure = fn(&Member) -> Option<u64>;
+        let peers = || self.nodes.iter().filter(|node| node.id != self.status.node);
+        let mut info = encoder.encode_descriptor("peer", "The other nodes", None, MetricType::Info)?;
+        for peer in peers() {
+            let [node, name] = labels(peer);
+            info.encode_info(&[node, name, ("address", plain(&peer.peer_address))])?;
+        }
+        let figures: [(&str, &str, Figure); 2] = [
+            ("peer_lag_entries", "Entries that a peer lacks, on the leader", |peer| {
+                peer.lag
+            }),
+            (
+                "peer_silence_seconds",
+                "Time since a peer answered, on the leader",
+                |peer| peer.heard_ms_ago.map(|ms| ms / 1_000),
+            ),
+        ];
+        let leads = self.status.leader == Some(self.status.node);
+        for (name, help, figure) in figures {
+            let mut family = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
+            for peer in peers().filter(|_| leads) {
+                let mut members = self.status.member_list.members.iter();
+                if let Some(value) = members.find(|member| member.node == peer.id).and_then(figure) {
+                    family.encode_family(&labels(peer))?.encode_gauge(&whole(value))?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn encode_disk(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
+        if let Some(bytes) = self.free_bytes {
+            let help = "Free space for the data directory";
+            gauge(encoder, "storage_free_bytes", help, whole(bytes))?;
+        }
+        let (at, took) = self.snapshot.unwrap_or_default();
+        let help = "When this process last built a snapshot; 0 before the first";
+        time(encoder, "snapshot_last_timestamp", help, at)?;
+        seconds(encoder, "snapshot_last_duration", "Time to build that snapshot", took)
+    }
+
+    fn encode_certificates(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
+        if let Some(at) = self.granted_until {
+            time(
+                encoder,
+                "grant_expiry_timestamp",
+                "When the first license of this site's grant expires",
+                at,
+            )?;
+        }
+        let (name, help) = ("certificate_expiry_timestamp_seconds", "When a certificate expires");
+        let mut family = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
+        let api = self.api_certified_until.map(|at| ("api", at));
+        for (certificate, at) in [("cluster", self.certified_until)].into_iter().chain(api) {
+            let labels = [("certificate", certificate)];
+            family.encode_family(&labels)?.encode_gauge(&whole(at.ms() / 1_000))?;
+        }
+        Ok(())
+    }
+}
+
+impl Collector for Health {
+    fn encode(&self, mut encoder: DescriptorEncoder) -> fmt::Result {
+        self.encode_cluster(&mut encoder)?;
+        self.encode_peers(&mut encoder)?;
+        self.encode_disk(&mut encoder)?;
+        self.encode_certificates(&mut encoder)?;
+        let help = "Warnings and errors that were not logged because they repeated";
+        counter(
+            &mut encoder,
+            "log_lines_suppressed",
+            help,
+            telemetry::suppressed_lines(),
+        )
+    }
+}
+
+fn labels(node: &Node) -> [(&'static str, String); 2] {
+    [("node", node.id.to_string()), ("name", plain(&node.name))]
+}
+
+/// A label value that needs no escaping.
+fn plain(text: &str) -> String {
+    text.replace(['"', '\\', '\n'], "_")
+}

@@ -1,0 +1,187 @@
+//! Liveness and readiness of this node. They are separate because the remedies differ: a node that is not live needs a
+//! restart; one that is not ready needs time or a healthy cluster.
+
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use licensing::ledger::Ledger;
+use raft::seams::Seams;
+use raft::{Cluster, Notice};
+use storage::disk::Lane;
+use tokio::sync::watch;
+use tokio::time::{Instant, timeout};
+
+use crate::api::cluster::clock;
+use crate::signer::Signer;
+
+/// How long the disk may take to respond.
+const DISK_ANSWERS_WITHIN: Duration = Duration::from_secs(5);
+
+/// How long a probe waits for the disk. Kubernetes waits 1 s for the whole answer by default.
+const PROBE_WAITS: Duration = Duration::from_millis(500);
+
+/// How long a probe waits for the node's recovery to complete.
+const RECOVERY_ASKED_FOR: Duration = Duration::from_millis(50);
+
+/// Why a forming cluster answers no calls.
+pub(crate) const FORMING: &str = "The cluster is forming. It answers when a majority of bootstrap.peers has joined.";
+
+/// Marks a node that is shutting down as not ready. Clones share the state.
+#[derive(Debug, Clone, Default)]
+pub struct Draining(Arc<AtomicBool>);
+
+impl Draining {
+    /// Marks the node as not ready, so that load balancers send new clients to other nodes.
+    pub fn begin(&self) {
+        self.0.store(true, Relaxed);
+    }
+
+    fn has_begun(&self) -> bool {
+        self.0.load(Relaxed)
+    }
+}
+
+/// The result of one check.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Check {
+    pub(super) name: &'static str,
+    /// The problem, if there is one.
+    pub(super) problem: Option<String>,
+}
+
+/// The state that the probes check.
+#[derive(Clone)]
+pub(super) struct Probes {
+    pub(super) cluster: Cluster,
+    pub(super) seams: Seams,
+    pub(super) signer: Arc<Signer>,
+    pub(super) draining: Draining,
+    pub(super) disk: DiskWatch,
+}
+
+/// The last request to the disk. A probe that comes before its answer waits for the same one.
+#[derive(Debug, Clone, Default)]
+pub(super) struct DiskWatch(Arc<Mutex<Option<DiskAsked>>>);
+
+#[derive(Debug, Clone)]
+struct DiskAsked {
+    at: Instant,
+    answered: watch::Receiver<bool>,
+}
+
+/// The checks of `/livez`. The quorum is not one of them, because restarting this node would not repair another.
+pub(super) const LIVE: [&str; 1] = ["storage"];
+
+/// The checks of `/readyz`. A follower is ready, because it serves every call.
+pub(super) const READY: [&str; 8] = [
+    "storage",
+    "draining",
+    "formed",
+    "leader",
+    "majority",
+    "recovered",
+    "member",
+    "signer",
+];
+
+impl Probes {
+    /// Runs one check. `None` if there is no check with this name.
+    pub(super) async fn check(&self, name: &str) -> Option<Check> {
+        let (name, problem) = match name {
+            "storage" => ("storage", self.storage().await),
+            "draining" => ("draining", self.draining()),
+            "formed" => ("formed", self.cluster.is_forming().then(|| FORMING.to_owned())),
+            "majority" => ("majority", self.majority().await),
+            "leader" => ("leader", self.leader()),
+            "recovered" => ("recovered", self.recovered().await),
+            "member" => ("member", self.member()),
+            "signer" => ("signer", self.signer()),
+            _ => return None,
+        };
+        Some(Check { name, problem })
+    }
+
+    /// The log's thread only writes and syncs, so if it responds, the thread and the disk work. A slow disk is reported
+    /// by the first probe after [`DISK_ANSWERS_WITHIN`], so that each probe is answered in time.
+    async fn storage(&self) -> Option<String> {
+        let mut asked = self.ask_disk();
+        match timeout(PROBE_WAITS, asked.answered.wait_for(|answered| *answered)).await {
+            Ok(Ok(_)) => None,
+            Ok(Err(_)) => Some("the log's thread has stopped".to_owned()),
+            Err(_) if asked.at.elapsed() < DISK_ANSWERS_WITHIN => None,
+            Err(_) => Some(format!(
+                "the disk has not responded for {} s",
+                asked.at.elapsed().as_secs()
+            )),
+        }
+    }
+
+    /// The request that the disk has not answered yet, or a new one.
+    fn ask_disk(&self) -> DiskAsked {
+        let mut last = self.disk.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(waiting) = last.as_ref().filter(|asked| !*asked.answered.borrow()) {
+            return waiting.clone();
+        }
+        let (sender, answered) = watch::channel(false);
+        let answer = move || {
+            let _ = sender.send(true);
+        };
+        self.seams.disk.perform(Lane::Log, Box::new(|| Box::new(answer)));
+        let asked = DiskAsked {
+            at: Instant::now(),
+            answered,
+        };
+        last.insert(asked).clone()
+    }
+
+    fn draining(&self) -> Option<String> {
+        self.draining
+            .has_begun()
+            .then(|| "the node is shutting down".to_owned())
+    }
+
+    fn leader(&self) -> Option<String> {
+        self.cluster
+            .status()
+            .leader
+            .is_none()
+            .then(|| "no leader is known".to_owned())
+    }
+
+    /// Fails only if a leader is known, so that `?exclude=leader` still ignores a cluster without one.
+    async fn majority(&self) -> Option<String> {
+        self.cluster.known_leader().leader?;
+        let is_heard = self.cluster.hears_majority().await;
+        (!is_heard).then(|| "no majority of the nodes answers".to_owned())
+    }
+
+    async fn recovered(&self) -> Option<String> {
+        let recovered = self.cluster.is_recovered(RECOVERY_ASKED_FOR).await;
+        (!recovered).then(|| "the node has not yet applied everything that was committed before it started".to_owned())
+    }
+
+    fn member(&self) -> Option<String> {
+        let me = self.cluster.me();
+        let is_told = self.cluster.notices().contains(&Notice::Removed(me));
+        self.cluster.ledger(|ledger| match ledger.node(me) {
+            Some(node) if node.removed_at.is_none() && !is_told => None,
+            Some(_) => Some("this node was removed from its cluster".to_owned()),
+            None => Some(
+                "this node is not in its own ledger: the cluster was not initialised, or the node has to catch up"
+                    .to_owned(),
+            ),
+        })
+    }
+
+    /// If the cluster clock and the system clocks are far apart: what is wrong, and what to do. The node stays ready.
+    pub(super) async fn clock_notice(&self) -> Option<String> {
+        clock::notice(&self.cluster.status_by_leader().await)
+    }
+
+    fn signer(&self) -> Option<String> {
+        let over = self.cluster.ledger(Ledger::at) >= self.signer.certified_until();
+        let expired = || "the cluster's certificate has expired; install a new one with `usher key install`".to_owned();
+        over.then(|| self.signer.certificate_missing().unwrap_or_else(expired))
+    }
+}

@@ -1,0 +1,337 @@
+//! Metrics of the current state, read from the cluster and the ledger for each scrape. Labels never contain a license
+//! or a customer, because there can be many.
+
+use std::fmt;
+use std::sync::Arc;
+
+use licensing::id::{LicenseId, ProductId};
+use licensing::ledger::Ledger;
+use licensing::time::Span;
+use prometheus_client::collector::Collector;
+use prometheus_client::encoding::text::{encode_eof, encode_registry};
+use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric, NoLabelSet};
+use prometheus_client::metrics::MetricType;
+use prometheus_client::metrics::gauge::ConstGauge;
+use prometheus_client::registry::{Registry, Unit};
+use raft::{Cluster, ClusterStatus};
+use storage::log::FSYNC_BOUNDS;
+
+use super::encode::{count, counter, gauge, time, whole};
+use super::health::Health;
+use super::metrics::{Metrics, PREFIX};
+use super::process::{ProcessFigures, ProcessState};
+use crate::api::catalogue::license_status::expires_by;
+use crate::backups::report::Report;
+
+/// The content type of [`text`].
+pub(super) const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+
+/// The number of licenses that are counted while the ledger is locked once.
+const LICENSES_PER_LOCK: usize = 1_000;
+
+/// How soon a license expires to be counted as ending.
+const ENDING_WITHIN: Span = Span::from_secs(30 * 86_400);
+
+/// How long a clock offset is reported. Followers rarely hear each other, and the clock may have been corrected since.
+const OFFSET_VALID_MS: u64 = 10_000;
+
+/// All metrics of this node in OpenMetrics format.
+pub(super) async fn text(
+    metrics: &Metrics,
+    cluster: &Cluster,
+    backups: Option<Report>,
+    health: Health,
+) -> Result<String, fmt::Error> {
+    let facts = Facts {
+        backups,
+        seats: count_seats(cluster).await,
+        status: cluster.status(),
+        audit: cluster.ledger(Ledger::audit_size),
+    };
+    let mut registry = Registry::with_prefix(PREFIX);
+    registry.register_collector(Box::new(facts));
+    registry.register_collector(Box::new(health));
+    // These metrics have standard names without the prefix.
+    let mut of_process = Registry::default();
+    if let Some(figures) = ProcessFigures::own() {
+        of_process.register_collector(Box::new(figures));
+    }
+    of_process.register_collector(Box::new(ProcessState));
+    let mut text = String::new();
+    encode_registry(&mut text, metrics.registry())?;
+    encode_registry(&mut text, &registry)?;
+    encode_registry(&mut text, &of_process)?;
+    encode_eof(&mut text)?;
+    Ok(text)
+}
+
+#[derive(Debug)]
+struct Facts {
+    backups: Option<Report>,
+    status: ClusterStatus,
+    seats: Vec<ProductSeats>,
+    audit: u64,
+}
+
+#[derive(Debug)]
+struct ProductSeats {
+    id: ProductId,
+    code: Arc<str>,
+    limit: u64,
+    in_use: u64,
+    sessions: u64,
+    ghosts: u64,
+    ending: u64,
+}
+
+/// Sums up the seats of each product, in batches, so that commands are not delayed.
+async fn count_seats(cluster: &Cluster) -> Vec<ProductSeats> {
+    let new = |product: &licensing::catalogue::Product| ProductSeats {
+        id: product.id,
+        code: Arc::clone(&product.code),
+        limit: 0,
+        in_use: 0,
+        sessions: 0,
+        ghosts: 0,
+        ending: 0,
+    };
+    let mut products: Vec<ProductSeats> = cluster.ledger(|ledger| ledger.products(None).map(new).collect());
+    let mut after = None;
+    loop {
+        let last = cluster.ledger(|ledger| count_part(ledger, after, &mut products));
+        if last.is_none() {
+            return products;
+        }
+        after = last;
+        tokio::task::yield_now().await;
+    }
+}
+
+/// Adds up one batch. Returns its last license, or `None` if there are no more.
+fn count_part(ledger: &Ledger, after: Option<LicenseId>, products: &mut [ProductSeats]) -> Option<LicenseId> {
+    let mut last = None;
+    for license in ledger.licenses(after).take(LICENSES_PER_LOCK) {
+        last = Some(license.id);
+        let (Some(plan), Some(seats)) = (ledger.plan(license.plan), ledger.seats(license.id)) else {
+            continue;
+        };
+        if let Some(product) = products.iter_mut().find(|product| product.id == plan.product) {
+            product.limit += u64::from(seats.limit);
+            product.in_use += u64::from(seats.in_use);
+            product.sessions += u64::from(seats.sessions);
+            product.ghosts += u64::from(seats.ghosts);
+            product.ending += u64::from(expires_by(ledger, license, ledger.at().after(ENDING_WITHIN)));
+        }
+    }
+    last
+}
+
+impl Collector for Facts {
+    fn encode(&self, mut encoder: DescriptorEncoder) -> fmt::Result {
+        encode_build(&mut encoder)?;
+        self.encode_raft(&mut encoder)?;
+        self.encode_storage(&mut encoder)?;
+        self.encode_backups(&mut encoder)?;
+        self.encode_seats(&mut encoder)
+    }
+}
+
+impl Facts {
+    /// Without a backup its time is 0, so that an alert on the age fires too.
+    fn encode_backups(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
+        let report = self.backups.as_ref();
+        let good = report.and_then(|report| report.last_good.as_ref());
+        let (at, bytes) = good.map(|good| (good.at, good.bytes)).unwrap_or_default();
+        let failures = report.map_or(0, |report| report.failures);
+        gauge(
+            encoder,
+            "backup_configured",
+            "Whether this node has backup settings",
+            i64::from(report.is_some()),
+        )?;
+        time(
+            encoder,
+            "backup_last_good_timestamp",
+            "Time of the newest good backup in this node's destination",
+            at,
+        )?;
+        let size = encoder.encode_descriptor(
+            "backup_last_good_size",
+            "Size of that backup",
+            Some(&Unit::Bytes),
+            MetricType::Gauge,
+        )?;
+        ConstGauge::new(whole(bytes)).encode(size)?;
+        // The failure of a former leader no longer counts when another node has made a backup.
+        let has_failed = |report: &Report| report.failure.as_ref().is_some_and(|(failed_at, _)| *failed_at >= at);
+        let is_failing = report.is_some_and(|report| has_failed(report) || report.no_access.is_some());
+        let help = "Whether the last backup or its check failed, or the destination cannot be used";
+        gauge(encoder, "backup_failing", help, is_failing.into())?;
+        if let Some(report) = report {
+            let interval = whole(report.interval.secs_ceil());
+            gauge(encoder, "backup_interval_seconds", "Time between two backups", interval)?;
+        }
+        counter(encoder, "backup_failures", "Failed attempts to make a backup", failures)
+    }
+
+    fn encode_raft(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
+        let status = &self.status;
+        let voters = status.member_list.voters();
+        gauge(
+            encoder,
+            "raft_has_leader",
+            "Whether this node knows a leader",
+            i64::from(status.leader.is_some()),
+        )?;
+        gauge(
+            encoder,
+            "raft_is_leader",
+            "Whether this node is the leader",
+            i64::from(status.leader == Some(status.node)),
+        )?;
+        gauge(
+            encoder,
+            "raft_term",
+            "The current term of this node",
+            whole(status.term),
+        )?;
+        gauge(encoder, "raft_voters", "Voting nodes", count(voters))?;
+        gauge(
+            encoder,
+            "raft_members",
+            "Members of the cluster, including learners",
+            count(status.member_list.members.len()),
+        )?;
+        if let Some(tolerance) = status.tolerance() {
+            gauge(
+                encoder,
+                "raft_tolerance",
+                "Nodes that can fail before the cluster stops; only the leader reports it",
+                count(tolerance),
+            )?;
+        }
+        gauge(
+            encoder,
+            "raft_last_log_index",
+            "The last log entry of this node",
+            whole(status.last_log),
+        )?;
+        gauge(
+            encoder,
+            "raft_applied_index",
+            "The last entry that this node has applied",
+            whole(status.applied),
+        )?;
+        gauge(
+            encoder,
+            "raft_snapshot_index",
+            "The last entry in the snapshot",
+            whole(status.snapshot),
+        )?;
+        gauge(
+            encoder,
+            "raft_proposals_waiting",
+            "Commands waiting on this node",
+            count(status.proposals_waiting),
+        )?;
+        gauge(
+            encoder,
+            "raft_heartbeats_waiting",
+            "Heartbeats waiting on this node",
+            count(status.heartbeats_waiting),
+        )?;
+        time(
+            encoder,
+            "cluster_time",
+            "The cluster clock, in seconds since 1970",
+            status.at,
+        )?;
+        if let Some(at) = status.system_time {
+            let help = "The time that a majority of the voters' system clocks have reached, reported by the leader";
+            time(encoder, "system_time", help, at)?;
+        }
+        let help = "A peer's wall clock minus this node's, at the last message";
+        let mut family = encoder.encode_descriptor("clock_offset", help, Some(&Unit::Seconds), MetricType::Gauge)?;
+        for member in &status.member_list.members {
+            let is_fresh = member.heard_ms_ago.is_some_and(|ms| ms <= OFFSET_VALID_MS);
+            let Some(offset_ms) = member.clock_offset_ms.filter(|_| is_fresh) else {
+                continue;
+            };
+            #[allow(
+                clippy::cast_precision_loss,
+                reason = "real clock offsets are far below 53 bits of milliseconds"
+            )]
+            let seconds = offset_ms as f64 / 1_000.0;
+            let labels = [("node", member.node.to_string())];
+            ConstGauge::new(seconds).encode(family.encode_family(&labels)?)?;
+        }
+        Ok(())
+    }
+
+    fn encode_storage(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
+        let log = &self.status.log;
+        let help = "Duration of the log's fsyncs";
+        let mut histogram = encoder.encode_descriptor(
+            "storage_fsync_duration",
+            help,
+            Some(&Unit::Seconds),
+            MetricType::Histogram,
+        )?;
+        let bounds = FSYNC_BOUNDS
+            .iter()
+            .map(std::time::Duration::as_secs_f64)
+            .chain([f64::INFINITY]);
+        let buckets: Vec<(f64, u64)> = bounds.zip(log.fsync_buckets).collect();
+        // The count must be equal to the last bucket, also if an fsync ended while the counters were read.
+        let count = log.fsync_buckets.iter().sum();
+        histogram.encode_histogram::<NoLabelSet>(log.fsync_total.as_secs_f64(), count, &buckets, None)?;
+        counter(
+            encoder,
+            "storage_log_writes",
+            "Transactions written to the log",
+            log.writes,
+        )?;
+        counter(
+            encoder,
+            "storage_log_entries",
+            "Entries written to the log",
+            log.entries,
+        )?;
+        let help = "The size of the log's file";
+        let mut size = encoder.encode_descriptor("storage_log_size", help, Some(&Unit::Bytes), MetricType::Gauge)?;
+        size.encode_gauge(&whole(log.file_bytes))?;
+        counter(encoder, "audit_records", "Records in the audit log", self.audit)
+    }
+
+    fn encode_seats(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
+        type Figure = fn(&ProductSeats) -> u64;
+        let figures: [(&str, &str, Figure); 5] = [
+            ("seats_limit", "Seat limit, by product", |seats| seats.limit),
+            ("seats_in_use", "Seats in use, by product", |seats| seats.in_use),
+            ("sessions_live", "Live sessions, by product", |seats| seats.sessions),
+            (
+                "ghosts",
+                "Holders in offline grace without a session, by product",
+                |seats| seats.ghosts,
+            ),
+            (
+                "licenses_ending",
+                "Licenses that expire within 30 days, by product",
+                |seats| seats.ending,
+            ),
+        ];
+        for (name, help, figure) in figures {
+            let mut family = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
+            for product in &self.seats {
+                let labels = [("product", &*product.code)];
+                family.encode_family(&labels)?.encode_gauge(&whole(figure(product)))?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn encode_build(encoder: &mut DescriptorEncoder) -> fmt::Result {
+    let mut info = encoder.encode_descriptor("build", "The running version", None, MetricType::Info)?;
+    info.encode_info(&[("version", env!("CARGO_PKG_VERSION"))])
+}

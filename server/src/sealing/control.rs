@@ -1,0 +1,121 @@
+//! Commands to the server on the same machine, through a Unix socket in its data directory.
+//!
+//! The API cannot do this: a sealed node cannot check tokens, and a passphrase should not cross a network. Only root and
+//! the server's user may connect. A connection carries one JSON request and one answer.
+
+use std::fs::{self, File, Permissions};
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow, ensure};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{UnixListener, UnixStream};
+use tokio::time::{sleep, timeout};
+use zeroize::Zeroizing;
+
+use super::keeper::Keeper;
+use crate::bootstrap::admin_token;
+
+const SOCKET: &str = "seal.sock";
+const REQUEST_BYTES_MAX: u64 = 8 << 10;
+
+/// Long enough for several slow calls to a KMS.
+const WITHIN: Duration = Duration::from_secs(90);
+
+/// A command. The answer is a [`SealStatus`](super::SealStatus), except for the token.
+#[derive(Serialize, Deserialize)]
+pub enum Request {
+    /// Changes nothing.
+    Status,
+    /// Unseals with this passphrase.
+    Unseal(String),
+    /// Seals the file with this new passphrase.
+    SetPassphrase(String),
+    /// Seals the file with a new data key.
+    Rotate,
+    /// Asks for the first admin token. It can admit nodes, which get all keys, so it is not stored next to sealed keys.
+    AdminToken,
+}
+
+/// The socket's path. It must have at most 107 bytes, however long that of the directory is.
+fn address(directory: &File) -> String {
+    format!("/proc/self/fd/{}/{SOCKET}", directory.as_raw_fd())
+}
+
+/// Answers commands until the process ends, if the node uses sealing. The caller must have locked the data directory.
+pub fn listen(keeper: Arc<Keeper>) -> Result<()> {
+    let path = keeper.data.join(SOCKET);
+    // If that of an earlier process cannot be removed, binding reports it.
+    let _ = fs::remove_file(&path);
+    if !keeper.is_used() {
+        return Ok(());
+    }
+    let directory = File::open(&keeper.data)?;
+    let listener =
+        UnixListener::bind(address(&directory)).with_context(|| format!("{} cannot be created", path.display()))?;
+    fs::set_permissions(&path, Permissions::from_mode(0o600))?;
+    tokio::spawn(async move {
+        loop {
+            match listener.accept().await {
+                Ok((stream, _)) => drop(tokio::spawn(answer(Arc::clone(&keeper), stream))),
+                Err(_) => sleep(Duration::from_secs(1)).await,
+            }
+        }
+    });
+    Ok(())
+}
+
+async fn answer(keeper: Arc<Keeper>, mut stream: UnixStream) {
+    let result = execute(&keeper, &mut stream)
+        .await
+        .map_err(|error| format!("{error:#}"));
+    if let Err(why) = &result {
+        tracing::warn!(why, "refused a command on {SOCKET}");
+    }
+    // The command may have been interrupted.
+    let _ = stream.write_all(json!(result).to_string().as_bytes()).await;
+}
+
+async fn execute(keeper: &Keeper, stream: &mut UnixStream) -> Result<Value> {
+    let allowed = [0, rustix::process::geteuid().as_raw()];
+    ensure!(
+        allowed.contains(&stream.peer_cred()?.uid()),
+        "run the command with sudo"
+    );
+    let mut request = Zeroizing::new(Vec::new());
+    timeout(WITHIN, stream.take(REQUEST_BYTES_MAX).read_to_end(&mut request)).await??;
+    // The parser's message could quote a passphrase.
+    match serde_json::from_slice(&request)
+        .ok()
+        .context("the request is unknown or too long")?
+    {
+        Request::Status => {}
+        Request::Unseal(passphrase) => keeper.unseal(passphrase.into()).await?,
+        Request::SetPassphrase(passphrase) => keeper.set_passphrase(passphrase.into()).await?,
+        Request::Rotate => keeper.rotate().await?,
+        Request::AdminToken => return Ok(json!(*admin_token(&keeper.running()?.0))),
+    }
+    Ok(json!(keeper.status()))
+}
+
+/// Sends a command to the server of a data directory, and blocks until it answers. `None` if no server listens.
+pub fn ask<T: DeserializeOwned>(data: &Path, request: &Request) -> Result<Option<T>> {
+    use std::io::ErrorKind::{ConnectionRefused, NotFound};
+    let connected = File::open(data).and_then(|directory| std::os::unix::net::UnixStream::connect(address(&directory)));
+    let stream = match connected {
+        Err(error) if matches!(error.kind(), NotFound | ConnectionRefused) => return Ok(None),
+        other => other.with_context(|| format!("{} cannot be opened; run the command with sudo", data.display()))?,
+    };
+    stream.set_read_timeout(Some(WITHIN))?;
+    serde_json::to_writer(&stream, request)?;
+    stream.shutdown(std::net::Shutdown::Write)?;
+    let answer: Result<T, String> =
+        serde_json::from_reader(&stream).context("the server did not answer; see its log")?;
+    answer.map(Some).map_err(|why| anyhow!(why))
+}

@@ -1,0 +1,100 @@
+//! Builds a server's settings from its configuration.
+
+use std::num::NonZeroUsize;
+use std::time::Duration;
+
+use backup::Retention;
+use licensing::time::Span;
+use raft::Discovery;
+
+use super::{Addresses, ApiTransport, ServerConfig};
+use crate::api::ApiLimits;
+use crate::backups::BackupSettings;
+use crate::config::{Backup, Config, FinishMode, TlsMode};
+use crate::listener::{ServeLimits, descriptors};
+
+impl ServerConfig {
+    /// Converts the configuration, without reading the files that it names.
+    pub fn of(config: &Config) -> Self {
+        let transport = match (config.api.tls, config.api.tls_cert.get(), config.api.tls_key.get()) {
+            (TlsMode::Off, ..) => ApiTransport::Plain,
+            (TlsMode::On, Some(certificate), Some(key)) => ApiTransport::Files {
+                certificate: certificate.as_path().to_owned(),
+                key: key.as_path().to_owned(),
+            },
+            (TlsMode::On, ..) => ApiTransport::ByCluster {
+                names: config.api_names(),
+            },
+        };
+        let address = config.announced_peer_address().as_ref().map(ToString::to_string);
+        let limits = &config.limits;
+        let count = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
+        Self {
+            peer_listen: config.peer.listen.to_string(),
+            api_listen: config.api.listen.to_string(),
+            ops_listen: Some(config.ops.listen.to_string()),
+            api_transport: transport,
+            advertise: Some(Addresses {
+                peer: address.clone(),
+                api: config.api.advertise.get().map(ToString::to_string),
+            }),
+            discovery: Discovery {
+                address,
+                peers: config.bootstrap.peers.all().iter().map(ToString::to_string).collect(),
+                secret: None,
+            },
+            tuning: config.tuning(),
+            api_limits: ApiLimits {
+                failed_lookups_burst: count(limits.failed_lookups_burst.get()),
+                failed_lookups_per_minute: count(limits.failed_lookups_per_minute.get()),
+                ..ApiLimits::default()
+            },
+            serve_limits: serve_limits(config),
+            proxies: config.api.trusted_proxies.get().cloned().unwrap_or_default(),
+            webhook_networks: config.webhooks.allowed_networks.get().cloned().unwrap_or_default(),
+            drain: Duration::from_secs(config.api.drain_seconds.get()),
+            backup: backup_settings(&config.backup),
+            finish_upgrade_after: (config.upgrade.finish == FinishMode::Automatic)
+                .then(|| Span::from_secs(config.upgrade.wait_seconds.get())),
+            stripe_url: Some(config.stripe.api_url.to_string()),
+            peer_tls: true,
+        }
+    }
+}
+
+fn size(count: u64) -> usize {
+    usize::try_from(count).unwrap_or(usize::MAX)
+}
+
+fn backup_settings(backup: &Backup) -> Option<BackupSettings> {
+    let days = size(backup.keep_days.get());
+    Some(BackupSettings {
+        destination: backup.destination.get()?.clone(),
+        recovery_key: *backup.recovery_key.get()?,
+        interval: Span::from_secs(backup.interval_seconds.get()),
+        retention: NonZeroUsize::new(size(backup.keep_last.get())).map(|last| Retention { last, days }),
+    })
+}
+
+/// The configured limits, reduced to what this process's file descriptors allow.
+fn serve_limits(config: &Config) -> ServeLimits {
+    let wanted = ServeLimits {
+        connections_max: size(config.limits.connections_max.get()),
+        connections_per_source_max: size(config.limits.connections_per_source_max.get()),
+        idle_max: Duration::from_secs(config.limits.idle_seconds.get()),
+        ..ServeLimits::default()
+    };
+    let descriptors = descriptors::raise();
+    let limits = wanted.within(descriptors);
+    if limits != wanted {
+        tracing::warn!(
+            "this process can open {descriptors} files and connections, too few for {} connections \
+             (limits.connections_max): the API accepts {}, {} of them from one address. Allow it more (`ulimit -n`, or \
+             LimitNOFILE= of the service), or set limits.connections_max lower",
+            wanted.connections_max,
+            limits.connections_max,
+            limits.connections_per_source_max,
+        );
+    }
+    limits
+}

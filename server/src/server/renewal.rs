@@ -1,0 +1,208 @@
+//! Takes new certificates into use while the server runs. If one cannot be used, the old one stays.
+
+use std::convert::Infallible;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+use raft::Cluster;
+use raft::seams::{Clock, SystemClock};
+use tokio::signal::unix::Signal;
+use tokio::time::timeout;
+use trust::{IssuerClaims, IssuerLimits, UnixSeconds, verify_chain_undated};
+
+use crate::api::cluster::about;
+use crate::keys::{KeyFile, Keys, Secrets, read_chain};
+use crate::signer::{Signer, is_of_site};
+use crate::sites::expiry;
+use crate::tls::ApiTls;
+
+/// How often to look for new certificates, and how often while the cluster has none.
+const LOOK_EVERY: Duration = Duration::from_secs(5);
+const LOOK_FOR_FIRST_EVERY: Duration = Duration::from_millis(500);
+
+/// The certificates of a server, and where new ones come from.
+pub struct Renewal {
+    pub(super) cluster: Cluster,
+    pub(super) signer: Arc<Signer>,
+    pub(super) secrets: Secrets,
+    pub(super) api_tls: Option<Arc<ApiTls>>,
+    pub(super) data: Option<PathBuf>,
+    pub(super) file: Option<PathBuf>,
+}
+
+/// Where a certificate was found.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    File,
+    Peer,
+}
+
+impl Origin {
+    /// A certificate replaces an earlier one. That of a peer must also last longer or newly allow sites, and have
+    /// the same other limits, so that a mistake on one node does not spread.
+    fn replaces(self, old: &IssuerClaims, new: &IssuerClaims) -> bool {
+        let expires_at = new.limits.expires_at;
+        let path = new.limits.path.max(old.limits.path);
+        let only_extends = expires_at >= old.limits.expires_at
+            && new.limits != old.limits
+            && new.limits
+                == IssuerLimits {
+                    path,
+                    expires_at,
+                    ..old.limits.clone()
+                };
+        (new.issued_at, expires_at, path) > (old.issued_at, old.limits.expires_at, old.limits.path)
+            && (self == Self::File || only_extends)
+    }
+}
+
+impl Renewal {
+    /// Looks regularly, and at once after a signal. An error is logged once.
+    pub async fn run(self, hang_up: &mut Signal) -> Infallible {
+        let (mut reported, mut warned) = (Vec::new(), None);
+        loop {
+            self.follow_grant(&mut warned);
+            let mut results = vec![self.reload_api()];
+            if let Some(data) = &self.data {
+                results.push(self.install_file(data).context("cannot use signing.certificate_file"));
+                results.push(
+                    self.copy_granted(data)
+                        .context("cannot store the certificates of the grant"),
+                );
+                results.push(self.reload_keys(data));
+                for chain in about::chains(&self.cluster)
+                    .await
+                    .into_iter()
+                    .filter(|chain| !is_of_site(chain))
+                {
+                    let installed = self.install_newer(data, chain, Origin::Peer);
+                    results.push(installed.context("cannot use the certificate of another node"));
+                }
+            }
+            let errors: Vec<String> = results
+                .into_iter()
+                .filter_map(|result| Some(format!("{:#}", result.err()?)))
+                .collect();
+            for error in errors.iter().filter(|error| !reported.contains(*error)) {
+                tracing::error!("{error}");
+            }
+            let pause = if self.signer.is_certified() {
+                LOOK_EVERY
+            } else {
+                LOOK_FOR_FIRST_EVERY
+            };
+            reported = errors;
+            let _ = timeout(pause, hang_up.recv()).await;
+        }
+    }
+
+    /// Also logs each warning about the end of the grant once.
+    fn follow_grant(&self, warned: &mut Option<String>) {
+        self.cluster
+            .ledger(|ledger| self.signer.follow_grant(ledger.site(), &self.secrets.roots));
+        let warning = self.cluster.ledger(expiry::warning);
+        if let Some(warning) = warning.as_ref().filter(|_| warning != *warned) {
+            tracing::warn!("{warning}");
+        }
+        *warned = warning;
+    }
+
+    /// Copies a site's certificates to the key file, for commands that cannot read the ledger. The server ignores the copy.
+    fn copy_granted(&self, data: &Path) -> Result<()> {
+        let chain = self.signer.chain();
+        if !is_of_site(&chain) || *KeyFile::load(data)?.chain == *chain {
+            return Ok(());
+        }
+        self.cluster.has_passed(self.signer.certified_from());
+        KeyFile::update(data, |file| {
+            file.chain = chain.to_vec();
+            Ok(())
+        })
+    }
+
+    fn reload_api(&self) -> Result<()> {
+        let Some(tls) = &self.api_tls else { return Ok(()) };
+        if tls
+            .reload()
+            .context("cannot reload the API's certificate; the old one stays in use")?
+        {
+            tracing::info!("reloaded the API's certificate");
+        }
+        Ok(())
+    }
+
+    fn reload_keys(&self, data: &Path) -> Result<()> {
+        let kept = "cannot reload the cluster's certificate; the old one stays in use";
+        let KeyFile { chain, roots, .. } = KeyFile::load(data).context(kept)?;
+        let secrets = Secrets {
+            chain,
+            roots,
+            ..self.secrets.clone()
+        };
+        if self.signer.renew(&secrets.chain, &secrets.roots).context(kept)? {
+            self.cluster.set_secrets(&secrets.to_bytes());
+            self.cluster.has_passed(self.signer.certified_from());
+            tracing::info!("tokens are now signed with the renewed certificate");
+        }
+        Ok(())
+    }
+
+    fn install_file(&self, data: &Path) -> Result<()> {
+        let Some(file) = self.file.as_ref().filter(|file| file.exists()) else {
+            return Ok(());
+        };
+        self.install_newer(data, read_chain(&pasted::read_file(file)?)?, Origin::File)
+    }
+
+    fn install_newer(&self, data: &Path, chain: Vec<String>, origin: Origin) -> Result<()> {
+        if chain.is_empty() || is_of_site(&self.signer.chain()) || *chain == *self.signer.chain() {
+            return Ok(());
+        }
+        let file = KeyFile::load(data)?;
+        let new = verify_chain_undated(&chain, &file.roots)?;
+        if verify_chain_undated(&file.chain, &file.roots).is_ok_and(|old| !origin.replaces(old.leaf(), new.leaf())) {
+            return Ok(());
+        }
+        Keys::install(data, chain, UnixSeconds::new(SystemClock.unix_ms() / 1_000))?;
+        self.reload_keys(data)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trust::{PathLength, Seconds, SigningKey};
+
+    use super::*;
+
+    fn certificate(issued: u64, expires: u64, grace_max: Option<u64>) -> IssuerClaims {
+        let key = SigningKey::from_seed([1; 32].into());
+        IssuerClaims {
+            issuer: key.kid(),
+            cluster: "clu_test".parse().expect("a valid id"),
+            key: key.public(),
+            issued_at: UnixSeconds::new(issued),
+            limits: IssuerLimits {
+                expires_at: UnixSeconds::new(expires),
+                path: PathLength::new(0),
+                products: None,
+                grace_max: grace_max.map(Seconds::new),
+            },
+        }
+    }
+
+    #[test]
+    fn only_a_plain_extension_spreads_to_other_nodes() {
+        let replaces =
+            |new| [Origin::File, Origin::Peer].map(|origin| origin.replaces(&certificate(10, 100, None), &new));
+        assert_eq!(replaces(certificate(20, 200, None)), [true, true]);
+        assert_eq!(replaces(certificate(20, 50, None)), [true, false]);
+        assert_eq!(replaces(certificate(20, 200, Some(1))), [true, false]);
+        assert_eq!(replaces(certificate(5, 200, None)), [false, false]);
+        let mut for_sites = certificate(10, 100, None);
+        for_sites.limits.path = PathLength::new(1);
+        assert!(!Origin::Peer.replaces(&for_sites, &certificate(20, 200, None)));
+        assert_eq!(replaces(for_sites), [true, true]);
+    }
+}

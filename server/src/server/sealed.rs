@@ -1,0 +1,168 @@
+//! A node without its private keys. It votes and replicates, refuses all calls, and avoids leading.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow};
+use licensing::id::NodeId;
+use raft::seams::Seams;
+use raft::{Cluster, Node};
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+use super::announce::Announcer;
+use super::{ApiTransport, Server, ServerConfig, listen, ops_limits, until_stopped};
+use crate::api::cluster::about;
+use crate::keys::{KeyFile, Keys};
+use crate::listener::{ServeLimits, Transport, serve};
+use crate::ops::{self, Metrics};
+use crate::sealing::Keeper;
+use crate::tls::ApiTls;
+
+/// If the seal key takes longer, the node starts without it.
+const OPENS_WITHIN: Duration = Duration::from_secs(3);
+
+/// How often a sealed leader looks for a successor.
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+
+/// How long open connections may delay the unsealed listeners.
+const DRAIN_WITHIN: Duration = Duration::from_millis(200);
+
+impl Server {
+    /// Starts a server when `keeper` has its keys. Until then the node runs sealed, and `while_sealed` is polled. If that
+    /// ends first, the node stops and the result is `None`.
+    pub async fn unseal(
+        config: ServerConfig,
+        file: &KeyFile,
+        keeper: &Arc<Keeper>,
+        seams: Seams,
+        while_sealed: impl Future<Output = ()>,
+    ) -> Result<Option<(Self, Keys)>> {
+        if let Ok(Some(keys)) = timeout(OPENS_WITHIN, keeper.try_open()).await {
+            return Ok(Some((Self::start(config, &keys, seams).await?, keys)));
+        }
+        let certified = file.certified()?.unwrap_or_default();
+        let mut node = Node::start(config.node(&file.identity, &[]), seams.clone()).await?;
+        let cluster = node.cluster().clone();
+        cluster.has_passed(certified.start);
+        let asked = Arc::clone(keeper);
+        about::publish_sealed(&cluster, certified.end, move || asked.why_sealed());
+        tracing::warn!("this node is sealed: it votes and replicates, but answers no calls");
+        let keys = tokio::select! {
+            keys = refuse_calls(&config, file, keeper, &seams, &cluster, while_sealed) => keys?,
+            why = node.failed() => return Err(anyhow!("the node cannot continue: {why}")),
+            (never, ()) = futures::future::join(pass_lead_on(&cluster), announce(&config, &cluster)) => match never {},
+        };
+        let Some(keys) = keys else {
+            node.shutdown().await;
+            return Ok(None);
+        };
+        cluster.unseal(keys.identity.authority.clone(), &keys.secrets.to_bytes());
+        tracing::info!("this node is unsealed");
+        Ok(Some((Self::assemble(config, &keys, seams, Some(node)).await?, keys)))
+    }
+}
+
+/// Serves both listeners until the keys are there or `stop` ends, and closes them.
+async fn refuse_calls(
+    config: &ServerConfig,
+    file: &KeyFile,
+    keeper: &Arc<Keeper>,
+    seams: &Seams,
+    cluster: &Cluster,
+    stop: impl Future<Output = ()>,
+) -> Result<Option<Keys>> {
+    let (close, closed) = watch::channel(false);
+    let limits = ServeLimits {
+        drain_within: DRAIN_WITHIN,
+        ..config.serve_limits
+    };
+    let listener = listen(seams, "the API", &config.api_listen).await?;
+    let routes = crate::api::http::sealed::router(&*seams.entropy, config.api_limits);
+    let transport = transport(&config.api_transport, file)?;
+    let api = serve(
+        listener,
+        transport,
+        routes,
+        limits,
+        Metrics::new(),
+        until_stopped(closed.clone()),
+    );
+    let probes = async {
+        let Some(address) = &config.ops_listen else {
+            return Ok(());
+        };
+        let listener = listen(seams, "the ops listener", address).await?;
+        let asked = Arc::clone(keeper);
+        let routes = ops::sealed::router(cluster.clone(), move || asked.why_sealed());
+        let served = serve(
+            listener,
+            Transport::Plain,
+            routes,
+            ops_limits(limits),
+            Metrics::new(),
+            until_stopped(closed),
+        );
+        served.await.context("the ops listener")
+    };
+    let keys = async {
+        let _close = close;
+        tokio::select! {
+            keys = keeper.open() => Ok(Some(keys)),
+            () = stop => Ok(None),
+        }
+    };
+    let ((), (), keys) = tokio::try_join!(async { api.await.context("the API") }, probes, keys)?;
+    Ok(keys)
+}
+
+fn transport(chosen: &ApiTransport, file: &KeyFile) -> Result<Transport> {
+    let tls = match chosen {
+        ApiTransport::Plain | ApiTransport::Simulated => return Ok(Transport::PlainOnLoopback),
+        ApiTransport::Files { certificate, key } => ApiTls::from_files(certificate, key)?,
+        ApiTransport::ByCluster { .. } => {
+            let envelope = file.envelope().context("keys.json was changed during the start")?;
+            ApiTls::stored(
+                &envelope.api_certificate.0,
+                &envelope.api_key.0,
+                &file.identity.authority,
+            )?
+        }
+    };
+    Ok(Transport::Tls(Arc::new(tls)))
+}
+
+async fn announce(config: &ServerConfig, cluster: &Cluster) {
+    if let Some(set) = config.advertise.clone() {
+        let announcer = Announcer {
+            cluster: cluster.clone(),
+            set,
+            certificate: None,
+        };
+        announcer.run().await;
+    }
+}
+
+/// The leader invites new nodes, makes backups and runs the workers, which all need the keys.
+async fn pass_lead_on(cluster: &Cluster) -> Infallible {
+    loop {
+        sleep(LOOK_EVERY).await;
+        if cluster.known_leader().leader != Some(cluster.me()) {
+            continue;
+        }
+        for node in about::unsealed(cluster).await {
+            if is_up_to_date(cluster, node) && cluster.transfer_lead(Some(node)).await.is_ok() {
+                tracing::info!(%node, "transferred the leadership to an unsealed node");
+                break;
+            }
+        }
+    }
+}
+
+/// A transfer to a node that is far behind would only interrupt the cluster.
+fn is_up_to_date(cluster: &Cluster, node: NodeId) -> bool {
+    const LAG_MAX: u64 = 100;
+    let mut members = cluster.status().member_list.members.into_iter();
+    members.any(|member| member.node == node && member.lag.is_some_and(|lag| lag <= LAG_MAX))
+}

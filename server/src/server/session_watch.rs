@@ -1,0 +1,50 @@
+//! Measures how long sessions keep their seats without a heartbeat.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use licensing::time::Span;
+use raft::Cluster;
+use tokio::time::{Instant, sleep};
+
+use crate::ops::Metrics;
+
+/// The number of sessions that are read while the ledger is locked once.
+const SESSIONS_PER_LOCK: usize = 1_000;
+
+/// A pause lasts this many times as long as the pass before it, within the two limits.
+const PAUSE_TIMES: u32 = 500;
+const PAUSE_MIN: Duration = Duration::from_secs(1);
+const PAUSE_MAX: Duration = Duration::from_secs(30);
+
+/// Reads all live sessions again and again while the server runs.
+pub(super) async fn run(cluster: Cluster, metrics: Arc<Metrics>) {
+    loop {
+        let begun = Instant::now();
+        let (silence, delay) = longest(&cluster).await;
+        metrics.service_levels().sample(silence, delay);
+        sleep((begun.elapsed() * PAUSE_TIMES).clamp(PAUSE_MIN, PAUSE_MAX)).await;
+    }
+}
+
+/// The longest times since a live session's last heartbeat, and since its deadline. Loans need no heartbeats.
+async fn longest(cluster: &Cluster) -> (Span, Span) {
+    let (mut silence, mut delay, mut after) = (Span::default(), Span::default(), None);
+    loop {
+        let mut count = 0;
+        cluster.ledger(|ledger| {
+            for session in ledger.sessions(after).take(SESSIONS_PER_LOCK) {
+                if ledger.loan(session.no).is_none() {
+                    silence = silence.max(ledger.at().since(session.beat_at));
+                }
+                delay = delay.max(ledger.session_time().since(session.deadline));
+                after = Some(session.no);
+                count += 1;
+            }
+        });
+        if count < SESSIONS_PER_LOCK {
+            return (silence, delay);
+        }
+        tokio::task::yield_now().await;
+    }
+}

@@ -1,0 +1,41 @@
+//! Finishes an upgrade when every node has run the new release for long enough.
+
+use std::time::Duration;
+
+use licensing::command::{Command, Proposal};
+use licensing::ledger::Ledger;
+use licensing::outcome::Outcome;
+use licensing::time::Span;
+use raft::{Cluster, SupportedVersion};
+use tokio::time::sleep;
+
+use crate::api::cluster::upgrade;
+
+/// How often the leader asks the nodes.
+const ASK_EVERY: Duration = Duration::from_secs(1);
+
+/// A delayed command must not finish the upgrade after a node has returned to the previous release.
+const DECISION_VALID: Span = Span::from_secs(5);
+
+/// Runs until the cluster uses the newest version that this node supports. `wait` is this node's own waiting time.
+pub(super) async fn run(cluster: Cluster, wait: Span) {
+    let version = SupportedVersion::OURS.get();
+    sleep(Duration::from_millis(wait.ms())).await;
+    while cluster.ledger(Ledger::cluster_version) < version {
+        let not_after = Some(cluster.ledger(Ledger::at).after(DECISION_VALID));
+        let leads = cluster.known_leader().leader == Some(cluster.me());
+        // A new leader may not have applied the admission of the last node yet.
+        if leads && cluster.barrier().await.is_ok() && upgrade::view(&cluster).await.is_due() {
+            let proposal = Proposal {
+                not_after,
+                ..Proposal::by_system(Command::RaiseClusterVersion { version })
+            };
+            match cluster.propose(proposal).await.map(|applied| applied.outcome) {
+                Ok(Outcome::Rejected(why)) => tracing::warn!(%why, "could not finish the upgrade"),
+                Err(why) => tracing::warn!(%why, "could not finish the upgrade"),
+                Ok(_) => tracing::info!(version, "finished the upgrade; earlier releases now refuse the data"),
+            }
+        }
+        sleep(ASK_EVERY).await;
+    }
+}

@@ -1,0 +1,16 @@
+//! Sign-up with a password, confirmed addresses, and forgotten passwords.
+//!
+//! Customers' admins can invite any address and receive its link, so an account does not prove that its address is real.
+//! Only an identity provider or a link that was sent by mail alone proves that.
+//!
+//! Reading order: `confirmed`, `registered`, `link` (what a request sends), `account` (the steps after it), `reset`,
+//! `prune`.
+
+pub(crate) mod account;
+pub(crate) mod confirmed;
+pub(crate) mod link;
+pub(crate) mod prune;
+pub(crate) mod registered;
+pub(crate) mod reset;
+
+pub use confirmed::{confirmed_email, mailbox};

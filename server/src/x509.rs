@@ -1,0 +1,46 @@
+//! The end and the names of a TLS certificate, as a client would read them.
+
+use std::time::Duration;
+
+use licensing::time::At;
+use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
+use rustls::server::ParsedCertificate;
+use rustls::{CertificateError, Error, RootCertStore};
+use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
+
+/// When the certificate expires; `None` if it cannot be read.
+pub fn expiry(certificate: &CertificateDer<'_>) -> Option<At> {
+    // rustls shows the date only in the error for an expired certificate. This saves a second X.509 parser.
+    let parsed = ParsedCertificate::try_from(certificate).ok()?;
+    let end_of_time = UnixTime::since_unix_epoch(Duration::MAX);
+    match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], end_of_time, &[]) {
+        Err(Error::InvalidCertificate(CertificateError::ExpiredContext { not_after, .. })) => {
+            Some(At::from_ms(not_after.as_secs() * 1_000))
+        }
+        _ => None,
+    }
+}
+
+/// Whether the certificate is for this host name or IP address.
+pub fn is_for(certificate: &CertificateDer<'_>, host: &str) -> bool {
+    match (ParsedCertificate::try_from(certificate), ServerName::try_from(host)) {
+        (Ok(parsed), Ok(name)) => verify_server_name(&parsed, &name).is_ok(),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_end_and_the_names_are_read() {
+        let mut params = rcgen::CertificateParams::new(["*.example.com".to_owned()]).unwrap();
+        params.not_after = rcgen::date_time_ymd(2030, 1, 1);
+        let certificate = params.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap();
+        assert_eq!(expiry(certificate.der()), Some(At::from_ms(1_893_456_000_000)));
+        assert!(is_for(certificate.der(), "a.example.com"));
+        assert!(!is_for(certificate.der(), "example.com"));
+        assert_eq!(expiry(&CertificateDer::from(vec![1, 2, 3])), None);
+    }
+}

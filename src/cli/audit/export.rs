@@ -1,0 +1,85 @@
+//! `usher audit checkpoint` and `usher audit export`.
+
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::PathBuf;
+
+use anyhow::Context;
+use clap::Args;
+use serde::Deserialize;
+use serde_json::json;
+use usher::audit_export::Checkpoint;
+use usher::private_files;
+
+use crate::cli::failure::Failure;
+use crate::cli::output::{Output, remark};
+use crate::cli::{Answered, parse, progress};
+use crate::client::{Call, Client};
+
+#[derive(Debug, Args)]
+pub(super) struct Export {
+    /// The file to write; it must not exist
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    out: PathBuf,
+}
+
+/// What to write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Content {
+    Checkpoint,
+    Records,
+}
+
+#[derive(Deserialize)]
+struct Page {
+    lines: String,
+    next: Option<u64>,
+}
+
+impl Export {
+    pub(super) async fn run(self, client: &Client, content: Content, output: Output) -> Answered {
+        private_files::create(&self.out, b"").with_context(|| self.cannot_write())?;
+        let size = self
+            .write(client, content)
+            .await
+            .inspect_err(|_| drop(fs::remove_file(&self.out)))?;
+        let file = self.out.display().to_string();
+        Ok(
+            output.answer(&json!({"file": file, "records": size}), |_| match content {
+                Content::Checkpoint => {
+                    format!("Wrote a checkpoint of {size} records to {file}. Keep it outside the cluster.\n")
+                }
+                Content::Records => format!("Wrote {size} records to {file}. Check them with `usher audit verify`.\n"),
+            })?,
+        )
+    }
+
+    /// Returns the number of records.
+    async fn write(&self, client: &Client, content: Content) -> Result<u64, Failure> {
+        let mut file = File::options()
+            .append(true)
+            .open(&self.out)
+            .with_context(|| self.cannot_write())?;
+        let mut append = |text: &str| file.write_all(text.as_bytes()).with_context(|| self.cannot_write());
+        let checkpoint = client.call(Call::post("/audit/checkpoints", &json!({}))).await?;
+        let checkpoint: Checkpoint = serde_json::from_value(checkpoint)?;
+        append(&checkpoint.line())?;
+        let mut progress = progress::lines(remark);
+        let mut next = (content == Content::Records).then_some(0);
+        while let Some(start) = next {
+            progress("exporting", start * 100 / checkpoint.size.max(1));
+            let call = Call::get("/audit/export")
+                .with("start", Some(start))
+                .with("size", Some(checkpoint.size));
+            let page: Page = serde_json::from_value(client.call(call).await?)?;
+            append(&page.lines)?;
+            next = page.next;
+        }
+        file.sync_all().with_context(|| self.cannot_write())?;
+        Ok(checkpoint.size)
+    }
+
+    fn cannot_write(&self) -> String {
+        format!("--out: {} cannot be written", self.out.display())
+    }
+}

@@ -1,0 +1,80 @@
+//! `usher backup create`: requests a backup and waits for it.
+
+use std::time::Duration;
+
+use anyhow::anyhow;
+use clap::Args;
+use serde_json::{Value, json};
+use tokio::time::{Instant, sleep};
+
+use super::files;
+use crate::cli::connection::Connection;
+use crate::cli::output::{Output, remark};
+use crate::cli::progress;
+use crate::cli::resource::{cell, text};
+use crate::cli::{Answered, Failure};
+use crate::client::{Call, Client};
+
+const PATH: &str = "/cluster/backups";
+const ASK_EVERY: Duration = Duration::from_millis(250);
+
+/// How long the node may be silent before the command stops waiting.
+const SILENT_MAX: Duration = Duration::from_secs(30);
+
+/// Make a backup now
+///
+/// The node that answers writes it to its backup.destination and reads it back. It continues if you interrupt this command.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  usher backup create")]
+pub(super) struct Create {
+    #[command(flatten)]
+    connection: Connection,
+}
+
+impl Create {
+    pub(super) async fn run(self, output: Output) -> Answered {
+        let client = self.connection.client()?;
+        let accepted = client.call(Call::post(PATH, &json!({}))).await?;
+        let node = until_done(&client, &accepted).await?;
+        if let Some(why) = node["failure"].as_str() {
+            return Err(anyhow!("node {} could not make the backup: {why}", node["id"]).into());
+        }
+        let mut backup = node["last_good"].clone();
+        backup["node"] = node["id"].clone();
+        Ok(output.answer(&backup, |page| {
+            page.details(&[
+                ("backup", cell(&backup, "/location")),
+                ("time", cell(&backup, "/at")),
+                ("size", files::size(&backup)),
+                ("node", cell(&node, "/name")),
+            ])
+        })?)
+    }
+}
+
+/// The state of the node after it has handled the request.
+async fn until_done(client: &Client, accepted: &Value) -> Result<Value, Failure> {
+    let (id, request) = (&accepted["node"], accepted["request"].as_u64());
+    let (mut progress, mut heard) = (progress::lines(remark), Instant::now());
+    while heard.elapsed() < SILENT_MAX {
+        sleep(ASK_EVERY).await;
+        let backups = client.call(Call::get(PATH)).await?;
+        let mut nodes = backups["nodes"].as_array().into_iter().flatten();
+        let Some(node) = nodes.find(|node| node["id"] == *id && node["answers"] == true) else {
+            continue;
+        };
+        heard = Instant::now();
+        if node["requests_done"].as_u64() >= request {
+            return Ok(node.clone());
+        }
+        if node["requests"].as_u64() < request {
+            break;
+        }
+        if let Some(percent) = node["running"]["percent"].as_u64() {
+            progress(&text(node, "/running/step").replace('_', " "), percent);
+        }
+    }
+    Err(anyhow!("node {id} stopped or restarted during the backup; run the command again").into())
+}

@@ -1,0 +1,198 @@
+//! `usher backup restore`, and the settings that do the same when a server starts.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, anyhow};
+use backup::Manifest;
+use clap::Args;
+use jiff::Timestamp;
+use serde_json::json;
+use usher::backups::load;
+use usher::backups::restore::{Purpose, Restored, confirm_time, restore};
+use usher::config::Config;
+use usher::founding::Founding;
+use usher::keys::Keys;
+use usher::sealing::SealKey;
+
+use super::files::{self, Choice};
+use crate::cli::init::{announced, write_ca_file};
+use crate::cli::node::Settings;
+use crate::cli::output::{Output, remark};
+use crate::cli::progress;
+use crate::cli::resource::cell;
+use crate::cli::{Answered, Failure, parse, seal};
+
+/// Make the first node of a cluster from a backup, instead of `usher init`
+///
+/// The node replaces the lost cluster: it has the same id, keys, tokens and logins. Start it with `usher server`, and add the
+/// other nodes with `usher join`. Without --now or --copy, the command only shows what a restore would mean.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  usher backup restore s3://example/usher --key-file recovery.key --now 2027-03-01T14:30Z
+  usher backup restore s3://example/usher --key-file recovery.key --copy --data ./copy")]
+pub(super) struct Restore {
+    #[command(flatten)]
+    choice: Choice,
+
+    /// The file that `usher backup key` wrote
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    key_file: PathBuf,
+
+    /// The current time from a reliable source, to confirm this machine's clock; the cluster starts at that clock
+    #[arg(long, value_name = "TIME", value_parser = parse::now_or_today)]
+    now: Option<Timestamp>,
+
+    /// Make another cluster with the same data, with a new id and signing key; only a copy may run beside the original
+    #[arg(long)]
+    copy: bool,
+
+    /// The root key that certifies the copy [default: a new one, so that your applications reject the copy's tokens]
+    #[arg(long, value_name = "FILE", value_parser = parse::path(), requires = "copy")]
+    root_key: Option<PathBuf>,
+
+    #[command(flatten)]
+    settings: Settings,
+}
+
+impl Restore {
+    pub(super) async fn run(self, output: Output) -> Answered {
+        let config = self.settings.resolve()?.config;
+        let (data, node) = (config.data_dir(), first_node(&config, self.root_key)?);
+        self.now.map(confirm_time).transpose().context("--now")?;
+        let location = files::or_destination(self.choice.location, &self.settings)?;
+        let mut reader = load::open(&location, &self.key_file).await?;
+        let purpose = if self.copy { Purpose::Copy } else { Purpose::Replacement };
+        if purpose == Purpose::Replacement {
+            remark(&consequences(reader.file().manifest()));
+            let unconfirmed = "--now: nothing was restored. To continue, confirm the current time, in the form --now 2027-03-01T14:30Z";
+            self.now.ok_or_else(|| Failure::Usage(unconfirmed.to_owned()))?;
+        }
+        let seal = seal::first_key(&config).await?;
+        let restored = restore(
+            &mut reader,
+            &data,
+            &node,
+            purpose,
+            seal.as_ref(),
+            &mut progress::lines(remark),
+        )
+        .await?;
+        let identity = &restored.keys.identity;
+        let answer = json!({
+            "backup": files::to_json(reader.file()),
+            "cluster": identity.cluster.to_string(),
+            "node": identity.node.get(),
+            "epoch": restored.epoch.number,
+            "root_file": restored.root.public,
+            "root_key_file": restored.root.private,
+            "ca_file": write_ca_file(&data, identity)?,
+            "data_dir": data,
+        });
+        let next = match purpose {
+            Purpose::Copy => {
+                "The license keys, API tokens and passwords of the original work in the copy. Give it a separate\n\
+ configuration, with other ports and without the original's [backup] and [bootstrap] settings."
+                    .to_owned()
+            }
+            Purpose::Replacement => next_steps(&restored),
+        };
+        Ok(output.answer(&answer, |page| {
+            let details = page.details(&[
+                ("backup", cell(&answer, "/backup/location")),
+                ("cluster", cell(&answer, "/cluster")),
+                ("epoch", cell(&answer, "/epoch")),
+                ("root file", cell(&answer, "/root_file")),
+                ("root key", cell(&answer, "/root_key_file")),
+                ("CA file", cell(&answer, "/ca_file")),
+            ]);
+            format!(
+                "{details}\nStart the node:\n\n  {}\n\n{next}\n",
+                self.settings.server_command()
+            )
+        })?)
+    }
+}
+
+/// Restores the backup of `restore.from`, if this is the node that the settings name and it has no data yet.
+pub(in crate::cli) async fn by_settings(config: &Config) -> Answered {
+    let (settings, data) = (&config.restore, config.data_dir());
+    let Some(from) = settings.from.get() else { return Ok(()) };
+    if Keys::path(&data).exists() {
+        tracing::warn!(
+            "restore.from is ignored, because this node has data. Remove the setting and the private recovery key"
+        );
+        return Ok(());
+    }
+    let name = settings
+        .node
+        .get()
+        .context("restore.node is not set; name the one node that restores")?;
+    if name.as_str() != config.node_name() {
+        tracing::warn!(
+            "restore.from is ignored, because restore.node is {name} and this is {}",
+            config.node_name()
+        );
+        return Ok(());
+    }
+    let key_file = settings
+        .key_file
+        .get()
+        .context("restore.key_file is not set; name the file that `usher backup key` wrote")?;
+    let now = settings
+        .now
+        .get()
+        .context("restore.now is not set; confirm the current time")?;
+    confirm_time(*now).context("restore.now (remove restore.from if it is left from an earlier restore)")?;
+    let node = first_node(config, None)?;
+    if config.seal.key.get() == Some(&SealKey::Passphrase) {
+        return Err(anyhow!("restore.from cannot be used with a passphrase; run `usher backup restore`").into());
+    }
+    let seal = seal::first_key(config).await?;
+    let mut reader = load::open(from, key_file.as_path()).await?;
+    tracing::warn!(backup = %reader.file().location(), "{}", consequences(reader.file().manifest()));
+    let mut progress = progress::lines(|line| tracing::info!("restoring: {line}"));
+    let restored = restore(
+        &mut reader,
+        &data,
+        &node,
+        Purpose::Replacement,
+        seal.as_ref(),
+        &mut progress,
+    )
+    .await?;
+    write_ca_file(&data, &restored.keys.identity)?;
+    tracing::warn!("The backup was restored. {}", next_steps(&restored));
+    Ok(())
+}
+
+fn first_node(config: &Config, root_key: Option<PathBuf>) -> Result<Founding, Failure> {
+    let (peer, api) = announced(config)?;
+    Ok(Founding {
+        name: config.node_name(),
+        peer_address: peer.to_string(),
+        api_url: api.to_string(),
+        root_key,
+    })
+}
+
+fn consequences(Manifest { cluster, at, .. }: &Manifest) -> String {
+    format!(
+        "A restore returns {cluster} to its state of {at:.0}.\n  \
+         Licenses, keys, tokens and logins that were revoked since then work again. Revoke them again.\n  \
+         Everything that was created or changed since then is lost.\n  \
+         Applications keep seats that they acquired since then, so for a while more may run than there are seats.\n"
+    )
+}
+
+fn next_steps(restored: &Restored) -> String {
+    let nodes = restored.former_nodes.iter();
+    let nodes: Vec<_> = nodes
+        .map(|node| format!("  {} ({})", node.name, node.api_url))
+        .collect();
+    format!(
+        "Add the other nodes with `usher join`; with [bootstrap] settings, empty nodes join automatically.\nDelete the old data of the former nodes; if they start with it and cannot\n\
+         reach the new ones, they grant seats too:\n\n{}",
+        nodes.join("\n")
+    )
+}

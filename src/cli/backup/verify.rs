@@ -1,0 +1,79 @@
+//! `usher backup verify`: proves that a backup can be restored.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use anyhow::anyhow;
+use clap::Args;
+use raft::seams::{Entropy, SystemEntropy};
+use serde_json::json;
+use storage::Directory;
+use tokio::signal::unix::{SignalKind, signal};
+use usher::backups::load;
+
+use super::files::{self, Choice};
+use crate::cli::node::Settings;
+use crate::cli::output::{Cell, Output, Style, remark};
+use crate::cli::progress;
+use crate::cli::resource::cell;
+use crate::cli::{Answered, parse};
+
+/// Check that a backup can be restored
+///
+/// Decrypts it, loads it into a temporary ledger, compares the ledger's digest and the audit tree, and checks the ledger's
+/// invariants. This needs about as much memory and disk space as a node.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  usher backup verify /mnt/backups/usher --key-file recovery.key")]
+pub(super) struct Verify {
+    #[command(flatten)]
+    choice: Choice,
+
+    /// The file that `usher backup key` wrote
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    key_file: PathBuf,
+
+    /// Where to put the temporary ledger [default: $TMPDIR, or /tmp]
+    #[arg(long, value_name = "DIR", value_parser = parse::path())]
+    scratch: Option<PathBuf>,
+}
+
+/// A directory with decrypted data, which is deleted however the command ends.
+struct Scratch(PathBuf);
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        if let Err(error) = std::fs::remove_dir_all(&self.0) {
+            remark(&format!("warning: {} was not deleted: {error}", self.0.display()));
+        }
+    }
+}
+
+impl Verify {
+    pub(super) async fn run(self, output: Output) -> Answered {
+        let location = files::or_destination(self.choice.location, &Settings::default())?;
+        let mut reader = load::open(&location, &self.key_file).await?;
+        let (mut interrupt, mut terminate) = (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?);
+        let name = format!("usher-verify-{:016x}", SystemEntropy.next_u64());
+        let disk = Directory::open(&self.scratch.unwrap_or_else(std::env::temp_dir).join(name))?;
+        let _scratch = Scratch(disk.path().to_owned());
+        let mut progress = progress::lines(remark);
+        let (_, imported) = tokio::select! {
+            loaded = Box::pin(load::load(&mut reader, Arc::new(disk), &mut progress)) => loaded,
+            _ = interrupt.recv() => Err(anyhow!("interrupted")),
+            _ = terminate.recv() => Err(anyhow!("terminated")),
+        }?;
+        let mut backup = files::to_json(reader.file());
+        backup["audit_missing"] = json!(imported.audit_missing);
+        backup["licenses"] = json!(imported.ledger.licenses(None).count());
+        backup["sessions"] = json!(imported.ledger.session_count());
+        let mut lines = files::details(&backup);
+        lines.extend([
+            ("licenses", cell(&backup, "/licenses")),
+            ("live sessions", cell(&backup, "/sessions")),
+            ("result", Cell::new("it can be restored").styled(Style::Good)),
+        ]);
+        Ok(output.answer(&backup, |page| page.details(&lines))?)
+    }
+}

@@ -1,0 +1,297 @@
+//! `usher billing`: the connection to Stripe, subscriptions and sales figures.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::anyhow;
+use clap::{Args, Subcommand};
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use super::connection::Connection;
+use super::offer::joined;
+use super::output::{Cell, Output};
+use super::resource::{Column, Kind, Paging, cell, minute, number, require_change, set, text};
+use super::secret::{Secret, as_given};
+use super::{Answered, Failure, parse};
+use crate::client::{Call, Client};
+
+/// Sell licenses with Stripe: settings, prices, subscriptions and figures
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  usher billing set --api-key-file stripe.key --webhook-secret-file webhook.secret
+  usher billing test
+  usher billing subscriptions --state payment_failed
+
+`usher plan offer` puts a plan on sale.")]
+pub(super) struct Noun {
+    #[command(subcommand)]
+    verb: Verb,
+
+    #[command(flatten)]
+    connection: Connection,
+}
+
+#[derive(Debug, Subcommand)]
+enum Verb {
+    /// Show the settings and the state of the connection
+    #[command(after_help = "Example:\n  usher billing show")]
+    Show,
+    /// Change the settings; options that are not given stay unchanged
+    #[command(after_help = "Example:\n  usher billing set --api-key-file stripe.key --grace-days 20")]
+    Set(Changes),
+    /// Delete the key and the secrets; Stripe continues to charge, but licenses are no longer extended
+    #[command(after_help = "Example:\n  usher billing disconnect")]
+    Disconnect,
+    /// Test the connection; exits with 1 if a check fails
+    #[command(after_help = "Example:\n  usher billing test")]
+    Test,
+    /// List the prices at Stripe and their plans
+    #[command(after_help = "Example:\n  usher billing prices")]
+    Prices,
+    /// Start looking for missed events now
+    #[command(after_help = "Example:\n  usher billing sync --full")]
+    Sync {
+        /// Also compare all subscriptions
+        #[arg(long)]
+        full: bool,
+    },
+    /// List subscriptions
+    #[command(after_help = "Example:\n  usher billing subscriptions --state payment_failed")]
+    Subscriptions {
+        /// Only subscriptions in this state
+        #[arg(long)]
+        state: Option<String>,
+
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// Show what was sold and what is at risk
+    #[command(after_help = "Examples:\n  usher billing figures\n  usher billing figures --at 30d")]
+    Figures {
+        /// The figures at this time in the last 400 days: a date, a time, or an age such as 30d
+        #[arg(long, value_name = "TIME", value_parser = parse::past_end)]
+        at: Option<Timestamp>,
+    },
+}
+
+#[derive(Debug, Args)]
+struct Changes {
+    /// A file with a restricted or secret key of Stripe
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    api_key_file: Option<PathBuf>,
+
+    /// A file with the signing secret of a webhook endpoint; can be repeated. Replaces all secrets
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    webhook_secret_file: Vec<PathBuf>,
+
+    /// The address at which buyers reach usher [default: the one in the links of mails]
+    #[arg(long, value_name = "URL")]
+    return_url: Option<String>,
+
+    /// How long a license works after the paid period, while a payment is expected [default: 15]
+    #[arg(long, value_name = "N")]
+    grace_days: Option<u32>,
+
+    /// What a full refund or a lost dispute does to the license [default: end]
+    #[arg(long, value_name = "ACTION", value_parser = ["end", "revoke"])]
+    on_refund: Option<String>,
+
+    /// What an open dispute does to the license [default: flag]
+    #[arg(long, value_name = "ACTION", value_parser = ["flag", "suspend"])]
+    on_dispute: Option<String>,
+
+    /// Whether Stripe Tax calculates taxes [default: false]
+    #[arg(long, value_name = "BOOL")]
+    automatic_tax: Option<bool>,
+
+    /// Whether buyers can enter promotion codes [default: false]
+    #[arg(long, value_name = "BOOL")]
+    promotion_codes: Option<bool>,
+}
+
+fn secret_in(flag: &str, file: &Path) -> Result<Value, Failure> {
+    let secret = Secret {
+        flag,
+        variable: "",
+        given: None,
+        file: Some(file),
+        reader: as_given,
+    };
+    Ok(secret.required()?.as_str().into())
+}
+
+impl Changes {
+    fn body(self) -> Result<Value, Failure> {
+        let key = self
+            .api_key_file
+            .map(|file| secret_in("--api-key", &file))
+            .transpose()?;
+        let secrets = self
+            .webhook_secret_file
+            .iter()
+            .map(|file| secret_in("--webhook-secret", file));
+        let secrets = secrets.collect::<Result<Vec<_>, _>>()?;
+        let mut body = json!({});
+        set(&mut body, "api_key", key);
+        set(&mut body, "webhook_secrets", (!secrets.is_empty()).then_some(secrets));
+        set(&mut body, "return_url", self.return_url);
+        set(&mut body, "grace_days", self.grace_days);
+        set(&mut body, "on_refund", self.on_refund);
+        set(&mut body, "on_dispute", self.on_dispute);
+        set(&mut body, "automatic_tax", self.automatic_tax);
+        set(&mut body, "promotion_codes", self.promotion_codes);
+        require_change(&body)?;
+        Ok(body)
+    }
+}
+
+const SUBSCRIPTIONS: Kind = Kind {
+    path: "/billing/subscriptions",
+    columns: &[
+        ("SUBSCRIPTION", |item| cell(item, "/id")),
+        ("CUSTOMER", |item| cell(item, "/customer_name")),
+        ("STATE", |item| cell(item, "/state")),
+        ("SEATS", |item| number(item, "/seats")),
+        ("PAID UNTIL", |item| minute(item, "/paid_until")),
+        ("LICENSE", |item| cell(item, "/license_id")),
+    ],
+    lines: &[],
+    order: |item| text(item, "/customer_name"),
+    none: "No subscriptions.",
+};
+
+const SETTINGS: Kind = Kind {
+    path: "/billing/settings",
+    lines: &[
+        ("Stripe", |item| {
+            Cell::new(
+                item["mode"]
+                    .as_str()
+                    .map_or_else(|| "not connected".to_owned(), |mode| format!("{mode} mode")),
+            )
+        }),
+        ("API key ends with", |item| cell(item, "/api_key_hint")),
+        ("secrets end with", |item| {
+            joined(&item["webhook_secret_hints"], |hint| text(hint, ""))
+        }),
+        ("webhook URL", |item| cell(item, "/webhook_url")),
+        ("grace days", |item| cell(item, "/grace_days")),
+        ("on refund", |item| cell(item, "/on_refund")),
+        ("on dispute", |item| cell(item, "/on_dispute")),
+        ("automatic tax", |item| cell(item, "/automatic_tax")),
+        ("promotion codes", |item| cell(item, "/promotion_codes")),
+        ("events read", |item| minute(item, "/events_read_at")),
+        ("compared", |item| minute(item, "/compared_at")),
+        ("pending jobs", |item| cell(item, "/pending")),
+        ("last error", |item| cell(item, "/last_error")),
+    ],
+    ..SUBSCRIPTIONS
+};
+
+const FIGURES: Kind = Kind {
+    path: "/billing/figures",
+    lines: &[
+        ("at", |item| minute(item, "/at")),
+        ("subscriptions", |item| {
+            joined(&item["by_state"], |row| {
+                format!("{} {}", row["subscriptions"], text(row, "/state"))
+            })
+        }),
+        ("seats sold", |item| cell(item, "/seats_sold")),
+        ("per month", |item| {
+            joined(&item["monthly_revenue"], |sum| money(sum, "amount"))
+        }),
+        ("at risk", |item| cell(item, "/at_risk_total")),
+        ("free licenses", |item| cell(item, "/free_licenses")),
+        ("trials started", |item| cell(item, "/trials/started")),
+        ("trials running", |item| cell(item, "/trials/running")),
+        ("trials converted", |item| cell(item, "/trials/converted")),
+    ],
+    ..SUBSCRIPTIONS
+};
+
+const PRICES: &[Column] = &[
+    ("PRICE", |item| cell(item, "/price/id")),
+    ("PRODUCT", |item| cell(item, "/product_name")),
+    ("PER SEAT", |item| Cell::number(money(&item["price"], "unit_amount"))),
+    ("EVERY", |item| {
+        Cell::new(format!(
+            "{} {}",
+            item["price"]["interval_count"],
+            text(item, "/price/interval")
+        ))
+    }),
+    ("PLAN", |item| {
+        Cell::new(item["plan_id"].as_str().unwrap_or("not mapped"))
+    }),
+];
+
+const CHECKS: &[Column] = &[
+    ("CHECK", |item| cell(item, "/name")),
+    ("RESULT", |item| {
+        Cell::new(if item["ok"] == true { "ok" } else { "failed" })
+    }),
+    ("DETAIL", |item| cell(item, "/detail")),
+];
+
+/// An amount in Stripe's smallest unit, for people.
+fn money(item: &Value, member: &str) -> String {
+    let (amount, currency) = (
+        item[member].as_u64().unwrap_or_default(),
+        text(item, "/currency").to_uppercase(),
+    );
+    match &*currency {
+        "BIF" | "CLP" | "DJF" | "GNF" | "JPY" | "KMF" | "KRW" | "MGA" | "PYG" | "RWF" | "VND" | "VUV" | "XAF"
+        | "XOF" | "XPF" => format!("{amount} {currency}"),
+        "BHD" | "JOD" | "KWD" | "OMR" | "TND" => format!("{}.{:03} {currency}", amount / 1_000, amount % 1_000),
+        _ => format!("{}.{:02} {currency}", amount / 100, amount % 100),
+    }
+}
+
+fn table(output: Output, answer: &Value, member: &str, columns: &[Column]) -> Answered {
+    let headings: Vec<_> = columns.iter().map(|(heading, _)| *heading).collect();
+    let row = |item| columns.iter().map(|(_, read)| read(item)).collect();
+    let rows: Vec<_> = answer[member].as_array().into_iter().flatten().map(row).collect();
+    Ok(output.answer(answer, |page| page.table(&headings, &rows))?)
+}
+
+async fn test(client: &Client, output: Output) -> Answered {
+    let result = client.call(Call::post("/billing/test", &json!({}))).await?;
+    table(output, &result, "checks", CHECKS)?;
+    if result["ok"] != true {
+        return Err(anyhow!("a check failed; see its detail").into());
+    }
+    Ok(())
+}
+
+impl Noun {
+    pub(super) async fn run(self, output: Output) -> Answered {
+        let client = self.connection.client()?;
+        let settings = match self.verb {
+            Verb::Show => client.call(Call::get(SETTINGS.path)).await?,
+            Verb::Set(changes) => client.call(Call::patch(SETTINGS.path, &changes.body()?)).await?,
+            Verb::Disconnect => {
+                client.call(Call::delete(SETTINGS.path)).await?;
+                client.call(Call::get(SETTINGS.path)).await?
+            }
+            Verb::Sync { full } => client.call(Call::post("/billing/sync", &json!({"full": full}))).await?,
+            Verb::Test => return test(&client, output).await,
+            Verb::Prices => {
+                return table(
+                    output,
+                    &client.call(Call::get("/billing/prices")).await?,
+                    "items",
+                    PRICES,
+                );
+            }
+            Verb::Subscriptions { state, paging } => {
+                return SUBSCRIPTIONS.list(&client, output, &paging, &[("state", state)]).await;
+            }
+            Verb::Figures { at } => {
+                return FIGURES.show(output, &client.call(Call::get(FIGURES.path).with("at", at)).await?);
+            }
+        };
+        SETTINGS.show(output, &settings)
+    }
+}

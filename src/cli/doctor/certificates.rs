@@ -1,0 +1,74 @@
+//! The API's TLS certificate, and the chain from the vendor's root to the cluster's signing key.
+
+use licensing::time::{At, Span};
+use usher::api::Timestamp;
+use usher::config::TlsMode;
+use usher::signer::{how_to_certify, is_of_site};
+use usher::tls::ApiTls;
+use usher::x509;
+
+use super::finding::Finding;
+use super::machine::Machine;
+use crate::cli::parse::seconds_text;
+
+/// Later than automatic renewals, which usually happen 30 days before the end.
+const RENEW_WITHIN: Span = Span::from_secs(21 * 86_400);
+
+/// A certificate may be dated this much later than the system clock.
+const AHEAD_MAX: Span = Span::from_secs(300);
+
+const REPLACE: &str = "Put a valid certificate and its key into the files of api.tls_cert and api.tls_key.";
+const CERTIFY: &str = "Run `usher key certify` where the root key is, then `usher key install` here.";
+
+pub(super) fn api(machine: &Machine) -> Finding {
+    let api = &machine.config.api;
+    let tls = match (api.tls, api.tls_cert.get(), api.tls_key.get()) {
+        (TlsMode::Off, ..) => return Finding::ok("none: the API uses plain HTTP on loopback"),
+        (_, Some(certificate), Some(key)) => ApiTls::from_files(certificate.as_path(), key.as_path()),
+        _ => return Finding::ok("signed by the cluster at each start"),
+    };
+    let certificate = match tls {
+        Ok(tls) => tls.certificate(),
+        Err(error) => return Finding::fail(error.to_string(), REPLACE),
+    };
+    let Some(end) = x509::expiry(&certificate) else {
+        return Finding::fail("its dates cannot be read", REPLACE);
+    };
+    let url = machine.config.api_url();
+    if end.since(machine.now) >= RENEW_WITHIN && !x509::is_for(&certificate, url.host()) {
+        let remedy = "Get a certificate for this name, or change api.advertise.";
+        return Finding::warn(format!("not valid for {}", url.host()), remedy);
+    }
+    by_end(end, machine.now, REPLACE)
+}
+
+/// `None` without the keys of a node.
+pub(super) fn chain(machine: &Machine) -> Option<Finding> {
+    let keys = machine.keys()?;
+    Some(match keys.certified() {
+        Ok(None) => Finding::fail(
+            "no certificate",
+            how_to_certify(&keys.identity.cluster, keys.public_key),
+        ),
+        Err(error) => Finding::fail(format!("{error:#}"), CERTIFY),
+        Ok(Some(valid)) if valid.start > machine.now.after(AHEAD_MAX) => Finding::fail(
+            format!("dated {}, later than this machine's clock", Timestamp(valid.start)),
+            "Correct the clock.",
+        ),
+        Ok(Some(valid)) if is_of_site(&keys.chain) => {
+            by_end(valid.end, machine.now, "Renew the grant with `usher grant renew`.")
+        }
+        Ok(Some(valid)) => by_end(valid.end, machine.now, CERTIFY),
+    })
+}
+
+fn by_end(end: At, now: At, remedy: &str) -> Finding {
+    let left = end.since(now);
+    if end <= now {
+        Finding::fail(format!("expired at {}", Timestamp(end)), remedy)
+    } else if left < RENEW_WITHIN {
+        Finding::warn(format!("expires in {}", seconds_text(left.secs_ceil())), remedy)
+    } else {
+        Finding::ok(format!("valid until {}", Timestamp(end)))
+    }
+}

@@ -1,0 +1,46 @@
+//! The system clock, compared with a time server, the peers and the cluster clock.
+
+use raft::seams::{Clock, SystemClock};
+
+use super::finding::Finding;
+use super::machine::Machine;
+use crate::cli::parse::seconds_text;
+
+const OFFSET_SECONDS_MAX: f64 = 2.0;
+
+/// Certificates and tokens allow for this difference.
+const CLUSTER_OFFSET_SECONDS_MAX: u64 = 300;
+
+const SYNCHRONISE: &str = "Run a time service on every node, for example with `timedatectl set-ntp true`.";
+
+pub(super) fn synchronised() -> Finding {
+    if SystemClock.is_synchronised() {
+        return Finding::ok("synchronised with a time server");
+    }
+    Finding::warn("the kernel does not report a synchronised clock", SYNCHRONISE)
+}
+
+/// `None` without a majority: the cluster clock then stands still.
+pub(super) fn compared(machine: &Machine) -> Option<Finding> {
+    let server = machine.server.as_ref()?;
+    machine.metric("usher_raft_has_majority").filter(|has| *has == 1)?;
+    for peer in server.samples("usher_clock_offset_seconds") {
+        let offset = peer.value.parse::<f64>().ok()?.abs();
+        if offset > OFFSET_SECONDS_MAX {
+            let detail = format!("differs from that of node {} by {offset:.0} s", peer.label("node"));
+            return Some(Finding::warn(detail, SYNCHRONISE));
+        }
+    }
+    let difference = machine
+        .metric("usher_cluster_time_seconds")?
+        .abs_diff(machine.now.ms() / 1_000);
+    if difference <= CLUSTER_OFFSET_SECONDS_MAX {
+        return Some(Finding::ok("agrees with the cluster"));
+    }
+    let notice = server
+        .readiness
+        .lines()
+        .find_map(|line| line.strip_prefix("clock: warning: "));
+    let detail = format!("differs from the cluster clock by {}", seconds_text(difference));
+    Some(Finding::warn(detail, notice.unwrap_or(SYNCHRONISE)))
+}

@@ -1,0 +1,89 @@
+//! What all checks need to know about the machine.
+
+use std::path::{Path, PathBuf};
+
+use licensing::time::At;
+use raft::seams::{Clock, SystemClock};
+use usher::config::Config;
+use usher::keys::{KeyFile, Keys, TOKEN_FILE};
+use usher::sealing::SealKey;
+
+use super::server::Server;
+
+/// The machine that is checked.
+pub(in crate::cli) struct Machine {
+    pub(in crate::cli) config: Config,
+    /// `None` if the machine is not a node.
+    pub(super) keys: Option<anyhow::Result<KeyFile>>,
+    /// `None` if this node's server does not answer.
+    pub(in crate::cli) server: Option<Server>,
+    /// The system clock when the server had answered.
+    pub(super) now: At,
+}
+
+impl Machine {
+    pub(in crate::cli) async fn look(config: Config) -> Self {
+        let data = config.data_dir();
+        // A directory that this user cannot read may contain a node.
+        let is_node = Keys::path(&data).try_exists().unwrap_or(true);
+        let keys = is_node.then(|| KeyFile::load(&data));
+        let is_own = |server: &Server| match (server.samples("usher_node_info").next(), &keys) {
+            (Some(info), Some(Ok(KeyFile { identity, .. }))) => {
+                info.label("cluster_id") == identity.cluster.to_string()
+                    && info.label("node") == identity.node.to_string()
+            }
+            (Some(_), None) => false,
+            _ => true,
+        };
+        Self {
+            server: Server::ask(&config.ops.listen).await.filter(is_own),
+            now: At::from_ms(SystemClock.unix_ms()),
+            config,
+            keys,
+        }
+    }
+
+    /// The node's keys, if they can be read.
+    pub(super) fn keys(&self) -> Option<&KeyFile> {
+        self.keys.as_ref()?.as_ref().ok()
+    }
+
+    /// The files with secrets, other than the node's keys. They need not exist.
+    pub(in crate::cli) fn secret_files(&self) -> Vec<PathBuf> {
+        let config = &self.config;
+        let settings = [
+            &config.api.tls_key,
+            &config.restore.key_file,
+            &config.bootstrap.secret_file,
+            &config.bootstrap.root_key_file,
+        ];
+        let named = settings
+            .into_iter()
+            .filter_map(|file| Some(file.get()?.as_path().to_owned()));
+        // Those of the Debian package; systemd's copies exist only while the service runs.
+        let credentials = std::fs::read_dir("/etc/usher/credentials")
+            .into_iter()
+            .flatten()
+            .flatten();
+        let seal_key = match config.seal.key.get() {
+            Some(SealKey::File(file)) => Some(file.clone()),
+            _ => None,
+        };
+        named
+            .chain(seal_key)
+            .chain(credentials.map(|file| file.path()))
+            .chain([config.data_dir().join(TOKEN_FILE)])
+            .collect()
+    }
+
+    /// A metric of the running server, without its fraction.
+    pub(super) fn metric(&self, name: &str) -> Option<u64> {
+        self.server.as_ref()?.samples(name).next()?.whole()
+    }
+}
+
+/// The directory itself, or the one in which it would be created.
+pub(super) fn nearest_existing(directory: &Path) -> PathBuf {
+    let found = directory.ancestors().find(|place| place.exists());
+    found.unwrap_or(Path::new(".")).to_owned()
+}

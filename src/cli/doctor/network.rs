@@ -1,0 +1,108 @@
+//! The node's ports and names, and the way to its peers.
+
+use std::collections::BTreeSet;
+use std::io::ErrorKind;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use futures::future::join_all;
+use raft::seams::Tcp;
+use tokio::net::{TcpListener, TcpStream, lookup_host};
+use tokio::time::timeout;
+use usher::backups::survivors;
+use usher::config::Address;
+
+use super::finding::Finding;
+use super::machine::Machine;
+
+const ANSWERS_WITHIN: Duration = Duration::from_secs(3);
+
+pub(super) async fn ports(machine: &Machine) -> Vec<Finding> {
+    if machine.server.is_some() {
+        return vec![Finding::ok("in use by this node's server")];
+    }
+    let config = &machine.config;
+    let mut found = Vec::new();
+    for (setting, address) in [
+        ("api.listen", &config.api.listen),
+        ("peer.listen", &config.peer.listen),
+        ("ops.listen", &config.ops.listen),
+    ] {
+        if let Err(error) = TcpListener::bind(address.to_string()).await {
+            let remedy = match error.kind() {
+                ErrorKind::AddrInUse => "Stop the process that `ss -ltnp` shows",
+                ErrorKind::PermissionDenied => "Give the server the capability CAP_NET_BIND_SERVICE",
+                _ => "Check the machine's addresses with `ip address`",
+            };
+            let detail = format!("cannot listen on {address}: {error}");
+            found.push(Finding::fail(detail, format!("{remedy}, or change {setting}.")));
+        }
+    }
+    if found.is_empty() {
+        found.push(Finding::ok("all three are free"));
+    }
+    found
+}
+
+/// Resolves the names under which others reach this node.
+pub(super) async fn names(machine: &Machine) -> Vec<Finding> {
+    let (peer, api) = (machine.config.peer_address(), machine.config.api_url());
+    let hosts = BTreeSet::from([peer.host(), api.host()].map(|host| host.trim_matches(['[', ']'])));
+    let check = async |host: &str| match resolve((host, 0)).await {
+        Some(addresses) => Finding::ok(format!("{host} resolves to {}", addresses[0].ip())),
+        None => Finding::fail(
+            format!("{host} cannot be resolved"),
+            "Add the name to DNS, or change peer.advertise and api.advertise.",
+        ),
+    };
+    join_all(hosts.into_iter().map(check)).await
+}
+
+/// At least one address, or `None`.
+async fn resolve(name: impl tokio::net::ToSocketAddrs) -> Option<Vec<SocketAddr>> {
+    let addresses: Vec<_> = timeout(ANSWERS_WITHIN, lookup_host(name)).await.ok()?.ok()?.collect();
+    (!addresses.is_empty()).then_some(addresses)
+}
+
+/// Connects to the members that the running server knows, or else to those of the configuration, and to `more`.
+pub(super) async fn peers(machine: &Machine, more: &[Address]) -> Vec<Finding> {
+    let members = machine
+        .server
+        .iter()
+        .flat_map(|server| server.samples("usher_peer_info"));
+    let mut addresses: BTreeSet<String> = members.map(|peer| peer.label("address").to_owned()).collect();
+    if addresses.is_empty() {
+        addresses.extend(machine.config.bootstrap.peers.all().iter().map(ToString::to_string));
+        addresses.remove(&machine.config.peer_address().to_string());
+    }
+    addresses.extend(more.iter().map(ToString::to_string));
+    join_all(addresses.iter().map(|address| peer(machine, address))).await
+}
+
+async fn peer(machine: &Machine, address: &str) -> Finding {
+    let Some(resolved) = resolve(address).await else {
+        return Finding::fail(format!("{address} cannot be resolved"), "Add the name to DNS.");
+    };
+    match timeout(ANSWERS_WITHIN, TcpStream::connect(&resolved[..])).await {
+        Ok(Ok(_)) => {}
+        Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => {
+            let remedy = "Start the server on that machine, or run `usher doctor` there.";
+            return Finding::warn(format!("{address} refuses connections"), remedy);
+        }
+        _ => {
+            let remedy =
+                "Check that the machine runs, and that routes and firewalls allow this port in both directions.";
+            return Finding::fail(format!("{address} cannot be reached"), remedy);
+        }
+    }
+    let Some(keys) = machine.keys() else {
+        return Finding::ok(format!("{address} accepts connections"));
+    };
+    match survivors::find([address], &keys.identity, &Tcp).await {
+        Ok(members) if !members.is_empty() => Finding::ok(format!("{address} is a node of this cluster")),
+        _ => Finding::fail(
+            format!("{address} accepts connections, but does not answer as a node of this cluster"),
+            "Run `usher doctor` there. Check the name in DNS, and that no proxy ends TLS on this port.",
+        ),
+    }
+}

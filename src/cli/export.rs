@@ -1,0 +1,64 @@
+//! `--csv`: lists as tables that `usher import` reads.
+
+use clap::Args;
+use serde_json::Value;
+
+use super::Answered;
+use super::output::write_out;
+use super::resource::{Listing, Paging, text};
+use crate::client::{Call, CallError, Client};
+
+/// A heading, and the members of which the first with a value is written.
+pub(super) type Column = (&'static str, &'static [&'static str]);
+
+pub(super) const CUSTOMER: &[Column] = &[
+    ("Reference", &["/reference", "/id"]),
+    ("Customer", &["/name"]),
+    ("E-mail", &["/email"]),
+];
+
+pub(super) const LICENSE: &[Column] = &[
+    ("Reference", &["/customer/reference", "/customer/id"]),
+    ("Customer", &["/customer/name"]),
+    ("Product", &["/product/code"]),
+    ("Plan", &["/plan/code"]),
+    ("Status", &["/status"]),
+    ("Seats", &["/seats/own"]),
+    ("Starts", &["/starts_at"]),
+    ("Ends", &["/expires_at"]),
+    ("Entitlements", &["/entitlements"]),
+    ("Id", &["/id"]),
+];
+
+/// Which part of a list to show, or all of it as CSV.
+#[derive(Debug, Args)]
+pub(super) struct Exportable {
+    #[command(flatten)]
+    paging: Paging,
+
+    /// Write all rows as CSV, for a spreadsheet or `usher import`
+    #[arg(long, conflicts_with_all = ["limit", "cursor"])]
+    pub(super) csv: bool,
+}
+
+impl Exportable {
+    pub(super) async fn fetch<'a>(&self, client: &Client, call: impl Fn() -> Call<'a>) -> Result<Listing, CallError> {
+        let paging = if self.csv { &Paging::all() } else { &self.paging };
+        Listing::fetch(client, paging, ("cursor", "next_cursor"), call).await
+    }
+}
+
+/// Writes the items, sorted by their values.
+pub(super) fn write(columns: &[Column], items: &[Value]) -> Answered {
+    let row = |item| {
+        let value = |(_, members): &Column| {
+            let mut values = members.iter().map(|member| text(item, member));
+            values.find(|value| !value.is_empty()).unwrap_or_default()
+        };
+        columns.iter().map(value).collect()
+    };
+    let mut rows: Vec<Vec<String>> = items.iter().map(row).collect();
+    rows.sort();
+    rows.insert(0, columns.iter().map(|(heading, _)| (*heading).to_owned()).collect());
+    Ok(write_out(&spreadsheet::write(rows))?)
+}

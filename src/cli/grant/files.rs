@@ -1,0 +1,109 @@
+//! Reads, checks and saves request, grant and usage files, without a cluster.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+use clap::{Args, Subcommand};
+use raft::seams::{Clock, SystemClock};
+use trust::UnixSeconds;
+use usher::sites::view::inspect;
+use usher::vendor_root;
+use zeroize::Zeroizing;
+
+use super::tables;
+use crate::cli::output::{Output, remark, write_new};
+use crate::cli::verify::standard_input;
+use crate::cli::{Answered, Failure, parse};
+
+#[derive(Debug, Subcommand)]
+pub(super) enum Verb {
+    /// Show what a request, grant or usage file contains
+    #[command(after_help = "\
+Example:
+  usher grant inspect site.usage")]
+    Inspect(Input),
+    /// Check that a grant comes from the vendor and has not expired
+    #[command(after_help = "\
+Example:
+  usher grant verify site.grant --root vendor-root.json")]
+    Verify {
+        #[command(flatten)]
+        grant: Input,
+
+        /// The vendor's public root file
+        #[arg(long, value_name = "FILE", value_parser = parse::path())]
+        root: PathBuf,
+    },
+}
+
+impl Verb {
+    pub(super) fn run(self, output: Output) -> Answered {
+        let (Self::Inspect(input) | Self::Verify { grant: input, .. }) = &self;
+        let (text, name) = (input.read()?, || input.file.display().to_string());
+        let contents = inspect(&text).with_context(name)?;
+        if let Self::Verify { root, .. } = &self {
+            let roots = vendor_root::read_public(root).context("--root")?;
+            let now = UnixSeconds::new(SystemClock.unix_ms() / 1_000);
+            trust::verify_grant(&usher::sites::file_text(&text), &roots, now).with_context(name)?;
+            remark("The grant is valid.");
+        } else if contents["kind"] == "grant" {
+            remark("The signatures were not checked; `usher grant verify` does that.");
+        }
+        Ok(output.answer(&contents, |page| {
+            tables::file(*page, &contents) + &tables::hours(*page, &contents)
+        })?)
+    }
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Input {
+    /// The file; - for standard input
+    #[arg(value_name = "FILE", value_parser = parse::path())]
+    file: PathBuf,
+}
+
+impl Input {
+    pub(super) fn read(&self) -> Result<Zeroizing<String>> {
+        if self.file == Path::new("-") {
+            return standard_input();
+        }
+        Ok(pasted::read_file(&self.file)?)
+    }
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Destination {
+    /// Write to this new file instead of standard output
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    out: Option<PathBuf>,
+}
+
+impl Destination {
+    /// Refuses an existing file before the cluster is changed.
+    pub(super) fn check(&self) -> Answered {
+        match self.out.as_ref().filter(|path| path.exists()) {
+            Some(path) => Err(Failure::Usage(format!(
+                "--out: {} exists already; choose a new file",
+                path.display()
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// Saves a file and shows its contents, followed by the next step.
+    pub(super) fn save(&self, file: &str, next: &str, output: Output) -> Answered {
+        let mut contents = inspect(file)?;
+        contents["file"] = file.into();
+        let Some(path) = &self.out else {
+            return Ok(output.answer(&contents, |_| file.to_owned())?);
+        };
+        write_new(path, file)?;
+        Ok(output.answer(&contents, |page| {
+            format!(
+                "{}\nWritten to {}. {next}\n",
+                tables::file(*page, &contents),
+                path.display()
+            )
+        })?)
+    }
+}

@@ -1,0 +1,107 @@
+//! `usher grant issue`: by the vendor's cluster, or offline with the root key.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+use clap::Args;
+use jiff::Timestamp;
+use licensing::time::At;
+use raft::seams::{Clock, SystemClock};
+use serde_json::json;
+use usher::sites::offline::Order;
+use usher::vendor_root;
+
+use super::files::{Destination, Input};
+use crate::cli::connection::Connection;
+use crate::cli::output::Output;
+use crate::cli::resource::{set, text};
+use crate::cli::{Answered, parse};
+use crate::client::Call;
+
+/// Vendor: answer a site's request file with a grant
+#[derive(Debug, Args)]
+#[command(after_help = r#"Examples:
+  usher grant issue site.request --license lic_… --out site.grant
+  usher grant issue renewal.request --out renewal.grant
+  usher grant issue site.request --root-key vendor-root.key.json --terms terms.json
+
+A terms file, whose licenses can have all terms of a plan in the API:
+  {"customer": "Acme", "licenses": [{"product": "cad", "plan": "pro", "seats": 10}]}"#)]
+pub(super) struct Issue {
+    #[command(flatten)]
+    request: Input,
+
+    /// A license to grant; can be repeated [default: the active ones of those chosen before]
+    #[arg(long, value_name = "ID", conflicts_with = "root_key")]
+    license: Vec<String>,
+
+    /// When the grant ends at the latest; a cluster gives later renewals the same duration [default: 90d at first]
+    #[arg(long, value_name = "TIME", value_parser = parse::until)]
+    expires: Option<Timestamp>,
+
+    /// Issue it even if the site was restored or copied; every other copy can then no longer renew
+    #[arg(long)]
+    allow: bool,
+
+    /// Whether the site may fetch renewals with `usher grant renew --from` [default: as before, at first false]
+    #[arg(long, value_name = "BOOL", conflicts_with = "root_key")]
+    self_renewal: Option<bool>,
+
+    /// Sign offline, with the vendor's private root key file
+    #[arg(long, value_name = "FILE", value_parser = parse::path(), requires = "terms")]
+    root_key: Option<PathBuf>,
+
+    /// Offline: the customer and the licenses, as JSON
+    #[arg(long, value_name = "FILE", value_parser = parse::path(), requires = "root_key")]
+    terms: Option<PathBuf>,
+
+    /// Offline: the last grant that you issued to this site
+    #[arg(long, value_name = "FILE", value_parser = parse::path(), requires = "root_key")]
+    previous: Option<PathBuf>,
+
+    #[command(flatten)]
+    to: Destination,
+}
+
+impl Issue {
+    pub(super) async fn run(self, connection: &Connection, output: Output) -> Answered {
+        self.to.check()?;
+        let request = self.request.read()?;
+        let grant = if let (Some(root_key), Some(terms)) = (&self.root_key, &self.terms) {
+            self.offline(&request, root_key, terms)?
+        } else {
+            let mut body = json!({
+                "file": *request,
+                "licenses": self.license,
+                "expires_at": self.expires.map(|end| end.to_string()),
+                "allow": self.allow,
+            });
+            set(&mut body, "self_renewal", self.self_renewal);
+            text(&connection.client()?.call(Call::post("/sites", &body)).await?, "/file")
+        };
+        self.to
+            .save(&grant, "The site installs it with `usher grant install`.", output)
+    }
+
+    fn offline(&self, request: &str, root_key: &Path, terms: &Path) -> Result<String> {
+        let root = vendor_root::read_key(root_key).context("--root-key")?;
+        let terms = pasted::read_file(terms).context("--terms")?;
+        let previous = self
+            .previous
+            .as_deref()
+            .map(pasted::read_file)
+            .transpose()
+            .context("--previous")?;
+        let until = self
+            .expires
+            .map(|end| At::from_ms(u64::try_from(end.as_millisecond()).unwrap_or(0)));
+        let order = Order {
+            request,
+            terms: &terms,
+            previous: previous.as_deref().map(String::as_str),
+            until,
+            allow: self.allow,
+        };
+        order.issue(root.key(), At::from_ms(SystemClock.unix_ms()))
+    }
+}

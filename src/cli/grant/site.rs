@@ -1,0 +1,136 @@
+//! The commands of a site.
+
+use std::path::PathBuf;
+
+use clap::Subcommand;
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use super::files::{Destination, Input};
+use super::tables;
+use crate::cli::output::Output;
+use crate::cli::resource::{cell, text};
+use crate::cli::{Answered, parse};
+use crate::client::{Call, Client, Target};
+
+#[derive(Debug, Subcommand)]
+pub(super) enum Verb {
+    /// Site: create a request for a grant
+    #[command(after_help = "\
+Example:
+  usher grant request --out site.request")]
+    Request(Destination),
+    /// Site: install a grant on all nodes
+    ///
+    /// The first grant makes the cluster a site permanently. Licenses that the grant does not cover are suspended. If it
+    /// has fewer seats than the pools, they shrink in proportion, and the newest sessions beyond it end.
+    #[command(after_help = "\
+Example:
+  usher grant install site.grant")]
+    Install(Input),
+    /// Site: show the installed grant and its pools
+    #[command(after_help = "\
+Example:
+  usher grant status")]
+    Status,
+    /// Site: create a pool, which is a license with a share of the granted seats
+    #[command(after_help = "\
+Examples:
+  usher grant pool Engineering --plan cad:pro --seats 6
+  usher license update lic_… --seats 4          changes a pool")]
+    Pool {
+        /// The pool's name, such as that of a department
+        name: String,
+
+        /// A plan of the grant
+        #[arg(long, value_name = "PRODUCT:PLAN")]
+        plan: String,
+
+        /// The pool's seats [default: all, also after renewals]
+        #[arg(long, value_name = "N")]
+        seats: Option<u32>,
+    },
+    /// Site: create a request for a renewal, or fetch the renewal from the vendor and install it
+    #[command(after_help = "\
+Examples:
+  usher grant renew --out renewal.request
+  usher grant renew --from https://licenses.vendor.example")]
+    Renew {
+        /// The URL of the vendor's cluster; only the request is sent to it
+        #[arg(long, value_name = "URL", value_parser = parse::api_urls, conflicts_with = "out")]
+        from: Option<parse::Urls>,
+
+        /// The CA certificate to trust for --from [default: the system's certificates]
+        #[arg(long, value_name = "FILE", value_parser = parse::path(), requires = "from")]
+        from_cacert: Option<PathBuf>,
+
+        #[command(flatten)]
+        to: Destination,
+    },
+    /// Site: create a signed usage report with hourly counts and no names
+    #[command(after_help = "\
+Example:
+  usher grant usage --from 30d --out site.usage")]
+    Usage {
+        /// The start of the period, which ends now [default: 90 days ago]
+        #[arg(long, value_name = "TIME", value_parser = parse::past_begin)]
+        from: Option<Timestamp>,
+
+        #[command(flatten)]
+        to: Destination,
+    },
+}
+
+impl Verb {
+    pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
+        let nothing = json!({});
+        let request = || client.call(Call::post("/grant/requests", &nothing));
+        let show = |installed: Value| -> Answered {
+            Ok(output.answer(&installed, |page| tables::installed(*page, &installed))?)
+        };
+        match self {
+            Self::Request(to) | Self::Renew { from: None, to, .. } => {
+                to.check()?;
+                to.save(
+                    &text(&request().await?, "/file"),
+                    "Send it to the vendor within 30 days.",
+                    output,
+                )
+            }
+            Self::Renew {
+                from: Some(urls),
+                from_cacert,
+                ..
+            } => {
+                let vendor = Client::new(Target::public(parse::Urls::all(&[urls]), from_cacert))?;
+                let grant = vendor.call(Call::post("/sites/renewals", &request().await?)).await?;
+                show(
+                    client
+                        .call(Call::put("/grant", &json!({"file": grant["file"]})))
+                        .await?,
+                )
+            }
+            Self::Install(grant) => show(
+                client
+                    .call(Call::put("/grant", &json!({"file": *grant.read()?})))
+                    .await?,
+            ),
+            Self::Status => show(client.call(Call::get("/grant")).await?),
+            Self::Pool { name, plan, seats } => {
+                let body = json!({"name": name, "plan": plan, "seats": seats});
+                let pool = client.call(Call::post("/grant/pools", &body)).await?;
+                let lines = [("id", cell(&pool, "/id")), ("license key", cell(&pool, "/license_key"))];
+                Ok(output.answer(&pool, |page| page.details(&lines) + "\nThe key is shown only once.\n")?)
+            }
+            Self::Usage { from, to } => {
+                let body = json!({"from": from.map(|from| from.to_string())});
+                let report = client.call(Call::post("/grant/usage", &body)).await?;
+                to.save(
+                    &text(&report, "/file"),
+                    "`usher grant inspect` shows everything in it.",
+                    output,
+                )
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! Requests, grants and usage reports as tables.
+
+use serde_json::Value;
+
+use crate::cli::output::{Page, Style};
+use crate::cli::resource::{Column, cell, entitlements, minute, number, span};
+
+const LICENSES: &[Column] = &[
+    ("PLAN", |item| cell(item, "/plan")),
+    ("SEATS", |item| number(item, "/terms/seats")),
+    ("OVERAGE", |item| number(item, "/terms/overage_max")),
+    ("EXPIRES", |item| minute(item, "/expires_at")),
+    ("OFFLINE", |item| cell(item, "/terms/offline")),
+    ("GRACE", |item| span(item, "/terms/grace_seconds")),
+    ("ENTITLEMENTS", |item| entitlements(item, "/terms/entitlements")),
+];
+
+const POOLS: &[Column] = &[
+    ("POOL", |item| cell(item, "/name")),
+    ("PLAN", |item| cell(item, "/plan")),
+    ("SEATS", |item| number(item, "/seats")),
+    ("IN USE", |item| number(item, "/in_use")),
+    ("ID", |item| cell(item, "/id")),
+];
+
+const TOTALS: &[Column] = &[
+    ("LICENSE", |item| cell(item, "/id")),
+    ("SEATS", |item| number(item, "/seats")),
+    ("PEAK", |item| number(item, "/peak")),
+    ("SEATS OVER", |item| number(item, "/seats_over")),
+    ("HOURS OVER", |item| number(item, "/hours_over")),
+];
+
+const HOURS: &[Column] = &[
+    ("LICENSE", |item| cell(item, "/license")),
+    ("HOUR", |item| minute(item, "/hour")),
+    ("PEAK", |item| number(item, "/peak")),
+    ("SESSIONS", |item| number(item, "/sessions")),
+    ("REFUSED", |item| number(item, "/refused")),
+];
+
+/// The contents of a file, without the hours of a usage report.
+pub(super) fn file(page: Page, contents: &Value) -> String {
+    if contents["kind"] == "grant" {
+        return grant(page, &contents["grant"]);
+    }
+    let mut lines = vec![
+        ("site", cell(contents, "/site")),
+        ("public key", cell(contents, "/public_key")),
+        ("installed serial", cell(contents, "/serial")),
+    ];
+    if contents["kind"] == "usage" {
+        return format!("{}\n{}", page.details(&lines), usage(page, &contents["usage"]));
+    }
+    lines.extend([
+        ("requested", minute(contents, "/request/at")),
+        ("epoch", cell(contents, "/request/epoch")),
+        ("audit records", cell(contents, "/request/audit_size")),
+        ("audit root", cell(contents, "/request/audit_root")),
+    ]);
+    page.details(&lines)
+}
+
+pub(super) fn hours(page: Page, contents: &Value) -> String {
+    table(page, HOURS, &contents["hours"])
+}
+
+pub(super) fn usage(page: Page, usage: &Value) -> String {
+    page.details(&[("usage from", minute(usage, "/from")), ("to", minute(usage, "/to"))])
+        + &table(page, TOTALS, &usage["licenses"])
+}
+
+pub(super) fn installed(page: Page, installed: &Value) -> String {
+    if installed["grant"].is_null() {
+        return "This cluster has no grant. To run it as a site, start with `usher grant request`.\n".to_owned();
+    }
+    let mut pools = table(page, POOLS, &installed["pools"]);
+    if pools.is_empty() {
+        pools += "\nNo pools yet. `usher grant pool` creates one, with a license key.\n";
+    }
+    let warning = installed["warning"]
+        .as_str()
+        .map(|text| format!("\n{}\n", page.paint(Style::Warning, text)));
+    grant(page, &installed["grant"]) + &pools + &warning.unwrap_or_default()
+}
+
+fn grant(page: Page, grant: &Value) -> String {
+    let lines = [
+        ("grant for", cell(grant, "/customer")),
+        ("site", cell(grant, "/site")),
+        ("serial", cell(grant, "/serial")),
+        ("expires", minute(grant, "/expires_at")),
+    ];
+    page.details(&lines) + &table(page, LICENSES, &grant["licenses"])
+}
+
+/// A table after an empty line; nothing without items.
+fn table(page: Page, columns: &[Column], items: &Value) -> String {
+    let Some(items) = items.as_array().filter(|items| !items.is_empty()) else {
+        return String::new();
+    };
+    let headings: Vec<_> = columns.iter().map(|(heading, _)| *heading).collect();
+    let row = |item| columns.iter().map(|(_, cell)| cell(item)).collect();
+    format!(
+        "\n{}",
+        page.table(&headings, &items.iter().map(row).collect::<Vec<_>>())
+    )
+}

@@ -1,0 +1,161 @@
+//! Borrowed seats: borrow, list, return and write off.
+
+use std::path::PathBuf;
+
+use anyhow::Context;
+use clap::{Args, Subcommand};
+use jiff::Timestamp;
+use serde_json::{Value, json};
+use usher::private_files::Reserved;
+
+use super::Which;
+use crate::cli::output::{Cell, Output};
+use crate::cli::resource::{Kind, Listing, Paging, cell, minute, text};
+use crate::cli::{Answered, parse};
+use crate::client::{Call, Client, segment};
+
+/// How loans are shown.
+const KIND: Kind = Kind {
+    // Relative to the license.
+    path: "loans",
+    columns: &[
+        ("SESSION", |item| cell(item, "/session")),
+        ("HOST", |item| cell(item, "/host")),
+        ("EMAIL", |item| cell(item, "/email")),
+        ("BY", borrowed_by),
+        ("UNTIL", |item| minute(item, "/until")),
+    ],
+    lines: &[
+        ("session", |item| cell(item, "/session")),
+        ("host", |item| cell(item, "/host")),
+        ("email", |item| cell(item, "/email")),
+        ("until", |item| minute(item, "/until")),
+    ],
+    order: |item| text(item, "/until"),
+    none: "This license has no borrowed seats.",
+};
+
+fn borrowed_by(item: &Value) -> Cell {
+    item["borrowed_by_name"]
+        .as_str()
+        .map_or_else(|| cell(item, "/borrowed_by"), Cell::new)
+}
+
+#[derive(Debug, Subcommand)]
+pub(super) enum Verb {
+    /// Borrow a seat for a machine without a network, and write its token file
+    #[command(after_help = "\
+Example:
+  usher license borrow lic_… --request laptop.request --until 7d --out laptop.loan
+
+`python -m usher_client borrow request` prints the request on the machine. The plan or the
+license must have the entitlement usher.borrow_days, which is the longest loan in days.")]
+    Borrow(Borrow),
+    /// List the borrowed seats of a license
+    #[command(after_help = "\
+Example:
+  usher license loans lic_…")]
+    Loans {
+        #[command(flatten)]
+        which: Which,
+
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// Return a borrowed seat early
+    #[command(after_help = "\
+Example:
+  usher license return return_…")]
+    Return {
+        /// The codes that `python -m usher_client borrow return` printed on the machine
+        #[arg(required = true)]
+        codes: Vec<String>,
+    },
+    /// Free the borrowed seat of a lost machine; its token still works until its end
+    #[command(after_help = "\
+Example:
+  usher license write-off ses_… --reason 'the laptop was stolen'")]
+    WriteOff {
+        /// The loan's session, as `usher license loans` lists it
+        session: String,
+
+        /// The reason, for the audit log
+        #[arg(long, value_name = "TEXT")]
+        reason: String,
+    },
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Borrow {
+    #[command(flatten)]
+    which: Which,
+
+    /// A file with the machine's request
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    request: PathBuf,
+
+    /// When the loan ends: a date, a time, or a duration from now
+    #[arg(long, value_name = "TIME", value_parser = parse::license_until)]
+    until: Timestamp,
+
+    /// For a license with named seats: the address whose seat is borrowed
+    #[arg(long)]
+    email: Option<String>,
+
+    /// The token file to write; it must not exist
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    out: PathBuf,
+}
+
+impl Verb {
+    pub(super) const fn which(&mut self) -> Option<&mut Which> {
+        match self {
+            Self::Borrow(Borrow { which, .. }) | Self::Loans { which, .. } => Some(which),
+            Self::Return { .. } | Self::WriteOff { .. } => None,
+        }
+    }
+
+    pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
+        let (path, body) = match self {
+            Self::Borrow(borrow) => return borrow.run(client, output).await,
+            Self::Loans { which, paging } => {
+                let path = which.path(KIND.path);
+                let found = Listing::fetch(client, &paging, ("cursor", "next_cursor"), || Call::get(&path)).await?;
+                return KIND.write(output, &found);
+            }
+            Self::Return { codes } => ("/licenses/return".to_owned(), json!({"return_code": codes.concat()})),
+            Self::WriteOff { session, reason } => (
+                format!("/sessions/{}/write-off", segment(&session)),
+                json!({"reason": reason}),
+            ),
+        };
+        let ended = client.call(Call::post(&path, &body)).await?;
+        Ok(output.answer(&ended, |_| {
+            let sessions = ended["sessions"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .chain(ended.get("session"));
+            let names: Vec<_> = sessions.filter_map(Value::as_str).collect();
+            format!("The loan has ended: {}.\n", names.join(", "))
+        })?)
+    }
+}
+
+impl Borrow {
+    async fn run(self, client: &Client, output: Output) -> Answered {
+        let request = pasted::read_file(&self.request).context("--request")?;
+        let cannot_write = || format!("--out: {} cannot be created", self.out.display());
+        // A wrong path must not cost a seat.
+        let file = Reserved::new(&self.out).with_context(cannot_write)?;
+        let body = json!({"request": *request, "until": self.until.to_string(), "email": self.email});
+        let loan = client.call(Call::post(&self.which.path("borrow"), &body)).await?;
+        file.fill(loan["file"].as_str().unwrap_or_default().as_bytes())
+            .with_context(cannot_write)?;
+        let next = format!(
+            "\nCopy {} to the machine, and run `python -m usher_client borrow import FILE` there.\n",
+            self.out.display()
+        );
+        KIND.show_with(output, &loan, &next)
+    }
+}

@@ -1,0 +1,59 @@
+//! Extra seats until a date, and key rotation.
+
+use clap::Args;
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use super::Which;
+use crate::cli::output::Cell;
+use crate::cli::parse;
+use crate::cli::resource::{set, text};
+
+#[derive(Debug, Args)]
+pub(super) struct ExtraSeats {
+    #[command(flatten)]
+    pub(super) which: Which,
+
+    /// The number of seats in addition to the license's own or its plan's
+    #[arg(long, value_name = "N")]
+    seats: u32,
+
+    /// When they end: a date, a time, or a duration from now
+    #[arg(long, value_name = "TIME", value_parser = parse::license_until)]
+    until: Timestamp,
+}
+
+impl ExtraSeats {
+    pub(super) fn body(&self) -> Value {
+        json!({"seats": self.seats, "until": self.until.to_string()})
+    }
+}
+
+#[derive(Debug, Args)]
+pub(super) struct RotateKey {
+    #[command(flatten)]
+    pub(super) which: Which,
+
+    /// Keep accepting the old key until a date, a time, or for a duration
+    #[arg(long, value_name = "TIME", value_parser = parse::license_until)]
+    old_key_until: Option<Timestamp>,
+
+    /// Also end all live sessions, because the key has leaked
+    #[arg(long, conflicts_with = "old_key_until")]
+    end_sessions: bool,
+}
+
+impl RotateKey {
+    pub(super) fn body(&self) -> Value {
+        let mut body = json!({});
+        set(&mut body, "old_key_until", self.old_key_until.map(|at| at.to_string()));
+        set(&mut body, "end_sessions", self.end_sessions.then_some(true));
+        body
+    }
+}
+
+/// Shown while the previous key works.
+pub(super) fn previous_key(item: &Value) -> Cell {
+    let hint = text(item, "/previous_key/key_hint");
+    Cell::new(if hint.is_empty() { hint } else { format!("…{hint}") })
+}

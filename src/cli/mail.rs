@@ -1,0 +1,310 @@
+//! `usher mail`: the SMTP server, the wording of mails, and the outbox.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, anyhow};
+use clap::{Args, Subcommand};
+use serde_json::{Value, json};
+
+use super::Answered;
+use super::connection::Connection;
+use super::failure::Failure;
+use super::output::Output;
+use super::parse;
+use super::resource::{Kind, Paging, cell, clear, joined, minute, set, text, yes};
+use super::secret::{Secret, as_given};
+use crate::client::{Call, Client};
+
+/// Send mail to customers: license keys, invitations and billing notices
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  usher mail connect smtp.example.com --from licenses@example.com \\
+      --username usher --password-file password
+  usher mail test you@example.com
+  usher mail list --state failed")]
+pub(super) struct Noun {
+    #[command(subcommand)]
+    verb: Verb,
+
+    #[command(flatten)]
+    connection: Connection,
+}
+
+#[derive(Debug, Subcommand)]
+enum Verb {
+    /// Set the SMTP server; this replaces all earlier settings
+    #[command(after_help = "\
+Example:
+  usher mail connect smtp.example.com --from licenses@example.com \\
+      --username usher --password-file password")]
+    Connect(Connect),
+    /// Remove the SMTP server
+    #[command(after_help = "Example:\n  usher mail disconnect")]
+    Disconnect,
+    /// Show the SMTP server
+    #[command(after_help = "Example:\n  usher mail settings")]
+    Settings,
+    /// Send a mail with example data, and wait for the result
+    #[command(after_help = "Example:\n  usher mail test you@example.com --kind payment_failed")]
+    Test {
+        /// The recipient
+        to: String,
+
+        /// The kind of mail, from `usher mail templates`
+        #[arg(long, default_value = "key")]
+        kind: String,
+    },
+    /// List the kinds of mail
+    #[command(after_help = "Example:\n  usher mail templates")]
+    Templates,
+    /// Show or change the wording of a kind of mail, or switch it on or off
+    #[command(after_help = "\
+Examples:
+  usher mail template key
+  usher mail template key --subject 'Welcome to {product}' --body-file welcome.txt
+  usher mail template renewal --disable")]
+    Template(Template),
+    /// List the mails of the last 45 days, the newest first
+    #[command(after_help = "Example:\n  usher mail list --customer EXAMPLE-1")]
+    List {
+        /// Only mails about this customer, by id or reference
+        #[arg(long)]
+        customer: Option<String>,
+
+        /// Only mails of this kind
+        #[arg(long)]
+        kind: Option<String>,
+
+        /// Only mails in this state
+        #[arg(long, value_parser = ["queued", "sending", "sent", "unconfirmed", "failed", "not_sent"])]
+        state: Option<String>,
+
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// Show a mail, without its key or secret link
+    #[command(after_help = "Example:\n  usher mail show doc_…")]
+    Show {
+        /// The mail's id (doc_…)
+        id: String,
+    },
+    /// Send a mail again
+    #[command(after_help = "Example:\n  usher mail resend doc_…")]
+    Resend {
+        /// The mail's id (doc_…)
+        id: String,
+    },
+}
+
+#[derive(Debug, Args)]
+struct Connect {
+    /// The SMTP server's host name
+    host: String,
+
+    /// The sender's address
+    #[arg(long, value_name = "EMAIL")]
+    from: String,
+
+    /// The encryption; none is allowed on loopback only
+    #[arg(long, default_value = "starttls", value_parser = ["starttls", "tls", "none"])]
+    tls: String,
+
+    /// The port [default: 587 for starttls, 465 for tls, 25 for none]
+    #[arg(long)]
+    port: Option<u16>,
+
+    /// The user name at the SMTP server
+    #[arg(long)]
+    username: Option<String>,
+
+    /// The password; prefer a file [env: USHER_SMTP_PASSWORD]
+    #[arg(long, conflicts_with = "password_file")]
+    password: Option<String>,
+
+    /// A file that contains the password [env: USHER_SMTP_PASSWORD_FILE]
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    password_file: Option<PathBuf>,
+
+    /// The authority of the SMTP server's certificate, PEM [default: those of the system]
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    ca_certificate_file: Option<PathBuf>,
+
+    /// The address for replies
+    #[arg(long, value_name = "EMAIL")]
+    reply_to: Option<String>,
+
+    /// The URL at which customers reach usher, for links [default: the first node's]
+    #[arg(long, value_name = "URL")]
+    public_url: Option<String>,
+}
+
+#[derive(Debug, Args)]
+struct Template {
+    /// The kind of mail, from `usher mail templates`
+    kind: String,
+
+    /// The new subject
+    #[arg(long)]
+    subject: Option<String>,
+
+    /// A file with the new text
+    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    body_file: Option<PathBuf>,
+
+    /// Restore the default wording
+    #[arg(long, conflicts_with_all = ["subject", "body_file"])]
+    reset: bool,
+
+    /// Send mails of this kind
+    #[arg(long, conflicts_with = "disable")]
+    enable: bool,
+
+    /// Do not send mails of this kind
+    #[arg(long)]
+    disable: bool,
+}
+
+const SETTINGS: Kind = Kind {
+    path: "/mail/settings",
+    columns: &[],
+    lines: &[
+        ("sending", |item| yes(item["sending"] == true)),
+        ("host", |item| cell(item, "/smtp/host")),
+        ("port", |item| cell(item, "/smtp/port")),
+        ("tls", |item| cell(item, "/smtp/tls")),
+        ("username", |item| cell(item, "/smtp/username")),
+        ("from", |item| cell(item, "/smtp/from")),
+        ("reply to", |item| cell(item, "/smtp/reply_to")),
+        ("links to", |item| cell(item, "/links_to")),
+    ],
+    order: |_| String::new(),
+    none: "",
+};
+
+const TEMPLATES: Kind = Kind {
+    path: "/mail/templates",
+    columns: &[
+        ("KIND", |item| cell(item, "/kind")),
+        ("ENABLED", |item| yes(item["enabled"] == true)),
+        ("SUBJECT", |item| cell(item, "/subject")),
+    ],
+    lines: &[
+        ("kind", |item| cell(item, "/kind")),
+        ("enabled", |item| yes(item["enabled"] == true)),
+        ("variables", |item| joined(item, "/variables", "")),
+        ("subject", |item| cell(item, "/subject")),
+    ],
+    ..SETTINGS
+};
+
+const MAILS: Kind = Kind {
+    path: "/mails",
+    columns: &[
+        ("MAIL", |item| cell(item, "/id")),
+        ("CREATED", |item| minute(item, "/created_at")),
+        ("KIND", |item| cell(item, "/kind")),
+        ("TO", |item| cell(item, "/to")),
+        ("STATE", |item| cell(item, "/state")),
+    ],
+    lines: &[
+        ("mail", |item| cell(item, "/id")),
+        ("to", |item| cell(item, "/to")),
+        ("subject", |item| cell(item, "/subject")),
+        ("state", |item| cell(item, "/state")),
+        ("error", |item| cell(item, "/error")),
+        ("attempts", |item| cell(item, "/attempts")),
+        ("created", |item| minute(item, "/created_at")),
+    ],
+    none: "There are no mails.",
+    ..SETTINGS
+};
+
+impl Noun {
+    pub(super) async fn run(self, output: Output) -> Answered {
+        let client = self.connection.client()?;
+        match self.verb {
+            Verb::Connect(connect) => {
+                let settings = client.call(Call::put(SETTINGS.path, &connect.body()?)).await?;
+                SETTINGS.show_with(output, &settings, "\nCheck it with `usher mail test ADDRESS`.\n")
+            }
+            Verb::Disconnect => {
+                client.call(Call::delete(SETTINGS.path)).await?;
+                SETTINGS.show(output, &client.call(Call::get(SETTINGS.path)).await?)
+            }
+            Verb::Settings => SETTINGS.show(output, &client.call(Call::get(SETTINGS.path)).await?),
+            Verb::Test { to, kind } => test(&client, output, &json!({"to": to, "kind": kind})).await,
+            Verb::Templates => TEMPLATES.list_whole(&client, output).await,
+            Verb::Template(template) => template.run(&client, output).await,
+            Verb::List {
+                customer,
+                kind,
+                state,
+                paging,
+            } => {
+                let filters = [("customer", customer), ("kind", kind), ("state", state)];
+                MAILS.list(&client, output, &paging, &filters).await
+            }
+            Verb::Show { id } => {
+                let mail = MAILS.get(&client, &id).await?;
+                MAILS.show_with(output, &mail, &format!("\n{}", text(&mail, "/text")))
+            }
+            Verb::Resend { id } => MAILS.show(output, &MAILS.act(&client, &id, "resend", &json!({})).await?),
+        }
+    }
+}
+
+impl Connect {
+    fn body(self) -> Result<Value, Failure> {
+        let password = Secret {
+            flag: "--password",
+            variable: "USHER_SMTP_PASSWORD",
+            given: self.password.as_deref(),
+            file: self.password_file.as_deref(),
+            reader: as_given,
+        };
+        Ok(json!({
+            "host": self.host, "port": self.port, "tls": self.tls,
+            "username": self.username, "password": password.read()?.as_deref(),
+            "ca_certificate": content("--ca-certificate-file", self.ca_certificate_file.as_deref())?,
+            "from": self.from, "reply_to": self.reply_to, "public_url": self.public_url,
+        }))
+    }
+}
+
+impl Template {
+    async fn run(self, client: &Client, output: Output) -> Answered {
+        let mut body = json!({});
+        set(&mut body, "subject", self.subject);
+        set(&mut body, "body", content("--body-file", self.body_file.as_deref())?);
+        set(
+            &mut body,
+            "enabled",
+            (self.enable || self.disable).then_some(self.enable),
+        );
+        clear(&mut body, "subject", self.reset);
+        clear(&mut body, "body", self.reset);
+        let template = if body == json!({}) {
+            TEMPLATES.get(client, &self.kind).await?
+        } else {
+            TEMPLATES.update(client, &self.kind, &body).await?
+        };
+        TEMPLATES.show_with(output, &template, &format!("\n{}\n", text(&template, "/body")))
+    }
+}
+
+async fn test(client: &Client, output: Output, body: &Value) -> Answered {
+    let queued = client.call(Call::post("/mail/test", body)).await?;
+    let mail = MAILS.wait_while(client, queued, &["queued", "sending"]).await?;
+    if mail["state"] != "sent" {
+        return Err(anyhow!("the test failed: {}", text(&mail, "/error")).into());
+    }
+    MAILS.show(output, &mail)
+}
+
+fn content(flag: &str, file: Option<&Path>) -> anyhow::Result<Option<String>> {
+    let read = |file: &Path| {
+        std::fs::read_to_string(file).with_context(|| format!("{flag}: {} cannot be read", file.display()))
+    };
+    file.map(read).transpose()
+}

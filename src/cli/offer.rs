@@ -1,0 +1,135 @@
+//! `usher plan offer`: how a plan is sold.
+
+use clap::Args;
+use serde_json::{Value, json};
+
+use super::Answered;
+use super::output::{Cell, Output};
+use super::resource::{Kind, cell, set, text};
+use crate::client::{Call, Client};
+
+/// Show or change how a plan is sold; options that are not given stay unchanged
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  usher plan offer coditect:free --kind free
+  usher plan offer coditect:pro --kind subscription --price price_1Monthly --price price_1Yearly
+  usher plan offer coditect:pro")]
+pub(super) struct Offer {
+    /// The plan
+    plan: String,
+
+    /// How it is sold
+    #[arg(long, value_parser = ["not-for-sale", "free", "trial", "subscription", "invoice"])]
+    kind: Option<String>,
+
+    /// A price from `usher billing prices`; can be repeated. Replaces all prices
+    #[arg(long = "price", value_name = "ID")]
+    prices: Option<Vec<String>>,
+
+    /// The length of a trial [default: 14]
+    #[arg(long, value_name = "N")]
+    trial_days: Option<u32>,
+
+    /// The time to pay an invoice [default: 30]
+    #[arg(long, value_name = "N")]
+    days_until_due: Option<u32>,
+
+    /// The fewest seats that can be bought [default: 1]
+    #[arg(long, value_name = "N")]
+    seats_min: Option<u32>,
+
+    /// The most seats that can be bought [default: 1000; by invoice 10]
+    #[arg(long, value_name = "N")]
+    seats_max: Option<u32>,
+
+    /// A sentence for buyers
+    #[arg(long, value_name = "TEXT")]
+    description: Option<String>,
+
+    /// A line that says what the plan includes; can be repeated. Replaces all lines
+    #[arg(long = "feature", value_name = "TEXT")]
+    features: Option<Vec<String>>,
+
+    /// Its place among the offers, lowest first [default: 0]
+    #[arg(long, value_name = "N")]
+    position: Option<u16>,
+}
+
+const KIND: Kind = Kind {
+    path: "/plans",
+    columns: &[],
+    lines: &[
+        ("plan", |item| cell(item, "/plan_code")),
+        ("kind", |item| Cell::new(text(item, "/kind").replace('_', "-"))),
+        ("prices", |item| joined(&item["prices"], |price| text(price, "/id"))),
+        ("trial days", |item| cell(item, "/trial_days")),
+        ("days until due", |item| cell(item, "/days_until_due")),
+        ("seats", |item| match item["kind"].as_str() {
+            Some("subscription" | "invoice") => Cell::new(format!("{} to {}", item["seats_min"], item["seats_max"])),
+            _ => cell(item, "/seats"),
+        }),
+        ("description", |item| cell(item, "/description")),
+        ("features", |item| joined(&item["features"], |line| text(line, ""))),
+        ("position", |item| cell(item, "/position")),
+    ],
+    order: |_| String::new(),
+    none: "",
+};
+
+/// The items of an array in one cell.
+pub(super) fn joined(list: &Value, show: fn(&Value) -> String) -> Cell {
+    Cell::new(
+        list.as_array()
+            .into_iter()
+            .flatten()
+            .map(show)
+            .collect::<Vec<_>>()
+            .join(", "),
+    )
+}
+
+/// The request that keeps everything of an offer that applies to `kind`.
+fn kept(offer: &Value, kind: &str) -> Value {
+    let mut body = json!({"kind": kind});
+    for member in ["seats_min", "seats_max", "description", "features", "position"] {
+        body[member] = offer[member].clone();
+    }
+    if matches!(kind, "subscription" | "invoice") {
+        body["prices"] = offer["prices"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .map(|price| price["id"].clone())
+            .collect();
+    }
+    if offer["kind"] == kind {
+        body["trial_days"] = offer["trial_days"].clone();
+        body["days_until_due"] = offer["days_until_due"].clone();
+    } else if kind == "invoice" {
+        // Seats on credit have a lower default.
+        body["seats_max"] = Value::Null;
+    }
+    body
+}
+
+impl Offer {
+    pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
+        let path = format!("{}/offer", KIND.one(&self.plan));
+        let mut offer = client.call(Call::get(&path)).await?;
+        let present = text(&offer, "/kind");
+        let mut body = kept(&offer, &self.kind.as_ref().unwrap_or(&present).replace('-', "_"));
+        set(&mut body, "prices", self.prices);
+        set(&mut body, "trial_days", self.trial_days);
+        set(&mut body, "days_until_due", self.days_until_due);
+        set(&mut body, "seats_min", self.seats_min);
+        set(&mut body, "seats_max", self.seats_max);
+        set(&mut body, "description", self.description);
+        set(&mut body, "features", self.features);
+        set(&mut body, "position", self.position);
+        if body != kept(&offer, &present) {
+            offer = client.call(Call::put(&path, &body)).await?;
+        }
+        KIND.show(output, &offer)
+    }
+}

@@ -1,0 +1,89 @@
+//! The command line on a node whose cluster formed automatically. It needs no URL and no token.
+
+use std::net::ToSocketAddrs;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+use raft::Cluster;
+use usher::bootstrap::admin_token;
+use usher::config::{Config, TlsMode};
+use usher::keys::{Keys, TOKEN_FILE};
+use usher::sealing::control::{self, Request};
+use usher::sealing::{Keeper, SealKey};
+use usher::tls::LOCAL_NAME;
+use usher::{private_files, vendor_root};
+use zeroize::Zeroizing;
+
+use super::init::{CA_FILE, write_ca_file};
+use super::node::Settings;
+use crate::client::Target;
+
+/// Writes the files that `usher init` would, and the admin token if the cluster accepts it and the node has no seal key.
+pub(super) async fn write_files(data: &Path, keys: &Keys, cluster: &Cluster, keeper: &Keeper) -> Result<()> {
+    write_ca_file(data, &keys.identity)?;
+    let root_file = data.join(vendor_root::PUBLIC);
+    if cluster.is_forming() || !root_file.exists() {
+        let written = std::fs::write(&root_file, keys.secrets.roots.to_json());
+        written.with_context(|| format!("{} cannot be written", root_file.display()))?;
+    }
+    let (token, path) = (admin_token(keys), data.join(TOKEN_FILE));
+    if keeper.wanted() != SealKey::Off {
+        return Ok(());
+    }
+    while cluster.barrier().await.is_err() {
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+    let hash = keys.secrets.lookup.api_token(&token);
+    if cluster.ledger(|ledger| {
+        ledger
+            .api_token_by_secret(&hash)
+            .is_some_and(|token| token.revoked_at.is_none())
+    }) {
+        let written = private_files::write(&path, format!("{}\n", *token).as_bytes());
+        written.with_context(|| format!("{} cannot be written", path.display()))?;
+    }
+    Ok(())
+}
+
+/// The configuration of such a node on this machine.
+pub(super) fn config() -> Option<Config> {
+    let config = Settings::default().resolve().ok()?.config;
+    config.bootstrap.secret_file.get().is_some().then_some(config)
+}
+
+/// The API of the node, with the token from its data directory or its server.
+pub(super) fn target(config: &Config) -> Result<Target> {
+    let data = config.data_dir();
+    let text = token(&data)?;
+    let address = config
+        .api
+        .listen
+        .on_this_machine()
+        .to_socket_addrs()?
+        .next()
+        .context("api.listen has no address")?;
+    let url = match config.api.tls {
+        TlsMode::On => format!("https://{LOCAL_NAME}:{}", address.port()),
+        TlsMode::Off => format!("http://{address}"),
+    };
+    Ok(Target {
+        cacert: Some(data.join(CA_FILE)),
+        own_node: Some(address),
+        ..Target::with_token(vec![url], pasted::trimmed(&text))
+    })
+}
+
+fn token(data: &Path) -> Result<Zeroizing<String>> {
+    if let Some(token) = control::ask::<String>(data, &Request::AdminToken)? {
+        return Ok(token.into());
+    }
+    pasted::read_file(&data.join(TOKEN_FILE)).map_err(|error| {
+        let next = if error.is_not_found() {
+            "`usher health --ready` shows whether this node is still waiting for its cluster. Clusters from `usher init` have no such file"
+        } else {
+            "run the command with sudo"
+        };
+        anyhow::anyhow!("{error}\nnext: {next}; or set USHER_URL and USHER_TOKEN")
+    })
+}

@@ -1,0 +1,172 @@
+//! What all machines of a cluster have in common, and the code that carries it from the first to the others.
+
+use anyhow::{Context, Result, bail, ensure};
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+use trust::{PublicKey, RootSet};
+use usher::config::Address;
+
+const PREFIX: &str = "usher-setup-1.";
+
+/// The length of the checksum, which detects a code that was not copied correctly.
+const CHECK_BYTES: usize = 4;
+
+const PEER_PORT: u16 = 4601;
+
+/// The settings of a cluster.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Plan {
+    /// The host names, that of the first node first.
+    pub(super) hosts: Vec<String>,
+    pub(super) secret: String,
+    /// The vendor's public root key.
+    pub(super) root: String,
+}
+
+fn peer_address(host: &str) -> String {
+    format!("{host}:{PEER_PORT}")
+}
+
+/// Checks host names, and sorts them as the bootstrap does.
+pub(super) fn hosts(given: &[String]) -> Result<Vec<String>> {
+    let mut hosts: Vec<String> = given
+        .iter()
+        .map(|host| pasted::name(host).to_ascii_lowercase())
+        .collect();
+    for host in &hosts {
+        let is_host = Address::parse(&peer_address(host)).is_ok_and(|address| address.host() == host);
+        ensure!(
+            is_host,
+            "{host:?} is not a host name; leave out the scheme and the port"
+        );
+    }
+    hosts.sort_by_key(|host| peer_address(host));
+    hosts.dedup();
+    ensure!(
+        hosts.len() == given.len() && matches!(hosts.len(), 1 | 3),
+        "name three different machines, or one"
+    );
+    Ok(hosts)
+}
+
+/// The host that has this name, with or without its domain.
+pub(super) fn own_host<'a>(hosts: &'a [String], name: &str) -> Result<&'a str> {
+    let name = name.to_ascii_lowercase();
+    let is_short_for = |short: &str, long: &str| long.split('.').next() == Some(short);
+    let mut found = hosts
+        .iter()
+        .filter(|host| **host == name || is_short_for(&name, host) || is_short_for(host, &name));
+    match (found.next(), found.next()) {
+        (Some(host), None) => Ok(host),
+        _ => bail!(
+            "this machine is named {name}; say with --name which of {} it is",
+            hosts.join(", ")
+        ),
+    }
+}
+
+impl Plan {
+    pub(super) fn code(&self) -> Result<String> {
+        let bytes = postcard::to_stdvec(self)?;
+        let checked = [&Sha256::digest(&bytes)[..CHECK_BYTES], &bytes].concat();
+        Ok(format!("{PREFIX}{}", URL_SAFE_NO_PAD.encode(checked)))
+    }
+
+    pub(super) fn from_code(text: &str) -> Result<Self> {
+        let read = || {
+            let unwrapped: String = text.split_whitespace().collect();
+            let checked = URL_SAFE_NO_PAD.decode(unwrapped.strip_prefix(PREFIX)?).ok()?;
+            let (check, bytes) = checked.split_at_checked(CHECK_BYTES)?;
+            postcard::from_bytes::<Self>(bytes)
+                .ok()
+                .filter(|_| Sha256::digest(bytes).starts_with(check))
+        };
+        let plan = read().context("this is not a complete setup code; copy it again from the first machine")?;
+        hosts(&plan.hosts)?;
+        Ok(plan)
+    }
+
+    pub(super) fn roots(&self) -> Result<RootSet> {
+        Ok(RootSet::new([self.root.parse::<PublicKey>()?])?)
+    }
+
+    pub(super) fn peers(&self) -> String {
+        self.hosts
+            .iter()
+            .map(|host| peer_address(host))
+            .collect::<Vec<_>>()
+            .join(", ")
+    }
+
+    /// The configuration file of one host.
+    pub(super) fn config(&self, host: &str) -> String {
+        let name: String = host
+            .trim_matches(['[', ']'])
+            .replace(':', "-")
+            .chars()
+            .take(64)
+            .collect();
+        format!(
+            r#"# `usher config show` lists all settings. After a change: systemctl restart usher
+
+[node]
+name = "{name}"
+
+[api]
+advertise = "https://{host}:4600"
+
+[peer]
+advertise = "{address}"
+
+[bootstrap]
+peers = "{peers}"
+expect = {count}
+# systemd copies it from /etc/usher/credentials/bootstrap-secret.
+secret_file = "/run/credentials/usher.service/usher_bootstrap-secret"
+root_file = "/etc/usher/vendor-root.json"
+"#,
+            address = peer_address(host),
+            peers = self.peers(),
+            count = self.hosts.len(),
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use super::*;
+
+    fn listed(text: &str) -> Result<Vec<String>> {
+        hosts(&text.split(',').map(str::to_owned).collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn hosts_are_checked_and_a_machine_finds_its_name() {
+        let three = listed("C.example, b,a.example").unwrap();
+        assert_eq!(three, ["a.example", "b", "c.example"]);
+        assert_eq!(own_host(&three, "C").unwrap(), "c.example");
+        assert_eq!(own_host(&three, "b.example").unwrap(), "b");
+        assert!(own_host(&three, "a.other").is_err());
+        for wrong in ["a,b", "a,a,a", "a,b,c:4601", "https://a", "a\"b"] {
+            assert!(listed(wrong).is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn a_code_may_be_wrapped_but_not_changed() {
+        let plan = Plan {
+            hosts: listed("a,b,c").unwrap(),
+            secret: "s".repeat(40),
+            root: "r".repeat(43),
+        };
+        let code = plan.code().unwrap();
+        let (start, end) = code.split_at(60);
+        assert!(Plan::from_code(&format!("{start}\n  {end}")).unwrap() == plan);
+        assert!(Plan::from_code(start).is_err());
+        assert!(Plan::from_code(&format!("{start}Z{}", &end[1..])).is_err());
+    }
+}

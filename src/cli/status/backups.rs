@@ -1,0 +1,34 @@
+//! The last good backup in `usher status`. Backups do not change the exit code, which is about serving seats.
+
+use std::fmt::Write as _;
+
+use serde_json::Value;
+
+use crate::cli::parse::seconds_text;
+use crate::cli::resource::text;
+use crate::client::{Call, Client};
+
+/// The backups of the cluster; `null` if the node does not report them, as earlier releases do not.
+pub(super) async fn look(client: &Client) -> Value {
+    client
+        .call(Call::get("/cluster/backups").once())
+        .await
+        .unwrap_or_default()
+}
+
+/// The lines below the table of nodes.
+pub(super) fn in_words(backups: &Value) -> String {
+    let mut lines = String::new();
+    let mut push = |line: String| writeln!(lines, "{line}").expect("a String takes all text");
+    if let Some(age) = backups["last_good"]["age_seconds"].as_u64() {
+        push(format!(
+            "last good backup: {} ago, {}",
+            seconds_text(age),
+            text(backups, "/last_good/location")
+        ));
+    }
+    for warning in backups["warnings"].as_array().into_iter().flatten() {
+        push(format!("warning: {}", text(warning, "")));
+    }
+    if lines.is_empty() { lines } else { format!("\n{lines}") }
+}

@@ -1,0 +1,59 @@
+//! The end of the server's log. Other lines are left out: the same file may contain the output of `usher init`.
+
+use std::collections::VecDeque;
+use std::fs::File;
+use std::io::{self, BufRead, BufReader};
+use std::path::Path;
+use std::process::Command;
+
+use jiff::Timestamp;
+
+const LINES_MAX: usize = 5_000;
+
+/// Reads a file, standard input for `-`, or else the journal.
+pub(super) fn read(file: Option<&Path>) -> io::Result<String> {
+    match file {
+        Some(file) if file == Path::new("-") => last_lines(io::stdin().lock()),
+        Some(file) => last_lines(BufReader::new(File::open(file)?)),
+        None => {
+            let lines = format!("--lines={LINES_MAX}");
+            let journal = Command::new("journalctl")
+                .args(["--unit=usher", "--output=cat", &lines])
+                .output();
+            last_lines(&journal.map(|journal| journal.stdout).unwrap_or_default()[..])
+        }
+    }
+}
+
+fn last_lines(log: impl BufRead) -> io::Result<String> {
+    let (mut kept, mut others, mut follows_panic) = (VecDeque::new(), 0_u64, false);
+    for line in log.split(b'\n') {
+        let line = String::from_utf8_lossy(&line?).into_owned();
+        let is_panic = line.starts_with("thread '") && line.contains(" panicked at ");
+        if is_panic || follows_panic || is_of_server(&line) {
+            kept.push_back(line);
+        } else {
+            others += 1;
+        }
+        follows_panic = is_panic;
+        if kept.len() > LINES_MAX {
+            kept.pop_front();
+        }
+    }
+    if kept.is_empty() {
+        kept.push_back("(no log was found; name its file with --log)".to_owned());
+    }
+    if others > 0 {
+        kept.push_back(format!("({others} lines in other formats were left out)"));
+    }
+    Ok(Vec::from(kept).join("\n"))
+}
+
+/// Whether it is a log line in either format, or the error with which the server ended. Log collectors may add a prefix.
+fn is_of_server(line: &str) -> bool {
+    let words: Vec<&str> = line.split_whitespace().take(8).collect();
+    let is_start = |pair: &[&str]| {
+        ["ERROR", "WARN", "INFO", "DEBUG", "TRACE"].contains(&pair[1]) && pair[0].parse::<Timestamp>().is_ok()
+    };
+    words.windows(2).any(is_start) || line.contains("{\"timestamp\":") || line.starts_with("error: ")
+}

@@ -1,0 +1,273 @@
+//! A subscription at Stripe. It notes what was paid when that happens, so it does not share usher's way of finding that
+//! out from the invoices.
+
+use licensing::id::LicenseId;
+use licensing::time::At;
+use usher::billing::days;
+use usher::billing::settings::{OnDispute, OnRefund, Policy};
+use usher::billing::stripe::objects::{self, Item, List, Price, Subscription, Time};
+use usher::billing::wanted::{Bill, Payment};
+
+use crate::splitmix::Chance;
+use crate::vendor::{CUSTOMER, PLANS};
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Model {
+    pub(crate) id: String,
+    pub(crate) status: &'static str,
+    /// An index into `PLANS`.
+    pub(crate) plan: usize,
+    pub(crate) seats: u32,
+    /// The license to keep, and its previous subscription.
+    pub(crate) keeps: Option<(LicenseId, String)>,
+    pub(crate) bills: Vec<Bill>,
+    pub(crate) paid_until: At,
+    pub(crate) reversed: bool,
+    created: At,
+    by_invoice: bool,
+    period_end: At,
+    cancels: bool,
+    /// The unpaid invoice for the present period.
+    unpaid: Option<usize>,
+    /// The invoice for the last paid period, and what was paid before it.
+    last_paid: Option<(usize, At)>,
+    disputed: Option<usize>,
+    /// The unpaid changes since the last paid period began, oldest first.
+    debts: Vec<Debt>,
+}
+
+#[derive(Debug, Clone)]
+struct Debt {
+    bill: usize,
+    due: At,
+    /// The earlier plan, if it was changed.
+    plan: Option<usize>,
+    /// The earlier seats.
+    seats: u32,
+}
+
+impl Model {
+    pub(crate) fn buy(number: usize, keeps: Option<(LicenseId, String)>, now: At, chance: &mut Chance) -> Self {
+        let kind = chance.below(6);
+        let mut model = Self {
+            id: format!("sub_{number}"),
+            status: "active",
+            keeps,
+            created: now,
+            by_invoice: kind == 0,
+            ..Self::default()
+        };
+        model.choose(chance);
+        model.begin_period(now);
+        match kind {
+            0 | 1 => {}
+            2 => model.status = "incomplete",
+            _ => model.pay(),
+        }
+        if kind == 3 {
+            model.status = "trialing";
+        }
+        model
+    }
+
+    pub(crate) fn has_ended(&self) -> bool {
+        self.status == "canceled"
+    }
+
+    /// Something happens at Stripe.
+    pub(crate) fn change(&mut self, now: At, chance: &mut Chance) {
+        match (chance.below(16), self.status) {
+            (3, _) if !self.debts.is_empty() => self.bills[self.debts.remove(0).bill].payment = Payment::Paid,
+            (0..=3, _) => self.pay(),
+            (4..=6, "active" | "past_due") if self.unpaid.is_some() => self.fail(),
+            (4, "active") => self.status = "paused",
+            (4..=8, "paused") => self.status = "active",
+            (7, "past_due") => self.status = "unpaid",
+            (7..=10, "active" | "past_due") => self.change_item(now, chance),
+            (11, "active" | "trialing") => self.cancels = !self.cancels,
+            (12, _) => self.status = "canceled",
+            (13..=15, "trialing") => {}
+            (13, _) => self.reverse(),
+            (14 | 15, _) => self.open_or_win_dispute(),
+            _ => {}
+        }
+    }
+
+    /// Whether time has changed it.
+    pub(crate) fn pass_time(&mut self, now: At) -> bool {
+        let is_due = self.period_end <= now && !matches!(self.status, "canceled" | "paused" | "unpaid");
+        if is_due && (self.cancels || self.unpaid.is_some()) {
+            self.status = "canceled";
+        } else if is_due {
+            self.status = "active";
+            self.begin_period(self.period_end);
+        }
+        is_due
+    }
+
+    fn choose(&mut self, chance: &mut Chance) {
+        (self.plan, self.seats) = (chance.below(PLANS.len()), [1, 2, 4][chance.below(3)]);
+    }
+
+    fn change_item(&mut self, now: At, chance: &mut Chance) {
+        let (plan, seats, bill) = (self.plan, self.seats, self.bills.len());
+        self.choose(chance);
+        let payment = [Payment::Paid, Payment::Open, Payment::Refunded, Payment::Lost][chance.below(4)];
+        self.bill(now, payment);
+        let due = match payment {
+            _ if (plan, seats) == (self.plan, self.seats) => return,
+            Payment::Open => self.bills[bill].due.unwrap_or(now),
+            Payment::Lost => At::default(),
+            _ => return,
+        };
+        let plan = (plan != self.plan).then_some(plan);
+        self.debts.push(Debt { bill, due, plan, seats });
+    }
+
+    /// The plan and the seats that the documentation promises.
+    pub(crate) fn granted(&self, policy: Policy, now: At) -> (usize, u32) {
+        let has_given_up = matches!(self.status, "unpaid" | "canceled");
+        let is_late = |debt: &&Debt| has_given_up || debt.due.after(days(policy.grace_days)) <= now;
+        let late = || self.debts.iter().filter(is_late);
+        match (
+            late().next().filter(|_| self.has_paid()),
+            late().find_map(|debt| debt.plan),
+        ) {
+            (None, _) => (self.plan, self.seats),
+            (Some(first), None) => (self.plan, self.seats.min(first.seats)),
+            (Some(first), Some(plan)) => (plan, first.seats),
+        }
+    }
+
+    fn has_paid(&self) -> bool {
+        self.unpaid != Some(0)
+    }
+
+    pub(crate) fn is_sold(&self) -> bool {
+        match self.status {
+            "active" => self.has_paid() || self.by_invoice,
+            status => status == "past_due",
+        }
+    }
+
+    fn bill(&mut self, created: At, payment: Payment) {
+        let due = self.by_invoice.then(|| created.after(days(10)));
+        self.bills.push(Bill {
+            created,
+            period_end: self.period_end,
+            due,
+            attempts: 0,
+            seats: Some(self.seats),
+            price: Some(PLANS[self.plan].0.to_owned()),
+            payable: 0,
+            payment,
+        });
+    }
+
+    fn begin_period(&mut self, start: At) {
+        if self.reversed {
+            (self.paid_until, self.reversed) = (self.period_end, false);
+        }
+        self.period_end = start.after(days(30));
+        self.unpaid = Some(self.bills.len());
+        self.bill(start, Payment::Open);
+    }
+
+    fn pay(&mut self) {
+        if let Some(bill) = self.unpaid.take() {
+            self.bills[bill].payment = Payment::Paid;
+            self.debts.retain(|debt| debt.bill > bill);
+            self.last_paid = Some((bill, self.paid_until));
+            (self.paid_until, self.reversed) = (self.period_end, false);
+            if !self.has_ended() {
+                self.status = "active";
+            }
+        }
+    }
+
+    fn fail(&mut self) {
+        self.status = "past_due";
+        self.bills[self.unpaid.unwrap()].attempts += 1;
+    }
+
+    /// A full refund, or a lost dispute.
+    fn reverse(&mut self) {
+        if let Some((bill, before)) = self.last_paid.take() {
+            self.bills[bill].payment = [Payment::Refunded, Payment::Lost][self.plan];
+            if self.unpaid.is_none() {
+                (self.paid_until, self.reversed) = (before, true);
+            }
+            self.disputed.take_if(|disputed| *disputed == bill);
+        }
+    }
+
+    fn open_or_win_dispute(&mut self) {
+        if let Some(bill) = self.disputed.take() {
+            self.bills[bill].payment = Payment::Paid;
+        } else if let Some((bill, _)) = self.last_paid {
+            self.bills[bill].payment = Payment::Disputed;
+            self.disputed = Some(bill);
+        }
+    }
+
+    /// The end that the documentation promises.
+    pub(crate) fn end(&self, policy: Policy) -> At {
+        let due = self.unpaid.and_then(|bill| self.bills[bill].due);
+        let end = match self.status {
+            _ if self.reversed => self.paid_until,
+            "canceled" | "unpaid" | "incomplete" => self.paid_until,
+            "trialing" => self.period_end.after(days(1)),
+            _ => due.unwrap_or(self.paid_until).after(days(policy.grace_days)),
+        };
+        if self.cancels { end.min(self.period_end) } else { end }
+    }
+
+    pub(crate) fn suspends(&self, policy: Policy) -> bool {
+        !self.reversed
+            && (self.status == "paused" || (self.disputed.is_some() && policy.on_dispute == OnDispute::Suspend))
+    }
+
+    pub(crate) fn revokes(&self, policy: Policy) -> bool {
+        self.reversed && policy.on_refund == OnRefund::Revoke
+    }
+
+    /// What Stripe's API returns.
+    pub(crate) fn object(&self) -> Subscription {
+        let time = |at: At| Time(at.ms() / 1_000);
+        let mut metadata = vec![(objects::CUSTOMER, CUSTOMER.to_string())];
+        if let Some((license, replaces)) = &self.keeps {
+            metadata.extend([
+                (objects::LICENSE, license.to_string()),
+                (objects::REPLACES, replaces.clone()),
+            ]);
+        }
+        let price = Price {
+            id: PLANS[self.plan].0.to_owned(),
+            ..Price::default()
+        };
+        let item = Item {
+            quantity: Some(self.seats),
+            current_period_end: time(self.period_end),
+            price,
+            ..Item::default()
+        };
+        Subscription {
+            id: self.id.clone(),
+            created: time(self.created),
+            status: self.status.to_owned(),
+            metadata: metadata
+                .into_iter()
+                .map(|(key, value)| (key.to_owned(), value))
+                .collect(),
+            // Both forms of a cancellation occur.
+            cancel_at: (self.cancels && self.plan == 0).then(|| time(self.period_end)),
+            cancel_at_period_end: self.cancels && self.plan != 0,
+            trial_end: (self.status == "trialing").then(|| time(self.period_end)),
+            items: List {
+                data: vec![item],
+                has_more: false,
+            },
+            ..Subscription::default()
+        }
+    }
+}

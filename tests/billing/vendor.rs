@@ -1,0 +1,124 @@
+//! A real ledger with two plans on sale and one customer.
+
+use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
+use licensing::command::{Acquire, Command, CreateCustomer, CreatePlan, CreateProduct, Entry, Proposal};
+use licensing::document::SINCE;
+use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SessionHash};
+use licensing::ledger::Ledger;
+use licensing::outcome::{Outcome, Rejection};
+use licensing::time::{At, Span};
+use usher::billing::days;
+use usher::billing::offer::Mapping;
+use usher::billing::record::Record;
+use usher::documents::{Transaction, id_of};
+use usher::keyed_hash::LookupKey;
+
+pub(crate) const CUSTOMER: CustomerId = CustomerId::from_bytes([1; 16]);
+
+/// Each plan's price and id.
+pub(crate) const PLANS: [(&str, PlanId); 2] = [
+    ("pro", PlanId::from_bytes([2; 16])),
+    ("team", PlanId::from_bytes([3; 16])),
+];
+
+const TERMS: PlanTerms = PlanTerms {
+    seats: 3,
+    overage_max: 0,
+    ttl: Span::from_secs(3_600),
+    heartbeat: Span::from_secs(60),
+    offline: OfflineMode::Strict,
+    grace: Span::from_secs(0),
+    ghosts_max: None,
+    sessions_per_holder_max: 1,
+    holder: HolderPolicy::Fingerprint,
+    entitlements: Entitlements::new(),
+};
+
+pub(crate) struct Vendor {
+    pub(crate) ledger: Ledger,
+    pub(crate) lookup: LookupKey,
+    pub(crate) now: At,
+    holders: u8,
+}
+
+impl Vendor {
+    pub(crate) fn new() -> Self {
+        let mut vendor = Self {
+            ledger: Ledger::new(),
+            lookup: LookupKey::from_bytes([7; 32]),
+            now: At::default().after(days(20_000)),
+            holders: 0,
+        };
+        let (product, mut prices) = (ProductId::from_bytes([4; 16]), Transaction::default());
+        let mut commands = vec![
+            Command::RaiseClusterVersion { version: SINCE },
+            Command::CreateCustomer(CreateCustomer {
+                id: CUSTOMER,
+                name: "Acme".into(),
+                email: Some("it@acme.example".into()),
+                reference: None,
+            }),
+            Command::CreateProduct(CreateProduct {
+                id: product,
+                code: "app".into(),
+                name: "App".into(),
+                key_prefix: "APP".into(),
+                renewal_url: None,
+            }),
+        ];
+        for (price, id) in PLANS {
+            commands.push(Command::CreatePlan(CreatePlan {
+                id,
+                product,
+                code: price.into(),
+                name: price.into(),
+                terms: TERMS,
+            }));
+            prices.put(id_of(&[price]), None, &Mapping { plan: id });
+        }
+        for command in commands {
+            vendor.apply(command).unwrap();
+        }
+        vendor.commit(prices).unwrap();
+        vendor
+    }
+
+    pub(crate) fn apply(&mut self, command: Command) -> Result<(), Rejection> {
+        match self
+            .ledger
+            .apply(&Entry::at(self.now, vec![Proposal::by_system(command)]))
+            .remove(0)
+            .outcome
+        {
+            Outcome::Rejected(rejection) => Err(rejection),
+            _ => Ok(()),
+        }
+    }
+
+    pub(crate) fn commit(&mut self, transaction: Transaction) -> Result<(), Rejection> {
+        self.apply(transaction.command(&self.ledger).unwrap())
+    }
+
+    pub(crate) fn wait(&mut self, span: Span) {
+        self.now = self.now.after(span);
+        self.apply(Command::Tick).unwrap();
+    }
+
+    /// A new machine asks for a seat.
+    pub(crate) fn acquire(&mut self, license: LicenseId) -> Result<(), Rejection> {
+        self.holders += 1;
+        self.apply(Command::Acquire(Acquire {
+            license,
+            session: SessionHash::from_bytes([self.holders; 32]),
+            by_fingerprint: HolderKey::from_bytes([self.holders; 16]),
+            by_instance: None,
+            fingerprint: FingerprintHash::from_bytes([self.holders; 32]),
+            replaces: None,
+            client: None,
+        }))
+    }
+
+    pub(crate) fn license_of(&self, subscription: &str) -> Option<LicenseId> {
+        Record::of(&self.ledger, subscription)?.value.license
+    }
+}

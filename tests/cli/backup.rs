@@ -1,0 +1,254 @@
+//! Backups of one node. The drill in tests/backup has three nodes and applications.
+
+use std::fs;
+use std::path::PathBuf;
+
+use raft::seams::{Clock, SystemClock};
+use serde_json::{Value, json};
+
+use crate::usher::{Dev, Ended, Process, base_port, command, directory, post, shown, wait_for};
+
+/// A directory with the recovery key `key`, in which the commands run.
+struct Place {
+    directory: tempfile::TempDir,
+    public_key: String,
+}
+
+impl Place {
+    fn new() -> Self {
+        let mut place = Self {
+            directory: directory(),
+            public_key: String::new(),
+        };
+        let made = place.usher("backup key --out key -o json").expect_code(0).json();
+        made["recovery_key"].as_str().unwrap().clone_into(&mut place.public_key);
+        place
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    fn usher(&self, line: &str) -> Ended {
+        command(line).current_dir(&self.directory).output().unwrap().into()
+    }
+
+    #[track_caller]
+    fn refuses(&self, line: &str, words: &str) {
+        let ended = self.usher(line);
+        assert!(ended.code != 0 && ended.err.contains(words), "{ended:?}");
+    }
+
+    /// A server with the directory `data` that makes backups in `backups`.
+    fn server(&self, more: &str) -> Dev {
+        let (place, key) = (shown(self.directory.path()), &self.public_key);
+        Dev::start_with(&format!(
+            "--data {place}/data --set backup.destination={place}/backups --set backup.recovery_key={key} {more}"
+        ))
+    }
+
+    fn listed(&self) -> Vec<Value> {
+        let list = self.usher("backup list backups -o json").expect_code(0).json();
+        list["items"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|item| item["at"].clone())
+            .collect()
+    }
+}
+
+fn create(dev: &Dev) -> Value {
+    dev.usher("backup create -o json").expect_code(0).json()
+}
+
+fn status_shows(dev: &Dev, words: &str) -> String {
+    wait_for(words, || {
+        Some(dev.usher("status").out).filter(|out| out.contains(words))
+    })
+}
+
+fn metric(dev: &Dev, name: &str) -> f64 {
+    let get = async {
+        let client = reqwest::Client::builder().no_proxy().build()?;
+        client
+            .get(format!("{}/metrics", dev.fact("ops_url")))
+            .send()
+            .await?
+            .text()
+            .await
+    };
+    let text = tokio::runtime::Runtime::new().unwrap().block_on(get).unwrap();
+    let value = text.lines().find_map(|line| line.strip_prefix(name));
+    value.unwrap().trim().parse().unwrap()
+}
+
+fn now() -> jiff::Timestamp {
+    jiff::Timestamp::from_millisecond(SystemClock.unix_ms().try_into().unwrap()).unwrap()
+}
+
+#[test]
+fn a_failed_backup_is_reported_and_repeated_and_a_restart_repeats_none() {
+    const TIME: &str = "usher_backup_last_good_timestamp_seconds";
+    let place = Place::new();
+    fs::write(place.path("backups"), "not a directory").unwrap();
+    let dev = place.server("");
+    status_shows(&dev, "could not make a backup: cannot create");
+    assert!(metric(&dev, TIME) < 1.0 && metric(&dev, "usher_backup_failures_total") >= 1.0);
+    fs::remove_file(place.path("backups")).unwrap();
+    status_shows(&dev, "last good backup");
+    assert!(metric(&dev, TIME) > 1e9);
+    let first = place.listed().remove(0);
+
+    drop(dev);
+    let dev = place.server("--set backup.keep_last=2 --set backup.keep_days=0");
+    assert!(!status_shows(&dev, "last good backup").contains("warning"));
+    create(&dev);
+    assert_eq!(place.listed()[1..], *std::slice::from_ref(&first));
+    create(&dev);
+    assert!(!place.listed().contains(&first));
+    assert_eq!(fs::read_dir(place.path("backups")).unwrap().count(), 4);
+}
+
+#[test]
+fn a_copy_from_before_an_upgrade_runs_beside_the_original_and_signs_with_its_own_key() {
+    let place = Place::new();
+    crate::upgrade::unpack_released_data(place.directory.path());
+    let dev = place.server("");
+    let sold = dev
+        .usher("license create --plan coditect:pro --customer EXAMPLE-1 -o json")
+        .expect_code(0)
+        .json();
+    create(&dev);
+    let port = base_port();
+    let flags = format!(
+        "--data copy --set api.tls=off --api-listen 127.0.0.1:{port} --peer-listen 127.0.0.1:{} --ops-listen 127.0.0.1:0",
+        port + 1
+    );
+    let copy = place
+        .usher(&format!("backup restore backups --key-file key --copy -o json {flags}"))
+        .expect_code(0)
+        .json();
+    assert_eq!(copy["backup"]["cluster_version"], 1);
+    assert_ne!(copy["cluster"], copy["backup"]["cluster"]);
+    let _server = Process(
+        command(&format!("server {flags}"))
+            .current_dir(&place.directory)
+            .spawn()
+            .unwrap(),
+    );
+    let url = format!("http://127.0.0.1:{port}");
+    wait_for("the copy", || {
+        (dev.usher(&format!("product list --url {url}")).code == 0).then_some(())
+    });
+    let request = json!({"license_key": sold["license_key"], "hardware_id": "machine-1"});
+    fs::write(place.path("grant"), post(&url, "/api/v1/licenses/acquire", &request)).unwrap();
+    place.usher("verify grant --root copy/vendor-root.json").expect_code(0);
+    place.usher("verify grant --root data/vendor-root.json").expect_code(1);
+}
+
+#[test]
+fn a_restore_needs_the_key_the_time_a_whole_backup_and_an_unused_directory() {
+    let place = Place::new();
+    let made = create(&place.server(""));
+    let whole = fs::read(made["location"].as_str().unwrap()).unwrap();
+    fs::write(place.path("cut [1]"), &whole[..whole.len() - 20]).unwrap();
+    place.usher("backup key --out other").expect_code(0);
+    place.refuses("backup key --out key", "choose a new file");
+    place.refuses("backup inspect key", "not a backup of usher");
+    place.refuses("backup inspect data", "contains no good backup");
+    place.refuses("backup verify backups --key-file other", &place.public_key);
+    place.refuses(
+        "backup verify 'cut [1]' --key-file key --scratch scratch",
+        "its end is missing",
+    );
+    assert_eq!(fs::read_dir(place.path("scratch")).unwrap().count(), 0);
+
+    let unconfirmed = "backup restore backups --key-file key --data new";
+    place.refuses(unconfirmed, "revoked since then work again");
+    place.refuses(
+        &format!("{unconfirmed} --now 2020-01-01T10:00Z"),
+        "differs from this machine's clock",
+    );
+    let server = "server --data new --name a --set restore.from=backups --set restore.key_file=key";
+    place.refuses(
+        &format!("{server} --set restore.node=a --set restore.now=2020-01-01T10:00Z"),
+        "left from an earlier restore",
+    );
+    place.refuses(
+        &format!("{server} --set restore.node=b --set restore.now={}", now()),
+        "restore.node is b",
+    );
+    assert!(!place.path("new").exists());
+
+    let restore = format!("backup restore --key-file key --now {}", now());
+    place.refuses(&format!("{restore} 'cut [1]' --data new"), "its end is missing");
+    let restore = format!("{restore} backups --data new");
+    place.usher(&restore).expect_code(0);
+    place.refuses(&restore, "never overwritten");
+    fs::remove_file(place.path("new/keys.json")).unwrap();
+    place.refuses(&restore, "never overwritten");
+    // This is what a restore leaves if it is killed before its last step.
+    fs::write(place.path("new/RESTORING"), "").unwrap();
+    place.usher(&restore).expect_code(0);
+}
+
+#[test]
+fn an_old_backup_is_restored_in_an_epoch_after_that_of_the_newest() {
+    let place = Place::new();
+    let old = create(&place.server(""));
+    let restore = || {
+        fs::remove_dir_all(place.path("data")).unwrap();
+        let line = format!(
+            "backup restore {} --key-file key --data data -o json --now {}",
+            old["location"].as_str().unwrap(),
+            now()
+        );
+        let addresses = "--api-listen 127.0.0.1:1 --peer-listen 127.0.0.1:2";
+        place.usher(&format!("{line} {addresses}")).expect_code(0).json()["epoch"].clone()
+    };
+    assert_eq!(restore(), 1);
+    let line = format!(
+        "server --data data --api-listen 127.0.0.1:0 --peer-listen 127.0.0.1:0 --ops-listen 127.0.0.1:0 \
+         --set backup.destination=backups --set backup.recovery_key={}",
+        place.public_key
+    );
+    let server = Process(command(&line).current_dir(&place.directory).spawn().unwrap());
+    wait_for("a backup of the new epoch", || {
+        (place.usher("backup inspect backups -o json").json()["epoch"] == 1).then_some(())
+    });
+    drop(server);
+    assert_eq!(restore(), 2);
+}
+
+#[test]
+fn settings_that_would_give_useless_backups_are_refused() {
+    let place = Place::new();
+    let validate = "config validate --data data --set backup.destination=data/backups";
+    place.refuses(validate, "backups need both");
+    place.refuses(validate, "would be lost with it");
+    let file = fs::read_to_string(place.path("key")).unwrap();
+    let private = file.lines().last().unwrap();
+    let refused = place.usher(&format!("{validate} --set backup.recovery_key={private}"));
+    assert!(
+        refused.err.contains("a private key") && !refused.err.contains(private),
+        "{refused:?}"
+    );
+    let refused = Dev::start().usher("backup create").expect_code(1);
+    assert!(refused.err.contains("usher backup key"), "{refused:?}");
+}
+
+/// The file is never written again: users keep backups for years.
+#[test]
+fn a_backup_of_the_first_format_can_be_restored() {
+    let place = Place::new();
+    fs::write(
+        place.path("key"),
+        backup::PrivateKey::from_seed([1; 32].into()).to_file(),
+    )
+    .unwrap();
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/compat/format-1.backup");
+    place
+        .usher(&format!("backup restore '{file}' --key-file key --copy --data copy"))
+        .expect_code(0);
+}

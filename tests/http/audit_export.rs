@@ -1,0 +1,65 @@
+//! The text of exported records. `tests/verifiers` tests the verification with random changes.
+
+use licensing::audit::AuditRecord;
+use serde_json::json;
+use sha2::{Digest, Sha256};
+use trust::{AuditHash, AuditPage};
+use usher::audit_export::{Checkpoint, Fault, Invalid, Page, verify};
+
+use crate::support::{TestServer, text};
+
+#[tokio::test]
+async fn not_even_the_clusters_key_can_show_a_record_with_another_text() {
+    let server = TestServer::start().await;
+    let suspend = format!("/licenses/{}/suspend", server.sell(json!({"seats": 1})).await.license);
+    server.post(&suspend, json!({"reason": "unpaid"})).await.expect(200);
+    let checkpoint = server.post("/audit/checkpoints", json!({})).await.expect(200);
+    let checkpoint: Checkpoint = serde_json::from_value(checkpoint).unwrap();
+    let page = server
+        .get(&format!("/audit/export?start=0&size={}", checkpoint.size))
+        .await;
+    let page = text(&page.expect(200)["lines"]);
+    let signed_with = |reason| {
+        let records = page.split_once(r#"{"page":"#).unwrap().0.replace("unpaid", reason);
+        let claims = AuditPage {
+            sha256: AuditHash(Sha256::digest(&records).into()),
+        };
+        let end = json!({"page": claims.sign(&server.keys.secrets.signing)});
+        let export = format!("{}{records}{end}\n", checkpoint.line());
+        verify(export.as_bytes(), &server.keys.secrets.roots, &[], drop)
+    };
+    signed_with("unpaid").unwrap();
+    assert!(matches!(signed_with("a mistake"), Err(Invalid::Line(_, Fault::Text))));
+}
+
+/// Exports that auditors keep would no longer verify if this hash changed. New kinds of records do not change it.
+#[test]
+fn the_text_of_released_records_is_frozen() {
+    // Each file with its number of released lines, and the bytes that make an event of them.
+    let examples: [(&str, usize, &[u8]); 3] = [
+        (include_str!("../../licensing/tests/frozen/audit_events.hex"), 7, &[]),
+        (include_str!("../../licensing/tests/frozen/commands.hex"), 51, &[2]),
+        (
+            include_str!("../../licensing/tests/frozen/rejections.hex"),
+            27,
+            &[3, 0, 0, 0],
+        ),
+    ];
+    let mut page = Page::default();
+    for (file, released, event) in examples {
+        for (_, hex) in file.lines().take(released).map(|line| line.split_once(' ').unwrap()) {
+            let mut leaf = [&[0; 5], event].concat();
+            leaf.extend(
+                (0..hex.len())
+                    .step_by(2)
+                    .map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap()),
+            );
+            page.add_record(&AuditRecord { index: 0, leaf }).unwrap();
+        }
+    }
+    let lines = page.finish(|claims| claims.sha256.to_string());
+    assert!(
+        lines.contains("3c491597a3ede1755e6721bad4064c465e3e12f33eba712e9a2aa85f23785783"),
+        "{lines}"
+    );
+}

@@ -1,0 +1,168 @@
+//! `POST /imports`, and license keys from other systems. tests/cli/import.rs has the faults of tables.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde_json::{Value, json};
+
+use crate::support::{Answer, Options, TestServer, text};
+
+const KEY: &str = "abcD 0O1l/7+7=q2w";
+
+async fn import(server: &TestServer, rows: &str) -> Answer {
+    import_table(server, &format!("Reference,Customer,Plan,Key,User,Status\n{rows}")).await
+}
+
+async fn import_table(server: &TestServer, table: &str) -> Answer {
+    loop {
+        let answer = server.post("/imports", json!({"file": STANDARD.encode(table)})).await;
+        if answer.body["remaining"].as_u64().is_none_or(|remaining| remaining == 0) {
+            return answer;
+        }
+    }
+}
+
+async fn start(cluster_version: u32) -> TestServer {
+    let server = TestServer::with(Options {
+        cluster_version,
+        ..Options::default()
+    })
+    .await;
+    server.sell(json!({"seats": 2})).await;
+    server
+}
+
+#[tokio::test]
+async fn a_key_from_another_system_takes_a_seat_and_is_compared_exactly() {
+    let server = start(2).await;
+    let report = import(&server, &format!("A,Acme,pro, {KEY} ")).await.expect(200);
+    let id = text(&report["licenses"][0]["id"]);
+    server
+        .acquire(&format!(" {KEY}\r\n"), "laptop-fingerprint")
+        .await
+        .expect(200);
+    let with_prefix = "CODITECT-2019-0042-AB".to_owned();
+    for other in [
+        KEY.to_uppercase(),
+        KEY.replace(' ', ""),
+        KEY.replace('O', "0"),
+        with_prefix,
+    ] {
+        server
+            .acquire(&other, "laptop-fingerprint")
+            .await
+            .problem(404, "LICENSE_NOT_FOUND");
+    }
+    let list = || server.request("GET", "/licenses");
+    for request in [list().header("license-key", KEY), list().query(&[("search", KEY)])] {
+        let found = Answer::of(request).await.expect(200);
+        assert_eq!(
+            (text(&found["items"][0]["id"]), &found["items"][1]),
+            (id.clone(), &Value::Null)
+        );
+    }
+    let taken = import(&server, &format!("B,Bee,pro,{KEY}")).await.expect(400);
+    assert!(
+        text(&taken["detail"]).contains(&format!("row 2, column key: {id} has the same key")),
+        "{taken}"
+    );
+}
+
+#[tokio::test]
+async fn keys_are_imported_only_after_the_upgrade_is_finished() {
+    let server = start(1).await;
+    let refused = import(&server, &format!("A,Acme,pro\nB,Bee,pro,{KEY}"))
+        .await
+        .expect(400);
+    assert!(text(&refused["detail"]).contains("row 3, column key: available after the upgrade is finished"));
+    server.get("/customers/A").await.expect(404);
+    server.acquire(KEY, "laptop-fingerprint").await.expect(400);
+    import(&server, "A,Acme,pro").await.expect(200);
+}
+
+#[tokio::test]
+async fn a_repetition_leaves_replaced_keys_and_revocations_alone() {
+    let server = start(2).await;
+    let first = import(&server, &format!("A,Acme,pro,{KEY}\nB,Bee,pro\nC,Cee,pro"))
+        .await
+        .expect(200);
+    let path = |at: usize, verb: &str| format!("/licenses/{}/{verb}", text(&first["licenses"][at]["id"]));
+    server.post(&path(0, "rotate-key"), json!({})).await.expect(200);
+    server.post(&path(1, "rotate-key"), json!({})).await.expect(200);
+    server
+        .post(&path(2, "revoke"), json!({"reason": "refunded"}))
+        .await
+        .expect(200);
+
+    let rows = format!("A,Acme,pro,{KEY}\nB,Bee,pro\nC,Cee,pro,,c@example.com\nD,Dee,pro\nE,Eve,pro,,,Revoked");
+    let second = import(&server, &rows).await.expect(200);
+    let licenses = second["licenses"].as_array().unwrap().iter();
+    let shown: Vec<bool> = licenses.map(|license| license["license_key"].is_string()).collect();
+    assert_eq!(shown, [false, false, true, true]);
+    for note in [
+        "cannot be shown: rows 2, 3.",
+        "no named seats: row 4.",
+        "not created: row 6.",
+    ] {
+        assert!(second["notes"].to_string().contains(note), "{second}");
+    }
+    server.acquire(KEY, "laptop-fingerprint").await.expect(404);
+    let key = json!({"license_key": second["licenses"][2]["license_key"]});
+    let checked = server.public("POST", "/licenses/check", &key).await.expect(200);
+    assert_eq!([&checked["status"], &checked["reason"]], ["revoked", "refunded"]);
+}
+
+#[tokio::test]
+async fn two_imports_at_the_same_time_create_everything_once() {
+    let server = start(2).await;
+    let rows: Vec<String> = (0..200)
+        .map(|at| format!("R{at},Name,pro,,u{at}@example.com"))
+        .collect();
+    let rows = rows.join("\n");
+    let (one, other) = tokio::join!(import(&server, &rows), import(&server, &rows));
+    assert_eq!(
+        one.expect(200)["licenses"][199]["license_key"],
+        other.expect(200)["licenses"][199]["license_key"]
+    );
+    for list in ["/customers?sort=created", "/licenses?sort=created"] {
+        assert_eq!(server.get(list).await.expect(200)["total"], 201);
+    }
+}
+
+#[tokio::test]
+async fn a_reference_that_was_changed_can_be_given_to_a_new_customer() {
+    let server = start(2).await;
+    import(&server, "A,First").await.expect(200);
+    server
+        .patch("/customers/A", json!({"reference": "B"}))
+        .await
+        .expect(200);
+    import(&server, "A,Second").await.expect(200);
+    assert_eq!(server.get("/customers/A").await.expect(200)["name"], "Second");
+}
+
+#[tokio::test]
+async fn the_seat_limits_in_the_consoles_lists_do_not_become_own_seats() {
+    let server = start(2).await;
+    let table = format!(
+        "Reference,Name,Plan,Seats,Own seats,Id\nA,A,pro,9,plan\nB,B,pro,9,7\nC,C,pro,9\nD,D,,9,,cus_{}",
+        "0".repeat(26)
+    );
+    let report = import_table(&server, &table).await.expect(200);
+    let seats = [0, 1, 2].map(|at| report["licenses"][at]["seats"].as_u64());
+    assert_eq!(seats, [None, Some(7), Some(9)]);
+}
+
+#[tokio::test]
+async fn the_check_allows_as_many_entitlements_as_the_ledger() {
+    let server = start(2).await;
+    let plan = json!({"product": "coditect", "code": "big", "name": "Big", "entitlements": {"a": "x".repeat(129)}});
+    server.post("/plans", plan).await.expect(201);
+    for (length, imported, created) in [(100, 200, 201), (101, 400, 400)] {
+        let own = json!({"b": "x".repeat(length)});
+        let table = format!("Reference;Name;Plan;Entitlements\nR{length};Acme;big;{own}");
+        import_table(&server, &table).await.expect(imported);
+        let license = json!({"plan": "big", "customer": "R100", "entitlements": own});
+        server.post("/licenses", license).await.expect(created);
+    }
+    server.get("/customers/R101").await.expect(404);
+}

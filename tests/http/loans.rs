@@ -1,0 +1,118 @@
+//! Borrowed seats. The SDK's tests cover the machine's side and the command line.
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use licensing::time::Span;
+use raft::seams::{Clock, SystemClock};
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use crate::support::{Options, TestServer, text};
+
+fn return_code(machine: u8) -> String {
+    format!("return_{machine:032x}")
+}
+
+fn borrow(machine: u8, days: u64) -> Value {
+    let return_hash = URL_SAFE_NO_PAD.encode(Sha256::digest(return_code(machine)));
+    let request = json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash}).to_string();
+    let request = [request.as_bytes(), &Sha256::digest(&request)[..4]].concat();
+    let until = licensing::time::At::from_ms(SystemClock.unix_ms()).after(Span::from_secs(days * 86_400));
+    json!({"request": format!("borrow_{}", URL_SAFE_NO_PAD.encode(request)), "until": usher::api::Timestamp(until)})
+}
+
+#[tokio::test]
+async fn of_many_machines_one_borrows_the_last_seat_and_only_its_code_returns_it() {
+    let server = TestServer::start().await;
+    let sold = server
+        .sell(json!({"seats": 1, "entitlements": {"usher.borrow_days": 7}}))
+        .await;
+    let path = format!("/licenses/{}/borrow", sold.license);
+    let answers = futures::future::join_all((0..8).map(|machine| server.post(&path, borrow(machine, 3)))).await;
+    let winners: Vec<_> = (0..).zip(answers).filter(|(_, answer)| answer.status == 200).collect();
+    let [(machine, loan)] = &winners[..] else {
+        panic!("{} loans", winners.len())
+    };
+    let again = server.post(&path, borrow(*machine, 6)).await.expect(200);
+    assert_eq!(
+        (&again["session"], &again["until"]),
+        (&loan.body["session"], &loan.body["until"])
+    );
+
+    let revoke = format!("/sessions/{}/revoke", text(&again["session"]));
+    server
+        .post(&revoke, json!({"reason": "needed"}))
+        .await
+        .problem(409, "CONFLICT");
+    let give_back = async |code| {
+        server
+            .public("POST", "/licenses/return", &json!({"return_code": code}))
+            .await
+    };
+    give_back(return_code(machine + 1))
+        .await
+        .problem(404, "SESSION_NOT_FOUND");
+    server
+        .acquire(&sold.key, "a-desktop")
+        .await
+        .problem(409, "SEAT_LIMIT_REACHED");
+    give_back(format!(" \"{}\"\r\n", return_code(*machine).to_uppercase()))
+        .await
+        .expect(200);
+    give_back(return_code(*machine)).await.expect(200);
+    server.post(&path, borrow(*machine, 3)).await.problem(409, "CONFLICT");
+    let online = server.acquire(&sold.key, "a-desktop").await.expect(200);
+    let write_off = format!("/sessions/{}/write-off", text(&online["session"]));
+    server
+        .post(&write_off, json!({"reason": "lost"}))
+        .await
+        .problem(409, "CONFLICT");
+}
+
+#[tokio::test]
+async fn a_refused_loan_names_the_field_and_takes_no_seat() {
+    let server = TestServer::start().await;
+    let terms = json!({"seats": 1, "holder": "named_user", "entitlements": {"usher.borrow_days": 7}});
+    let license = format!("/licenses/{}", server.sell(terms).await.license);
+    let path = format!("{license}/borrow");
+    let mut damaged = borrow(1, 1);
+    damaged["request"] = json!(text(&damaged["request"]).replace("hY2hp", "iY2hp"));
+    for (body, field, words) in [
+        (damaged, "request", "copy it again"),
+        (borrow(1, 8), "until", "at most 7 days"),
+        (borrow(1, 40_000), "until", "certificate"),
+        (borrow(1, 1), "email", "is assigned"),
+    ] {
+        let problem = server.post(&path, body).await.problem(400, "INVALID_REQUEST");
+        assert_eq!(problem["errors"][0]["field"], field);
+        assert!(text(&problem["errors"][0]["problem"]).contains(words), "{problem}");
+    }
+    assert_eq!(server.get(&license).await.expect(200)["seats"]["in_use"], 0);
+    server
+        .post(&format!("{license}/assign"), json!({"email": "ann@acme.example"}))
+        .await
+        .expect(200);
+    let mut named = borrow(1, 1);
+    named["email"] = json!("Ann@acme.example");
+    assert_eq!(server.post(&path, named).await.expect(200)["email"], "ann@acme.example");
+}
+
+#[tokio::test]
+async fn loans_and_checkpoints_wait_for_the_end_of_the_upgrade() {
+    let server = TestServer::with(Options {
+        cluster_version: 1,
+        ..Options::default()
+    })
+    .await;
+    let sold = server
+        .sell(json!({"seats": 1, "entitlements": {"usher.borrow_days": 7}}))
+        .await;
+    let before = server.rows();
+    let borrow = server
+        .post(&format!("/licenses/{}/borrow", sold.license), borrow(1, 1))
+        .await;
+    for answer in [borrow, server.post("/audit/checkpoints", json!({})).await] {
+        assert!(text(&answer.problem(409, "CONFLICT")["detail"]).contains("after the upgrade"));
+    }
+    assert_eq!(server.rows(), before);
+}

@@ -1,0 +1,155 @@
+//! Buyers sign up with stand-ins for Google and GitHub.
+
+use raft::seams::Clock;
+use serde_json::{Value, json};
+
+use crate::identity::{Browser, add, claims, error_of, login_of};
+use crate::provider::{CLIENT, Key, Provider, with};
+use crate::support::{Answer, MovableClock, TestServer, text};
+
+const ORDER: &str = "/buy?seats=5";
+const JOIN: &str = "/?join_team";
+const LEAVE: &str = "/buy?leave_team";
+const BOB: &str = "bob@gmail.com";
+
+/// A server with a free plan, and a provider with self-registration.
+struct Shop {
+    server: TestServer,
+    provider: Provider,
+    key: Key,
+    id: String,
+    plan: String,
+}
+
+impl Shop {
+    async fn open(kind: &str) -> Self {
+        let (server, key) = (TestServer::start().await, Key::new("first"));
+        let provider = Provider::start(&[&key]).await;
+        let id = add(
+            &server,
+            &provider.issuer,
+            json!({"kind": kind, "self_registration": true}),
+        )
+        .await;
+        let plan = server.sell(json!({})).await.plan;
+        assert_eq!(server.get("/sign-up").await.expect(200)["providers"], json!([]));
+        let offer = server.request("PUT", &format!("/plans/{plan}/offer"));
+        Answer::of(offer.json(&json!({"kind": "free"}))).await.expect(200);
+        assert_eq!(server.get("/sign-up").await.expect(200)["providers"][0]["id"], id);
+        Self {
+            server,
+            provider,
+            key,
+            id,
+            plan,
+        }
+    }
+
+    fn token(&self, email: &str, nonce: &str) -> String {
+        let valid = claims(&self.provider, nonce, MovableClock::default().unix_ms());
+        self.key.sign(&with(valid, &json!({"sub": email, "email": email})))
+    }
+
+    async fn sign_in(&self, email: &str, page: &str) -> Answer {
+        self.sign_in_from("same-origin", email, page).await
+    }
+
+    /// Both providers vouch only for addresses at Gmail.
+    async fn sign_in_from(&self, site: &'static str, email: &str, page: &str) -> Answer {
+        let mut browser = Browser::of(&self.server);
+        browser.site = site;
+        let begun = browser.begin(&self.id, Some(page)).await;
+        self.provider.is_github_with(
+            json!({"id": email.bytes().map(u64::from).sum::<u64>(), "login": "buyer"}),
+            json!([{"email": email, "primary": true, "verified": email.ends_with("@gmail.com")}]),
+        );
+        self.provider
+            .grant("code", &begun.challenge, Some(self.token(email, &begun.nonce)));
+        Browser::of(&self.server).come_back(&begun, "code").await
+    }
+
+    async fn call(&self, login: &str, method: &str, path: &str, body: Value) -> Answer {
+        Answer::of(self.server.with_cookie(method, path, login).json(&body)).await
+    }
+
+    /// Returns the license key.
+    async fn buy(&self, login: &str) -> String {
+        let order = json!({"plan_id": self.plan});
+        text(&self.call(login, "POST", "/billing/purchases", order).await.expect(200)["key"])
+    }
+
+    /// Eve signs up and invites Bob. Returns her login.
+    async fn stranger(&self) -> String {
+        let eve = login_of(&self.sign_in("eve@gmail.com", ORDER).await, ORDER);
+        let bob = json!({"email": BOB, "name": "Bob", "role": "member-admin"});
+        self.call(&eve, "POST", "/people", bob).await.expect(201);
+        eve
+    }
+
+    async fn has_bob(&self, login: &str) -> bool {
+        Answer::of(self.server.with_cookie("GET", &format!("/people/{BOB}"), login))
+            .await
+            .status
+            == 200
+    }
+
+    async fn change_provider(&self, change: Value) {
+        self.server.patch("/identity-providers/Acme", change).await.expect(200);
+    }
+}
+
+#[tokio::test]
+async fn a_buyer_with_a_verified_address_signs_up_once_and_gets_a_key() {
+    for kind in ["google", "github"] {
+        let shop = Shop::open(kind).await;
+        assert_eq!(
+            error_of(&shop.sign_in("bob@example.org", ORDER).await),
+            "email_not_verified"
+        );
+        shop.buy(&login_of(&shop.sign_in(BOB, ORDER).await, ORDER)).await;
+        login_of(&shop.sign_in(BOB, ORDER).await, ORDER);
+        let people = shop.server.get("/people?role=member-admin&sort=name").await.expect(200);
+        assert_eq!(people["total"], 1, "{kind}");
+    }
+}
+
+#[tokio::test]
+async fn only_the_buyer_chooses_to_join_or_leave_a_team_that_invited_the_address() {
+    for (kind, choice) in [("google", JOIN), ("google", LEAVE), ("github", JOIN), ("github", LEAVE)] {
+        let shop = Shop::open(kind).await;
+        let eve = shop.stranger().await;
+        for (site, page) in [("same-origin", ORDER), ("cross-site", choice), ("none", choice)] {
+            assert_eq!(error_of(&shop.sign_in_from(site, BOB, page).await), "address_in_team");
+        }
+        shop.buy(&login_of(&shop.sign_in(BOB, choice).await, choice)).await;
+        // The choice is made once.
+        login_of(&shop.sign_in(BOB, LEAVE).await, LEAVE);
+        assert_eq!(shop.has_bob(&eve).await, choice == JOIN);
+    }
+}
+
+#[tokio::test]
+async fn a_disabled_member_can_buy_but_gets_no_seat_of_the_former_team() {
+    let shop = Shop::open("google").await;
+    let eve = shop.stranger().await;
+    let disabled = shop
+        .call(&eve, "PATCH", &format!("/people/{BOB}"), json!({"disabled": true}))
+        .await;
+    let entry = format!("/people/{}", text(&disabled.expect(200)["id"]));
+    shop.change_provider(json!({"self_registration": false})).await;
+    assert_eq!(error_of(&shop.sign_in(BOB, ORDER).await), "refused");
+    assert!(shop.has_bob(&eve).await);
+
+    shop.change_provider(json!({"self_registration": true, "accept_on_acquire": true, "audience": CLIENT}))
+        .await;
+    let bob = login_of(&shop.sign_in(BOB, ORDER).await, ORDER);
+    let (own, former) = (shop.buy(&bob).await, shop.buy(&eve).await);
+    let acquire = async |key: &str| {
+        let body = json!({"license_key": key, "hardware_id": "desk-of-bob", "jwt_token": shop.token(BOB, "")});
+        shop.server.public("POST", "/licenses/acquire", &body).await
+    };
+    acquire(&own).await.expect(200);
+    acquire(&former).await.problem(401, "TOKEN_INVALID");
+    shop.call(&eve, "DELETE", &entry, json!({})).await.expect(204);
+    acquire(&former).await.expect(200);
+}

@@ -1,0 +1,134 @@
+//! Extra seats until a date, and key changes with an overlap or with the end of all sessions.
+
+use std::time::Duration;
+
+use licensing::ledger::Ledger;
+use serde_json::{Value, json};
+
+use crate::refusals::with_clock;
+use crate::support::{Options, TestServer, leap, text, until};
+
+const HOUR: Duration = Duration::from_secs(3_600);
+
+fn in_an_hour(server: &TestServer) -> String {
+    let now = server.server.node().cluster().ledger(Ledger::at);
+    let now = jiff::Timestamp::from_millisecond(now.ms().try_into().unwrap()).unwrap();
+    format!("{:.3}", now + HOUR)
+}
+
+async fn record_of(server: &TestServer, command: &str) -> Value {
+    until(command, async || {
+        let page = server.get(&format!("/audit?event=changed&command={command}")).await;
+        page.expect(200)["items"].get(0).cloned()
+    })
+    .await
+}
+
+#[tokio::test]
+async fn extra_seats_end_by_themselves_and_the_history_knows_them() {
+    let (server, clock) = with_clock().await;
+    let sold = server.sell(json!({"seats": 1})).await;
+    let path = format!("/licenses/{}", sold.license);
+    let extra = json!({"seats": 2, "until": in_an_hour(&server)});
+    let license = server
+        .post(&format!("{path}/extra-seats"), extra.clone())
+        .await
+        .expect(200);
+    assert_eq!(license["seats"]["limit"], 3);
+    assert_eq!(license["seats"]["extra"], extra);
+    server.acquire(&sold.key, "hardware-of-first").await.expect(200);
+    let second = server.acquire(&sold.key, "hardware-of-second").await.expect(200);
+
+    leap(&server, &clock, 2 * HOUR).await;
+    let ended = record_of(&server, "end_extra_seats").await;
+    assert_eq!(ended["actor"], "system");
+    assert_eq!(
+        ended["changes"],
+        json!([{"field": "extra_seats", "before": extra, "after": null}])
+    );
+    server.heartbeat(&text(&second["session_id"])).await.expect(200);
+    let third = server.acquire(&sold.key, "hardware-of-third").await;
+    third.problem(409, "SEAT_LIMIT_REACHED");
+
+    leap(&server, &clock, 2 * HOUR).await;
+    let peaks = server.get(&format!("{path}/analytics/peaks")).await.expect(200);
+    let hours = peaks["items"].as_array().unwrap();
+    assert_eq!(hours[1]["capacity"], 3);
+    assert_eq!(hours.last().unwrap()["capacity"], 1);
+}
+
+#[tokio::test]
+async fn the_old_key_works_and_is_found_until_its_date() {
+    let (server, clock) = with_clock().await;
+    let sold = server.sell(json!({"seats": 5})).await;
+    let (path, end) = (format!("/licenses/{}/rotate-key", sold.license), in_an_hour(&server));
+    let rotated = server.post(&path, json!({"old_key_until": end})).await.expect(200);
+    assert_eq!(rotated["previous_key"]["until"], end);
+    let seat = server.acquire(&sold.key, "hardware-of-first").await.expect(200);
+    let found = server.get(&format!("/licenses?search={}", sold.key)).await.expect(200);
+    assert_eq!(found["items"][0]["id"], sold.license);
+
+    leap(&server, &clock, 2 * HOUR).await;
+    assert_eq!(record_of(&server, "end_previous_key").await["subject"], sold.license);
+    server
+        .acquire(&sold.key, "hardware-of-second")
+        .await
+        .problem(404, "LICENSE_NOT_FOUND");
+    server
+        .acquire(&text(&rotated["license_key"]), "hardware-of-second")
+        .await
+        .expect(200);
+    server.heartbeat(&text(&seat["session_id"])).await.expect(200);
+}
+
+#[tokio::test]
+async fn a_leaked_key_ends_with_its_sessions() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 5})).await;
+    let seat = server.acquire(&sold.key, "hardware-of-first").await.expect(200);
+    let path = format!("/licenses/{}/rotate-key", sold.license);
+    for (body, field) in [
+        (
+            json!({"end_sessions": true, "old_key_until": "2099-01-01"}),
+            "end_sessions",
+        ),
+        (json!({"old_key_until": "2020-01-01"}), "old_key_until"),
+    ] {
+        assert_eq!(server.post(&path, body).await.body["errors"][0]["field"], field);
+    }
+    let rotated = server.post(&path, json!({"end_sessions": true})).await.expect(200);
+    assert_eq!(rotated["seats"]["sessions"], 0);
+    assert_eq!(
+        server.heartbeat(&text(&seat["session_id"])).await.body["code"],
+        "SESSION_REVOKED"
+    );
+    server
+        .acquire(&sold.key, "hardware-of-first")
+        .await
+        .problem(404, "LICENSE_NOT_FOUND");
+}
+
+#[tokio::test]
+async fn no_new_command_enters_the_log_before_the_upgrade_is_finished() {
+    let server = TestServer::with(Options {
+        cluster_version: 1,
+        ..Options::default()
+    })
+    .await;
+    let sold = server.sell(json!({"seats": 5})).await;
+    let path = |verb| format!("/licenses/{}/{verb}", sold.license);
+    let records = || server.server.node().cluster().ledger(Ledger::audit_size);
+    let before = records();
+    for (verb, body) in [
+        ("extra-seats", json!({"seats": 1, "until": "2099-01-01"})),
+        ("end-extra-seats", json!({})),
+        ("rotate-key", json!({"old_key_until": "2099-01-01"})),
+        ("rotate-key", json!({"end_sessions": true})),
+        ("end-previous-key", json!({})),
+    ] {
+        let problem = server.post(&path(verb), body).await.problem(409, "CONFLICT");
+        assert!(text(&problem["detail"]).contains("after the upgrade is finished"));
+    }
+    assert_eq!(records(), before);
+    server.post(&path("rotate-key"), json!({})).await.expect(200);
+}
