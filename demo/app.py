@@ -9,13 +9,13 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import queue
 import signal
 import sys
 import threading
 import time
 
 import usher_client
-
 
 telling = threading.Lock()
 
@@ -26,24 +26,25 @@ def say(event: str, **facts: object) -> None:
         print(json.dumps({"event": event, "at": time.monotonic(), **facts}), flush=True)
 
 
-def watch_input(done: threading.Event) -> None:
+def watch_input(done: queue.SimpleQueue[None]) -> None:
     # Without Python's buffer, because Python would wait for the lock of a buffered reader when it ends.
     with contextlib.suppress(OSError):
         while os.read(0, 4096):
             pass
-    done.set()
+    done.put(None)
 
 
 def main() -> int:
-    done = threading.Event()
+    # An Event would deadlock if a signal arrives while this thread holds its lock.
+    done: queue.SimpleQueue[None] = queue.SimpleQueue()
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, lambda *_: done.set())
+        signal.signal(number, lambda *_: done.put(None))
     threading.Thread(target=watch_input, args=(done,), daemon=True).start()
     try:
         seat = usher_client.seat(on_state=lambda change: say("state", state=change.state.value))
         with seat:
             say("held", state=seat.state.value, session=seat.session, gpu=seat.entitlement("gpu"))
-            done.wait()
+            done.get()
         say("released")
         return 0
     except usher_client.UsherError as error:

@@ -28,6 +28,8 @@ DEADLINE_SECONDS = 60.0
 
 # Shells start background programs with SIGINT ignored, and children inherit that. These tests send SIGINT.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+# The client has a thread. From Python 3.15 on, `os.fork` fails if this warning is an error.
+FORKING_WITH_THREADS = "ignore:This process (pid="
 _FOREIGN = (
     *("USHER_", "CODITECT_", "KUBERNETES_"),
     *("HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY"),
@@ -97,7 +99,7 @@ class Program:
     def __init__(self, source: str, env: Mapping[str, str], cwd: Optional[str] = None) -> None:
         variables: Dict[str, str] = {**os.environ, **env, "PYTHONUNBUFFERED": "1"}
         self.process = subprocess.Popen(
-            [sys.executable, "-W", "error", "-c", source],
+            [sys.executable, "-W", "error", "-W", FORKING_WITH_THREADS, "-c", source],
             env=variables,
             cwd=cwd,
             stdin=subprocess.PIPE,

@@ -150,7 +150,8 @@ def test_a_demo_without_the_binary_says_so(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("signum", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143)])
 def test_an_interrupted_demo_stops_the_cluster(tmp_path: Path, signum: int, code: int) -> None:
-    usher = stub(tmp_path, "sleep 600")
+    # A child that the shell starts just after the signal would survive, and keep standard error open.
+    usher = stub(tmp_path, "exec sleep 600")
     command = [sys.executable, str(DEMO / "walk.py"), usher]
     env = {**os.environ, "TMPDIR": str(tmp_path)}
     # A separate process group, as a terminal creates for a command.

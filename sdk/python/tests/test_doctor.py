@@ -50,7 +50,12 @@ def test_doctor_finds_nothing_wrong_with_a_working_setup(secure: FakeUsher, caps
 def test_nothing_is_acquired(secure: FakeUsher) -> None:
     assert main(["doctor"]) == EXIT_OK
     assert secure.sessions == []
-    assert [request.method for request in secure.requests] == ["PUT"]
+    assert [request.path.rsplit("/", 1)[1] for request in secure.requests] == ["heartbeat", "check"]
+
+
+def test_a_server_that_cannot_check_licenses_is_no_failure(secure: FakeUsher) -> None:
+    secure.refuse("INVALID_REQUEST", "check", status=405)
+    assert verdicts(diagnose(Options()))["license"] == WARN
 
 
 def test_doctor_prints_json(secure: FakeUsher, capsys: pytest.CaptureFixture[str]) -> None:

@@ -45,7 +45,8 @@ def visit(address: str) -> int:
         with urllib.request.build_opener(Stay).open(address, timeout=DEADLINE_SECONDS) as answer:
             return int(answer.status)
     except urllib.error.HTTPError as error:
-        return error.code
+        with error:
+            return error.code
 
 
 def in_the_browser(server: FakeUsher, **how: bool) -> Callable[[LoginPage], None]:

@@ -7,6 +7,7 @@ import socket
 import ssl
 import threading
 import time
+from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, Callable, Dict, Iterator, List
@@ -59,6 +60,39 @@ def test_a_failover_does_not_change_the_state(clock: ManualClock) -> None:
         beat(seat, clock)
         assert server.requests[-1].node == 2
         eventually(lambda: [change.state for change in changes] == [State.ACTIVE])
+
+
+def names_leader(monkeypatch: pytest.MonkeyPatch, leader: Callable[[FakeUsher], str]) -> None:
+    respond = FakeUsher._respond
+
+    def naming(server: FakeUsher, request: Any) -> Any:
+        answer = respond(server, request)
+        return answer and replace(answer, headers={**answer.headers, "Usher-Leader": leader(server)})
+
+    monkeypatch.setattr(FakeUsher, "_respond", naming)
+
+
+def test_heartbeats_move_to_the_leader_but_a_release_does_not(
+    clock: ManualClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    names_leader(monkeypatch, lambda server: server.urls[2] + "/")
+    with FakeUsher(nodes=3, clock=clock) as server:
+        with server.seat():
+            pass
+        with server.seat() as seat:
+            beat(seat, clock)
+        assert [request.node for request in server.requests] == [0, 0, 0, 2, 2]
+
+
+@pytest.mark.parametrize("named", ["{}", "no URL", "http://[", ""])
+def test_a_leader_that_is_not_in_the_list_is_ignored(
+    clock: ManualClock, monkeypatch: pytest.MonkeyPatch, named: str
+) -> None:
+    names_leader(monkeypatch, lambda server: named.format(server.urls[2]))
+    with FakeUsher(nodes=3, clock=clock) as server:
+        with server.seat(url=server.urls[:2]) as seat:
+            beat(seat, clock)
+        assert [request.node for request in server.requests] == [0, 0, 0]
 
 
 def test_addresses_may_be_given_as_a_list_or_in_one_text(clock: ManualClock) -> None:

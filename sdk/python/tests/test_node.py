@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import socket
 import ssl
+import subprocess
+import sys
 import threading
 import urllib.request
 from pathlib import Path
@@ -15,7 +17,7 @@ import pytest
 import usher_client
 from tests.node import BINARY, RealNode
 from usher_client import ConnectionFailed, LoginPage, State
-from usher_client.__main__ import EXIT_OK, main
+from usher_client.__main__ import EXIT_FAILED, EXIT_OK, main
 
 pytestmark = pytest.mark.skipif(not BINARY.exists(), reason=f"{BINARY} was not built; USHER_BINARY names another one")
 
@@ -118,3 +120,56 @@ def test_a_key_with_a_typing_mistake_is_named(node: RealNode, monkeypatch: pytes
     use(node, wrong, monkeypatch)
     with pytest.raises(usher_client.UsherError, match="mistyped character"):
         usher_client.seat().acquire()
+
+
+@pytest.mark.parametrize(
+    ("command", "finding"),
+    [
+        ("revoke --reason Refunded", "revoked: Refunded"),
+        ("suspend --reason Overdue", "suspended: Overdue"),
+        ("rotate-key", "If the key was replaced"),
+    ],
+)
+def test_doctor_says_why_a_key_no_longer_works(
+    node: RealNode, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], command: str, finding: str
+) -> None:
+    key = node.license()
+    use(node, key, monkeypatch)
+    node.usher("license", *command.split(), key)
+    assert main(["doctor"]) == EXIT_FAILED
+    assert finding in capsys.readouterr().out.split("[fail] license: ")[1]
+
+
+@pytest.mark.parametrize(
+    ("dates", "finding"),
+    [
+        ("--starts 2020-01-01 --expires 2020-12-31", "expired at 2020-12-31"),
+        ("--starts 2098-01-01 --expires 2098-12-31", "starts at 2098-01-01"),
+    ],
+)
+def test_doctor_reports_a_license_outside_its_dates(
+    node: RealNode, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], dates: str, finding: str
+) -> None:
+    plan = node.usher("license", "show", node.license())["plan"]["id"]
+    sold = node.usher("license", "create", "--plan", plan, "--customer", "C1", *dates.split())
+    use(node, sold["license_key"], monkeypatch)
+    assert main(["doctor"]) == EXIT_FAILED
+    assert f"[fail] license: {finding}" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("key", ["abcD-0O1l-77", "Zm9v/YmFy+ b2xk=="])
+def test_the_sdk_and_usher_run_share_the_seat_of_an_imported_key(
+    node: RealNode, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, key: str
+) -> None:
+    plan = node.usher("plan", "create", "coditect", f"imported-{len(key)}", "--seats", "1")["id"]
+    (tmp_path / "keys.csv").write_text(f"Reference,Plan,Key\nC1,{plan},{key}\n")
+    node.usher("import", str(tmp_path / "keys.csv"))
+    use(node, f" {key}\n", monkeypatch)
+    monkeypatch.delenv("USHER_FINGERPRINT")
+    monkeypatch.setenv("USHER_STATE_DIR", str(tmp_path / "state"))
+    with usher_client.seat():
+        program = "import usher_client; usher_client.seat().acquire()"
+        subprocess.run([str(BINARY), "run", "--", sys.executable, "-c", program], check=True, timeout=60)
+        assert not [path for path in (tmp_path / "state").iterdir() if key in path.name + path.read_text()]
+    with pytest.raises(usher_client.LicenseNotFound):
+        usher_client.seat(key.upper()).acquire()

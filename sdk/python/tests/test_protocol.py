@@ -87,6 +87,18 @@ def test_a_granted_seat_is_active_and_renews_before_its_token_ends() -> None:
     assert told(machine) == [State.ACTIVE]
 
 
+def test_a_leader_that_cannot_be_reached_is_rarely_tried() -> None:
+    def answer(call: Call) -> Outcome:
+        if call.url == 1:
+            return miss()
+        return Granted(grant(iat=int(machine.true), seq=len(machine.log) + 1), leader=1)
+
+    machine = Machine(answer, urls=2)
+    started(machine).run(7_200)
+    assert [call.url for call in sent(machine)][:25] == [0, 1, *[0] * 21, 1, 0]
+    assert told(machine) == [State.ACTIVE]
+
+
 def test_without_answers_the_states_follow_in_order() -> None:
     machine = started(Machine(granting(grant())))
     machine.run(87_000)

@@ -301,6 +301,15 @@ def test_the_state_follows_the_clock_while_no_thread_runs(server: FakeUsher, clo
         eventually(lambda: seat.state is State.ACTIVE)
 
 
+def test_a_clock_that_is_set_forward_does_not_cost_the_seat(server: FakeUsher, clock: ManualClock) -> None:
+    with server.seat() as seat:
+        right = clock.now().wall
+        for wall in (right + 400 * 86_400, right, right - 400 * 86_400, right):
+            clock.set_wall(wall)
+            eventually(lambda: seat.state is State.ACTIVE)
+        assert calls(server).count("acquire") == 1
+
+
 def test_a_failing_callback_does_not_affect_the_seat(
     server: FakeUsher, clock: ManualClock, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -15,6 +15,7 @@ use and errors.
 from __future__ import annotations
 
 from ._api import aseat, seat
+from ._borrowing import Borrowing, Loan
 from ._claims import Entitlement
 from ._errors import (
     ClockTampered,
@@ -56,6 +57,7 @@ from .compat import LicenseClient
 
 __all__ = [
     "AsyncSeat",
+    "Borrowing",
     "ClockTampered",
     "ConfigurationError",
     "ConnectionFailed",
@@ -75,6 +77,7 @@ __all__ = [
     "LicenseRevoked",
     "LicenseSuspended",
     "LimitReached",
+    "Loan",
     "Login",
     "LoginPage",
     "RateLimited",

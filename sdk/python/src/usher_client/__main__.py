@@ -8,6 +8,7 @@ import sys
 from dataclasses import fields
 from typing import List, NoReturn, Optional
 
+from . import _borrow_command
 from ._doctor import Options, as_json, as_text, diagnose, failed
 from ._errors import UsherError
 from ._login import LoginPage, login
@@ -49,6 +50,9 @@ def main(arguments: Optional[List[str]] = None) -> int:
     sign_in.add_argument("--state-dir", help="default: USHER_STATE_DIR, else the platform's directory")
     sign_in.add_argument("--no-browser", action="store_true", help="print the page's address and open no browser")
     sign_in.set_defaults(run=_login)
+    borrow = commands.add_parser("borrow", help="use a seat without a network: request, import, status, return")
+    _borrow_command.describe(borrow)
+    borrow.set_defaults(run=_borrow)
     given = parser.parse_args(arguments)
     code: int = given.run(given)
     return code
@@ -58,6 +62,15 @@ def _doctor(given: argparse.Namespace) -> int:
     findings = diagnose(Options(**{option.name: getattr(given, option.name) for option in fields(Options)}))
     _print(as_json(findings) if given.json else as_text(findings))
     return EXIT_FAILED if failed(findings) else EXIT_OK
+
+
+def _borrow(given: argparse.Namespace) -> int:
+    try:
+        _print(_borrow_command.run(given))
+    except UsherError as error:
+        sys.stderr.write(f"{error}\n")
+        return EXIT_FAILED
+    return EXIT_OK
 
 
 def _login(given: argparse.Namespace) -> int:

@@ -1,7 +1,8 @@
 """`python -m usher_client doctor`: finds what prevents this machine from getting a seat, and says what to do.
 
 Nothing is acquired. Each server is asked about a session that cannot exist. Only a license server answers that with
-`SESSION_NOT_FOUND`, so the answer tests the network, the certificate and the server.
+`SESSION_NOT_FOUND`, so the answer tests the network, the certificate and the server. The first one that works is
+asked whether the license is valid.
 """
 
 from __future__ import annotations
@@ -13,11 +14,11 @@ import stat
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Callable, Iterator, List, Mapping, Optional
+from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional
 
 from . import _pasted
 from ._clock import Reading, SystemClock
-from ._errors import ConnectionFailed, UsherError
+from ._errors import ConnectionFailed, UsherError, from_problem
 from ._fingerprint import Fingerprint, Grade
 from ._grant import Verifier, parse_time, utc
 from ._http import CallFailed, Response, Server, Transport, proxy_for
@@ -115,8 +116,14 @@ def _findings(options: Options, env: Mapping[str, str]) -> Iterator[Finding]:
         yield Finding("CA certificates", FAIL, error.message, error.remedy)
         return
     try:
+        working = []
         for index in range(len(found.servers)):
-            yield from _server(transport, index, options.timeout, found.cluster_time)
+            findings = list(_server(transport, index, options.timeout, found.cluster_time))
+            yield from findings
+            if not failed(findings):
+                working.append(index)
+        if working and found.license.key:
+            yield _license(transport, working[0], options.timeout, found.license.key)
     finally:
         transport.close()
 
@@ -154,7 +161,7 @@ def _fingerprint(options: Options, env: Mapping[str, str], found: _Found) -> Fin
             WARN,
             detail,
             "This container counts as a new machine at every start. Set USHER_FINGERPRINT, or in Kubernetes "
-            "USHER_POD_NAMESPACE and USHER_POD_NAME of a StatefulSet, or USHER_NODE_UID.",
+            "USHER_POD_NAMESPACE and USHER_POD_NAME of a StatefulSet, or USHER_NODE_NAME.",
         )
     return Finding("fingerprint", OK, detail)
 
@@ -222,11 +229,43 @@ def _server(transport: Transport, index: int, timeout: float, cluster_time: Opti
     yield from _clocks(name, response, begun + seconds / 2, cluster_time)
 
 
-def _answer(name: str, response: Response, how: str) -> Finding:
+def _license(transport: Transport, index: int, timeout: float, key: str) -> Finding:
+    body = json.dumps({"license_key": key}).encode("ascii")
     try:
-        code = json.loads(response.body).get("code")
-    except (ValueError, AttributeError):
-        code = None
+        response = transport.call(index, "POST", "/api/v1/licenses/check", body, timeout)
+    except CallFailed as failure:
+        return Finding("license", WARN, f"not checked: {failure.error.message}")
+    answer = _members(response)
+    if response.status == 200 and "status" in answer:
+        return _status(answer)
+    if response.status == 405:
+        return Finding("license", WARN, "not checked: the server is too old", "Start the application to find out.")
+    why = answer.get("detail") or from_problem(response.status, answer, None).message
+    if answer.get("code") in ("LICENSE_NOT_FOUND", "INVALID_REQUEST"):
+        return Finding("license", FAIL, why, "If the key was replaced, ask the vendor for the new one.")
+    return Finding("license", WARN, f"not checked: {why}")
+
+
+def _status(answer: Mapping[str, Any]) -> Finding:
+    status, ends, page = answer["status"], answer.get("expires_at"), answer.get("renewal_url")
+    if status == "active":
+        return Finding("license", OK, f"valid until {ends}" if ends else "valid, without an end")
+    if status == "not_started":
+        return Finding("license", FAIL, f"starts at {answer.get('starts_at')}", "Wait, or ask the vendor.")
+    detail = f"expired at {ends}" if status == "expired" else f"{status}: {answer.get('reason')}"
+    return Finding("license", FAIL, detail, f"Renew the license at {page}." if page else "Ask the vendor.")
+
+
+def _members(response: Response) -> Dict[str, Any]:
+    try:
+        members = json.loads(response.body)
+    except ValueError:
+        return {}
+    return members if isinstance(members, dict) else {}
+
+
+def _answer(name: str, response: Response, how: str) -> Finding:
+    code = _members(response).get("code")
     if code == "SESSION_NOT_FOUND":
         return Finding(name, OK, f"usher answers, {how}")
     if isinstance(code, str):

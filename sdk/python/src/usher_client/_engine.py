@@ -85,6 +85,11 @@ class Engine:
             self._wake.notify_all()
         return self._ended
 
+    @property
+    def is_ending(self) -> bool:
+        """Whether a release was requested."""
+        return self._release_budget is not None
+
     def wait_released(self, budget: float) -> Ending:
         """Wait for a requested release. If the time ends before it was sent, it is cancelled."""
         if threading.current_thread() is self.thread:

@@ -112,7 +112,7 @@ class Exchange:
     def _judge(self, call: Call, response: Response) -> Outcome:
         answer = _json_object(response.body)
         if response.status == 200 and answer is not None:
-            return self._judge_success(call, answer)
+            return self._judge_success(call, answer, self._transport.index_of(response.leader))
         if answer is None or not isinstance(answer.get("code"), str) or not 400 <= response.status < 600:
             return Missed(self._foreign(call, response), maybe_sent=True)
         error = from_problem(response.status, answer, response.retry_after)
@@ -122,13 +122,13 @@ class Exchange:
             return Missed(error, maybe_sent=error.code not in _NOT_DONE)
         return Missed(error, maybe_sent=True)
 
-    def _judge_success(self, call: Call, answer: Mapping[str, Any]) -> Outcome:
+    def _judge_success(self, call: Call, answer: Mapping[str, Any], leader: Optional[int]) -> Outcome:
         if call.kind is Kind.RELEASE:
             if isinstance(answer.get("released"), bool):
                 return Done()
             return Missed(ConnectionFailed("The answer to the release is not from usher."), maybe_sent=True)
         try:
-            return Granted(Grant.from_answer(answer, self._verifier, self._clock.now().wall))
+            return Granted(Grant.from_answer(answer, self._verifier, self._clock.now().wall), leader)
         except SignatureInvalid as error:
             error.message = f"{self._transport.server(call.url)}: {error.message}"
             # A heartbeat's session is held already and stays held.

@@ -43,6 +43,7 @@ class Response:
     retry_after: Optional[float]
     date: Optional[str]
     cluster_time: Optional[str] = None
+    leader: Optional[str] = None
 
 
 class CallFailed(Exception):
@@ -167,6 +168,13 @@ class Transport:
         """Return the address of the server `index`."""
         return self._servers[index]
 
+    def index_of(self, url: Optional[str]) -> Optional[int]:
+        """Return the server of the list that has this URL; None for any other text."""
+        try:
+            return self._servers.index(Server.parse(url)) if url else None
+        except (ConfigurationError, ValueError):
+            return None
+
     def call(
         self,
         index: int,
@@ -178,15 +186,16 @@ class Transport:
     ) -> Response:
         """Send one request and return its answer. `permit` is called just before the first byte is sent.
 
-        If usher answers that there is nothing at the URL's path, the path is left out: people copy a page's address.
+        If usher answers that there is nothing at the URL's path, its last part is left out: people copy a page's
+        address, which begins with the base path.
         """
         response = self._call(index, method, path, body, timeout, permit)
         server = self._servers[index]
         if not server.path or response.status != 404 or _code(response) != "INVALID_REQUEST":
             return response
-        self._servers[index] = replace(server, path="")
+        self._servers[index] = replace(server, path=server.path.rpartition("/")[0])
         log.warning("There is no license server at %s: using %s", server, self._servers[index])
-        return self._call(index, method, path, body, timeout, permit)
+        return self.call(index, method, path, body, timeout, permit)
 
     def _call(
         self,
@@ -356,6 +365,7 @@ def _read(connection: http.client.HTTPConnection, answer: http.client.HTTPRespon
         _seconds(answer.getheader("Retry-After")),
         answer.getheader("Date"),
         answer.getheader("Usher-Time"),
+        answer.getheader("Usher-Leader"),
     )
 
 

@@ -30,11 +30,12 @@ class Unverified:
     signature: bytes
 
     @classmethod
-    def parse(cls, encoded: str, typ: str, what: str) -> Unverified:
+    def parse(cls, encoded: str, typ: str, what: str, bytes_max: int = 0) -> Unverified:
         """Split a text that should be an artefact of the type `typ`; `what` names it in errors."""
         size = len(encoded.encode("utf-8", "surrogatepass"))
-        if size > BYTES_MAX[typ]:
-            refuse("too_long", f"{what} has {size} bytes, more than the {BYTES_MAX[typ]} it may have")
+        bytes_max = bytes_max or BYTES_MAX[typ]
+        if size > bytes_max:
+            refuse("too_long", f"{what} has {size} bytes, more than the {bytes_max} it may have")
         parts = encoded.split(".")
         if len(parts) != 3:
             refuse("not_three_parts", f"{what} is not three parts with a dot between")
@@ -42,7 +43,7 @@ class Unverified:
         if header is None:
             refuse("not_base64url", f"the header of {what} is not canonical unpadded base64url")
         match = _HEADER.fullmatch(header)
-        if match is None or _is_no_key_id(match.group(2)):
+        if match is None or not _is_utf8(header) or _is_no_key_id(match.group(2)):
             refuse("not_the_header", f"the header of {what} is not exactly the one usher writes")
         if match.group(1) != typ.encode("ascii"):
             refuse("wrong_type", f"the typ of {what} is not {typ}")
@@ -60,6 +61,10 @@ class Unverified:
         if claims is None:
             refuse("not_base64url", f"the claims of {self.what} are not canonical unpadded base64url")
         return Members.parse(claims, self.what)
+
+
+def _is_utf8(raw: bytes) -> bool:
+    return raw.decode("utf-8", "replace").encode("utf-8") == raw
 
 
 def _is_no_key_id(kid: bytes) -> bool:

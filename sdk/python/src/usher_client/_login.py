@@ -232,7 +232,7 @@ def _first_that_answers(transport: Transport, servers: Sequence[Server]) -> Serv
     failure: UsherError = ConnectionFailed("No server has answered.")
     for index, server in enumerate(servers):
         try:
-            _call(transport, index, "GET", "/api/v1/branding", None)
+            call_api(transport, index, "GET", "/api/v1/branding", None)
         except UsherError as error:
             failure = error
         else:
@@ -247,7 +247,7 @@ def _redeem(transport: Transport, servers: int, body: Mapping[str, str]) -> Mapp
         wait = 1.0
         for index in range(servers):
             try:
-                return _call(transport, index, "POST", "/api/v1/user-tokens", body)
+                return call_api(transport, index, "POST", "/api/v1/user-tokens", body)
             except UsherError as error:
                 wait = max(wait, error.retry_after or 0.0)
                 if not error.retryable or time.monotonic() + wait > give_up:
@@ -255,9 +255,10 @@ def _redeem(transport: Transport, servers: int, body: Mapping[str, str]) -> Mapp
         time.sleep(wait)
 
 
-def _call(
+def call_api(
     transport: Transport, index: int, method: str, path: str, body: Optional[Mapping[str, str]]
 ) -> Mapping[str, Any]:
+    """Make one call. Return its JSON answer, or raise its problem."""
     sent = None if body is None else json.dumps(body).encode("utf-8")
     try:
         response = transport.call(index, method, path, sent, CALL_SECONDS)

@@ -34,9 +34,13 @@ class Call:
 
 @dataclass(frozen=True)
 class Granted:
-    """The server has granted the seat, and its answer was verified."""
+    """The server has granted the seat, and its answer was verified.
+
+    `leader` is the server to which it forwarded the call, if that is one of the list.
+    """
 
     grant: Grant
+    leader: Optional[int] = None
 
 
 @dataclass(frozen=True)

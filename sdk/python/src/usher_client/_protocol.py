@@ -68,6 +68,8 @@ GIVE_BACK_SECONDS = 2.0
 # The application waits for an acquire or a release, so a server that does not answer is skipped while there are others.
 # The last server of a round gets all the remaining time.
 PASS_OVER_SECONDS = 3.0
+# After a call to a server failed, it is not followed as the leader for this many grants: a firewall may be in the way.
+AVOID_GRANTS = 20
 
 
 @dataclass(frozen=True)
@@ -103,6 +105,8 @@ class Protocol:
         self._request_id = ""
         self._first_unknown: Optional[Reading] = None
         self._url = 0
+        self._leader: Optional[int] = None
+        self._avoided: Dict[int, int] = {}
         self._tried: Set[int] = set()
         self._patience: Dict[int, float] = {}
         self._rounds = 0
@@ -130,13 +134,13 @@ class Protocol:
         if self.standing.phase is Phase.RELEASING or isinstance(outcome, Done):
             return self._idle(Ending.CONFIRMED)
         if isinstance(outcome, Granted):
-            return self._granted(call, sent, now, outcome.grant)
+            return self._granted(call, sent, now, outcome)
         return self._denied(call, sent, now, outcome.error)
 
     def woke(self, now: Reading) -> List[Action]:
         """Time has passed."""
         self._advance(now)
-        if self._due is not None and now.boot >= self._due:
+        if self._due is not None and (now.boot >= self._due or self._ended_early(now)):
             return [self._send(now)]
         actions: List[Action] = []
         # An ACTIVE seat changes only after a failed round: after suspend, the servers are asked first.
@@ -145,6 +149,12 @@ class Protocol:
         if self._announced is State.GRACE and now.boot - self._saved >= SAVE_SECONDS:
             actions += self._save(now)
         return actions
+
+    def _ended_early(self, now: Reading) -> bool:
+        """Return whether the token ended before its heartbeat was due, because the wall clock was set forward."""
+        seat = self.standing
+        answered = seat.phase is Phase.HOLDING and not seat.failing and seat.refusal is None
+        return answered and seat.life_left(now) <= 0
 
     def release(self, now: Reading, budget: float) -> List[Action]:
         """The application releases the seat and waits up to `budget` seconds."""
@@ -172,7 +182,8 @@ class Protocol:
 
     # Answers.
 
-    def _granted(self, call: Call, sent: Reading, now: Reading, grant: Grant) -> List[Action]:
+    def _granted(self, call: Call, sent: Reading, now: Reading, granted: Granted) -> List[Action]:
+        grant = granted.grant
         why_stale = self._why_stale(grant)
         if why_stale:
             return self._missed(call, sent, now, Missed(SignatureInvalid(why_stale, reason="stale"), maybe_sent=True))
@@ -184,6 +195,8 @@ class Protocol:
         self._session = grant.session_id
         self._kept = Kept()
         self._first_round()
+        self._leader = None if granted.leader in self._avoided else granted.leader
+        self._avoided = {url: grants - 1 for url, grants in self._avoided.items() if grants > 1}
         self._due = now.boot + next_beat(grant.claims.hb, self.standing.life_left(now), self._chance)
         return [*self._save(now), *([Started()] if starting else []), *self._settle(now)]
 
@@ -241,6 +254,7 @@ class Protocol:
             self._first_unknown = sent
         self.standing = replace(self.standing, error=error)
         self._tried.add(call.url)
+        self._avoided[call.url] = AVOID_GRANTS
         if error.retry_after:
             self._patience[call.url] = now.boot + respect(error.retry_after, self._left(now), self._chance)
         following = self._askable(now.boot)
@@ -256,7 +270,7 @@ class Protocol:
         self._advance(now)
         return self._settle(now)
 
-    # Rounds: every server is asked once, starting with the one that answered last.
+    # Rounds: every server is asked once, starting with the one that answered last or the leader that it named.
 
     def _first_round(self) -> None:
         """Start over. The first round asks every server, also those that asked to wait."""
@@ -318,6 +332,10 @@ class Protocol:
 
     def _send(self, now: Reading) -> Send:
         self._due = None
+        # Only a heartbeat tries the leader: the application waits for the other calls.
+        if self._leader is not None and self.standing.phase is Phase.HOLDING:
+            self._url = self._leader
+        self._leader = None
         call = Call(Kind.ACQUIRE, self._url, self._attempt_seconds(now))
         if self.standing.phase is Phase.RELEASING:
             return Send(replace(call, kind=Kind.RELEASE, session_id=self._session or ""))

@@ -21,6 +21,8 @@ from ._errors import SeatLost, UsherError
 from ._exchange import Exchange, Identity
 from ._grant import Verifier, parse_time, utc
 from ._http import Transport
+from ._loan_files import LoanFiles
+from ._loan_protocol import LoanProtocol
 from ._log import log, redacted
 from ._messages import Ending
 from ._protocol import Kept, Pace, Protocol
@@ -144,8 +146,9 @@ class _Seat:
         with self._guard:
             # After a fork, a claim of the parent does not count: its thread does not run in the child.
             claimed = self._claimed_by == os.getpid()
-            held = self._engine is not None and (self._standing.phase is Phase.STARTING or self.state.entitled)
-            if claimed or held:
+            # An acquire that was interrupted releases its seat in the background. The next one waits for that.
+            running = self._engine is not None and not self._engine.is_ending
+            if claimed or (running and (self._standing.phase is Phase.STARTING or self.state.entitled)):
                 raise UsherError(
                     "This seat is already held, or being acquired.", code="ALREADY_HELD", remedy="Call release() first."
                 )
@@ -183,7 +186,7 @@ class _Seat:
         identity = Identity(settings.license.key, hardware_id, settings.user_token, facts)
         pace = Pace(len(settings.servers), settings.timeout, settings.acquire_timeout)
         return Engine(
-            Protocol(pace, chance=chance(), new_id=new_request_id),
+            self._protocol(pace, verifier),
             Exchange(Transport(settings.servers, settings.tls), identity, verifier, self._clock),
             store,
             self._clock,
@@ -191,6 +194,15 @@ class _Seat:
             _kept(record, owner=owner),
             instance,
         )
+
+    def _protocol(self, pace: Pace, verifier: Verifier) -> Protocol:
+        """Return the protocol, which starts with a borrowed seat if this machine has one."""
+        if self._settings.state_dir is not None:
+            files = LoanFiles(self._settings.state_dir, self._settings.license, verifier.hardware_id)
+            loan = files.latest(verifier, self._clock.now())
+            if loan is not None:
+                return LoanProtocol(pace, loan, files, verifier, chance=chance(), new_id=new_request_id)
+        return Protocol(pace, chance=chance(), new_id=new_request_id)
 
     def _announcer(self) -> Announcer:
         return Announcer(self._on_state, self._on_lost)
@@ -295,7 +307,8 @@ class AsyncSeat(_Seat):
         """Acquire the seat or raise an error. Without a network, the stored token is used while its grace lasts."""
         with self._claim():
             self._loop = asyncio.get_running_loop()
-            await asyncio.to_thread(self._stop, RELEASE_SECONDS)
+            if self._engine is not None:
+                await asyncio.to_thread(self._stop, RELEASE_SECONDS)
             # This only reads and writes small files. On another thread, a cancellation could leave a seat behind.
             engine = self._start()
         try:

@@ -77,7 +77,7 @@ class Settings:
             "os": f"{platform.system()} {platform.release()}",
             "sdk": f"usher-client-python/{__version__}",
         }
-        return {name: _shown(value) for name, value in facts.items() if value}
+        return {name: shown(value) for name, value in facts.items() if value}
 
 
 def _program() -> str:
@@ -86,7 +86,7 @@ def _program() -> str:
     return Path(arguments[0]).name if arguments and arguments[0] else "python"
 
 
-def _shown(fact: str) -> str:
+def shown(fact: str) -> str:
     """Return a fact as the server accepts it: an odd file name or host name must not cost the seat."""
     return "".join("\ufffd" if _is_unfit(character) else character for character in fact[:FACT_CHARACTERS_MAX])
 

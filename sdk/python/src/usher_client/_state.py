@@ -18,7 +18,7 @@ class State(str, Enum):
     IDLE = "idle"
     """No seat is held: it was not acquired yet, or it was released."""
     ACTIVE = "active"
-    """The seat is held and the server answers."""
+    """The seat is held: the server answers, or the seat is borrowed."""
     DEGRADED = "degraded"
     """The token is still valid, but no server answered the last call."""
     GRACE = "grace"

@@ -54,8 +54,10 @@ _STATUS = {
     "OUTCOME_UNKNOWN": 504,
 }
 _FACTS = {"instance", "hostname", "app", "version", "os", "sdk"}
+_METHODS = {"acquire": ("POST",), "check": ("POST",), "heartbeat": ("PUT",), "release": ("POST", "DELETE")}
 _FIELDS = {
     "acquire": {"license_key", "hardware_id", "jwt_token", "request_id", "replaces", "client"},
+    "check": {"license_key"},
     "heartbeat": {"session_id"},
     "release": {"session_id"},
 }
@@ -304,7 +306,7 @@ class FakeUsher:
         if request.path == "/api/v1/user-tokens":
             return self._users.redeem(request.body)
         call = request.path.rsplit("/", 1)[-1]
-        allowed = {"acquire": ("POST",), "heartbeat": ("PUT",), "release": ("POST", "DELETE")}.get(call, ())
+        allowed = _METHODS.get(call, ())
         if not request.path.startswith("/api/v1/licenses/") or request.method not in allowed:
             raise Problem("INVALID_REQUEST", 405 if allowed else 404, "No such call")
         unknown = sorted(set(request.body) - _FIELDS[call])
@@ -312,6 +314,12 @@ class FakeUsher:
             errors = [{"field": name, "problem": "is not a known member"} for name in unknown]
             raise Problem("INVALID_REQUEST", 400, "The request is not understood", errors=errors)
         self._refuse_if_planned(call)
+        if call in ("acquire", "check") and not self._is_key(request.body.get("license_key")):
+            raise Problem("LICENSE_NOT_FOUND", 404, "No license has this key")
+        if call == "check":
+            ends = self.plan.license_expires_at
+            status = "active" if ends is None or self.now() < ends else "expired"
+            return {"status": status, "expires_at": None if ends is None else _rfc3339(ends)}
         if call == "acquire":
             return self._granted(self._acquire(request.body))
         session_id = str(request.body.get("session_id"))
@@ -333,8 +341,6 @@ class FakeUsher:
         raise Problem(refusal.code, status, f"Configured to answer {refusal.code}", **members)
 
     def _acquire(self, body: Mapping[str, Any]) -> Session:
-        if not self._is_key(body.get("license_key")):
-            raise Problem("LICENSE_NOT_FOUND", 404, "No license has this key")
         if self._needs_user:
             self._users.check(body.get("jwt_token"))
         hardware_id = str(body.get("hardware_id", ""))

@@ -1,0 +1,83 @@
+"""`python -m usher_client borrow`."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from dataclasses import asdict
+from typing import Any, Dict, Optional, Tuple
+
+from ._borrowing import Borrowing, Loan
+from ._errors import ConfigurationError, UsherError
+
+# The result for programs and for people.
+Answer = Tuple[Dict[str, Any], str]
+
+
+def describe(parser: argparse.ArgumentParser) -> None:
+    """Add the steps and their arguments."""
+    shared = argparse.ArgumentParser(add_help=False)
+    shared.add_argument("--license-key", help="default: USHER_LICENSE_KEY")
+    shared.add_argument("--root", help="the vendor's root file; default: USHER_ROOT")
+    shared.add_argument("--product", help="the product's code, if the application passes it")
+    shared.add_argument("--hardware-id", help="default: USHER_FINGERPRINT, else this machine's ids")
+    shared.add_argument("--state-dir", help="default: USHER_STATE_DIR, else the platform's directory")
+    shared.add_argument("--json", action="store_true", help="print JSON")
+    steps = parser.add_subparsers(dest="step", required=True, metavar="STEP")
+    steps.add_parser("request", parents=[shared], help="print this machine's request")
+    steps.add_parser("import", parents=[shared], help="import the token file").add_argument("file")
+    steps.add_parser("status", parents=[shared], help="show the current loan")
+    give_back = steps.add_parser("return", parents=[shared], help="give the seat up, and print the return code")
+    give_back.add_argument("--send", action="store_true", help="also send the code to the server")
+    give_back.add_argument("--url", help="server addresses, separated by commas; default: USHER_URL")
+    give_back.add_argument("--ca-file", help="default: USHER_CACERT, else the system's certificates")
+
+
+def run(given: argparse.Namespace) -> str:
+    """Run a step and return its result. Advice goes to standard error, so that the result can be saved in a file."""
+    borrowing = Borrowing(
+        given.license_key,
+        root=given.root,
+        product=given.product,
+        hardware_id=given.hardware_id,
+        state_dir=given.state_dir,
+    )
+    if given.step == "request":
+        facts, text = _request(borrowing)
+    elif given.step == "return":
+        facts, text = _return(borrowing, given)
+    else:
+        facts, text = _status(borrowing.import_file(given.file) if given.step == "import" else borrowing.current())
+    return json.dumps(facts) if given.json else text
+
+
+def _request(borrowing: Borrowing) -> Answer:
+    request = borrowing.request()
+    sys.stderr.write("Give this request to your team admin, who borrows a seat with it in the license portal.\n")
+    return {"request": request}, request
+
+
+def _status(loan: Optional[Loan]) -> Answer:
+    if loan is None:
+        return {"loan": None}, "This machine has no borrowed seat."
+    text = f"This machine has a seat of {loan.product} until {loan.until:%Y-%m-%d %H:%M} UTC ({loan.session})."
+    return {"loan": {**asdict(loan), "until": loan.until.isoformat()}}, text
+
+
+def _return(borrowing: Borrowing, given: argparse.Namespace) -> Answer:
+    codes = borrowing.give_back()
+    if not codes:
+        raise ConfigurationError("This user has no borrowed seat of this product on this machine.")
+    if not given.send:
+        sys.stderr.write(
+            "This machine has given up its seat. To free it, enter all of the following in the license portal.\n"
+        )
+        return {"return_codes": codes}, "\n".join(codes)
+    try:
+        known = [code for code in codes if borrowing.send(code, given.url, ca_file=given.ca_file)]
+    except UsherError:
+        sys.stderr.write(f"The seat is not free yet. Try again, or enter in the license portal: {' '.join(codes)}\n")
+        raise
+    text = "The seat was returned." if known else "The server has no loan of this machine."
+    return {"return_codes": codes, "accepted": known}, text

@@ -1,0 +1,180 @@
+"""Requests, imports and returns a borrowed seat, as docs/borrowing.md describes."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import json
+import os
+import secrets
+import socket
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import List, Optional
+
+from . import _pasted
+from ._api import PathArgument
+from ._clock import Clock, SystemClock
+from ._ed25519 import encode
+from ._errors import ClockTampered, ConfigurationError, UsherError
+from ._fingerprint import Grade
+from ._grant import Grant, Verifier, utc
+from ._http import Transport
+from ._loan_files import Codes, HeldLoan, LoanFiles
+from ._login import call_api
+from ._machine import identify
+from ._mark import Mark
+from ._settings import Root, Urls, read_license, read_roots, read_servers, read_state_dir, shown
+from ._tls import tls_context
+from ._variables import argument
+
+# How many return codes can be shown again.
+RETURNED_MAX = 32
+# A machine without a network has no time server. A clock that is further behind would extend the loan too much.
+BEHIND_SECONDS_MAX = 3600
+_BASE32 = "0123456789abcdefghjkmnpqrstvwxyz"
+
+
+@dataclass(frozen=True)
+class Loan:
+    """A borrowed seat on this machine."""
+
+    session: str
+    product: str
+    plan: str
+    until: datetime
+
+
+class Borrowing:
+    """The borrowed seat of this machine. While there is one, `seat()` uses it and needs no network."""
+
+    def __init__(
+        self,
+        license_key: Optional[str] = None,
+        *,
+        root: Optional[Root] = None,
+        product: Optional[str] = None,
+        hardware_id: Optional[str] = None,
+        state_dir: Optional[PathArgument] = None,
+        clock: Optional[Clock] = None,
+    ) -> None:
+        """Take the same arguments and variables as `seat()`; they must have the same values."""
+        env = os.environ
+        license_ = read_license(license_key, product, None, env)
+        directory = read_state_dir(state_dir, env)
+        if directory is None:
+            raise ConfigurationError("This user has no directory to store a loan in. Set USHER_STATE_DIR.")
+        self._machine = identify(license_, override=argument("hardware_id", hardware_id), env=env, directory=directory)
+        self._verifier = Verifier(read_roots(root, env), self._machine.fingerprint.value, license_.product)
+        self._files = LoanFiles(directory, license_, self._verifier.hardware_id)
+        self._clock = clock or SystemClock()
+
+    def request(self) -> str:
+        """Return the machine's request. It is not secret, and stays the same until it is used or returned."""
+        if self._machine.fingerprint.grade is Grade.EPHEMERAL:
+            raise ConfigurationError("This machine has no lasting ids. Give it a name with USHER_FINGERPRINT.")
+        self._machine.remember()
+        codes = self._files.codes()
+        code = codes.requested or f"return_{secrets.token_hex(16)}"
+        self._files.set_codes(replace(codes, requested=code))
+        facts = {
+            "hardware_id": self._verifier.hardware_id,
+            "hostname": shown(socket.gethostname()),
+            "return_hash": _return_hash(code),
+        }
+        body = json.dumps(facts, separators=(",", ":")).encode("ascii")
+        return "borrow_" + encode(body + hashlib.sha256(body).digest()[:4])
+
+    def import_file(self, path: PathArgument) -> Loan:
+        """Verify and store the token file that answers this machine's request. Importing it again changes nothing."""
+        now, codes = self._clock.now(), self._files.codes()
+        grant = self._read(path)
+        loans = self._files.held(self._verifier, now)
+        ended = {loan.code for loan in loans if loan.seconds_left(now) <= 0}
+        if any(loan.grant.claims.sid == grant.claims.sid and loan.code not in ended for loan in loans):
+            return _described(grant)
+        if grant.claims.sid in map(_session, codes.held):
+            raise ConfigurationError(
+                "The stored token of this loan is damaged or used up. Return it, and borrow again."
+            )
+        code = codes.requested
+        if code is None or _session(code) != grant.claims.sid:
+            raise ConfigurationError(
+                "The token file does not answer an open request of this user on this machine. A loan that has ended or "
+                "was returned cannot be imported again: make a new request."
+            )
+        self._files.save(HeldLoan(code, grant, Mark(max(now.wall, grant.claims.iat), now)))
+        if self._files.load(code, self._verifier, now) is None:
+            raise ConfigurationError("The token could not be stored. Check the free space in USHER_STATE_DIR.")
+        # Codes of damaged tokens and of other products stay, so that they can still be returned.
+        self._files.set_codes(Codes(None, [*(one for one in codes.held if one not in ended), code], codes.returned))
+        return _described(grant)
+
+    def current(self) -> Optional[Loan]:
+        """Return the loan that is valid now, if there is one."""
+        now = self._clock.now()
+        loans = self._files.held(self._verifier, now)
+        return next((_described(loan.grant) for loan in loans if loan.seconds_left(now) > 0), None)
+
+    def give_back(self) -> List[str]:
+        """Give up all loans and the open request, and return their codes; if there are none, the last codes again.
+
+        The seat is free once the server has the codes: see `send`. Running applications lose it within 20 seconds.
+        """
+        codes = self._files.codes()
+        given_up = [*codes.held, *filter(None, [codes.requested])]
+        if given_up:
+            self._files.set_codes(Codes(returned=[*codes.returned, *given_up][-RETURNED_MAX:]))
+        return given_up or codes.returned
+
+    @staticmethod
+    def send(code: str, url: Optional[Urls] = None, *, ca_file: Optional[PathArgument] = None) -> bool:
+        """Send a return code to the first server that answers. Return False if that server has no such loan."""
+        servers = read_servers(url, os.environ)
+        tls = tls_context(None if ca_file is None else os.fspath(ca_file), os.environ)
+        with contextlib.closing(Transport(servers, tls)) as transport:
+            for index in range(len(servers)):
+                try:
+                    call_api(transport, index, "POST", "/api/v1/licenses/return", {"return_code": code})
+                    return True
+                except UsherError as error:
+                    if error.code == "SESSION_NOT_FOUND":
+                        break
+                    if index == len(servers) - 1:
+                        raise
+        return False
+
+    def _read(self, path: PathArgument) -> Grant:
+        """Return the token of a file if it is genuine, for this machine, and valid now."""
+        text = _pasted.document(_pasted.read_file(_pasted.path(os.fspath(path)), "The token file"))
+        try:
+            # A loan has no secret session id, because it makes no calls.
+            answer = {**json.loads(text), "session_id": "borrowed"}
+        except (ValueError, TypeError, RecursionError) as error:
+            raise ConfigurationError(f"{path} is not a token file, or it is incomplete. Copy it again.") from error
+        now = self._clock.now().wall
+        grant = Grant.from_answer(answer, self._verifier, now)
+        if now < grant.claims.iat - BEHIND_SECONDS_MAX:
+            what = (
+                f"The file was made at {utc(grant.claims.iat):%Y-%m-%d %H:%M} UTC, so this machine's clock is behind."
+            )
+            raise ClockTampered(what, remedy="Correct the clock.")
+        if now >= grant.claims.exp:
+            raise ConfigurationError(
+                f"The loan ended at {utc(grant.claims.exp):%Y-%m-%d %H:%M} UTC. Borrow a seat again."
+            )
+        return grant
+
+
+def _described(grant: Grant) -> Loan:
+    return Loan(grant.claims.sid, grant.claims.aud, grant.claims.plan, utc(grant.claims.exp))
+
+
+def _return_hash(code: str) -> str:
+    return encode(hashlib.sha256(code.encode()).digest())
+
+
+def _session(code: str) -> str:
+    """Return the public name that the server gives the session of this code."""
+    bits = int.from_bytes(hashlib.sha256(f"usher loan {_return_hash(code)}".encode()).digest()[:10], "big")
+    return "ses_" + "".join(_BASE32[bits >> shift & 31] for shift in range(75, -1, -5))
