@@ -3,6 +3,8 @@ import { defineConfig } from 'vite';
 
 // `make web` builds the files that the crate embeds. `npm run dev` serves them itself and forwards API calls to a running server.
 export default defineConfig({
+  // The server replaces ./ in the index by its base path.
+  base: './',
   plugins: [react()],
   // The server replaces this by a new nonce in each response.
   html: { cspNonce: '__USHER_NONCE__' },

@@ -3,7 +3,8 @@
 //! 1. `USHER_UI_DIST=DIR`: the files in that directory;
 //! 2. `dist/ui`, the output of `make web`, if it was built from the current sources;
 //! 3. in a debug build: an older `dist/ui`, or else a page that explains how to build the console;
-//! 4. in a release build: npm builds a copy of the sources in `OUT_DIR`. Without Node.js the build fails with instructions.
+//! 4. in `cargo install --git` without Node.js: the same page, so that the server can be installed with Rust alone;
+//! 5. in a release build: npm builds a copy of the sources in `OUT_DIR`. Without Node.js the build fails with instructions.
 //!    `USHER_UI=none` builds a release without a console.
 //!
 //! The build never writes into the source tree.
@@ -32,12 +33,21 @@ const SOURCES: [&str; 9] = [
     "vite.config.ts",
 ];
 
+/// The sources of `/docs`. Must match `scripts/docs.mjs`. Debug builds ignore them, so that an edit compiles nothing.
+const DOCS: [&str; 5] = [
+    "../ARCHITECTURE.md",
+    "../CHANGELOG.md",
+    "../README.md",
+    "../docs",
+    "../sdk/python/README.md",
+];
+
 /// How many lines of npm's output are shown when it fails.
 const LINES_SHOWN: usize = 40;
 
 const WAYS_OUT: &str = "a release build needs the console, which is not built yet. Do one of these:
   - install Node.js 20.19 or later, with npm, and build again;
-  - run `make web` in this source tree, here or on another machine, and copy web-ui/dist;
+  - run `make web-docs` in this source tree, here or on another machine, and copy web-ui/dist;
   - set USHER_UI_DIST to a directory with the built console;
   - set USHER_UI=none to build the server without the console.";
 
@@ -58,11 +68,16 @@ fn run() -> Result<()> {
     let out = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
     println!("cargo::rerun-if-env-changed=USHER_UI");
     println!("cargo::rerun-if-env-changed=USHER_UI_DIST");
-    for source in SOURCES.into_iter().chain(["crate", "dist"]) {
+    let docs = DOCS.into_iter().filter(|_| !is_debug());
+    for source in SOURCES.into_iter().chain(["crate", "dist"]).chain(docs) {
         println!("cargo::rerun-if-changed={}", here.join(source).display());
     }
     let (dist, built) = find(&here, &out)?;
     embed(&dist, built, &out)
+}
+
+fn is_debug() -> bool {
+    env::var("PROFILE").is_ok_and(|profile| profile == "debug")
 }
 
 /// The directory to embed, and whether it is the console.
@@ -77,25 +92,33 @@ fn find(here: &Path, out: &Path) -> Result<(PathBuf, bool)> {
     }
     let dist = here.join("dist/ui");
     let exists = dist.join("index.html").is_file();
-    if exists
-        && fs::read_to_string(here.join("dist/stamp")).is_ok_and(|made| made.trim() == stamp(here).unwrap_or_default())
-    {
+    let is_made_from = |file: &str, sources: &[&str]| {
+        fs::read_to_string(here.join(file)).is_ok_and(|made| made.trim() == stamp(here, sources).unwrap_or_default())
+    };
+    if exists && is_made_from("dist/stamp", &SOURCES) && (is_debug() || is_made_from("dist/docs-stamp", &DOCS)) {
         return Ok((dist, true));
     }
-    if env::var("PROFILE").is_ok_and(|profile| profile == "debug") {
+    if is_debug() {
         if exists {
             println!("cargo::warning=the console in web-ui/dist is older than its sources: run `make web`");
             return Ok((dist, true));
         }
         return Ok((placeholder, false));
     }
-    Ok((make(here, out)?, true))
+    if node_is_new_enough() && Command::new("npm").arg("--version").output().is_ok() {
+        return Ok((make(here, out)?, true));
+    }
+    // Cargo creates this file in the repositories that it has cloned.
+    if here.with_file_name(".cargo-ok").exists() {
+        return Ok((placeholder, false));
+    }
+    Err(WAYS_OUT.into())
 }
 
 /// A hash of all sources: path, length and content of each file, sorted by path.
-fn stamp(here: &Path) -> Result<String> {
+fn stamp(here: &Path, sources: &[&str]) -> Result<String> {
     let mut files = Vec::new();
-    for source in SOURCES {
+    for source in sources {
         walk(&here.join(source), &mut files)?;
     }
     let mut files: Vec<(String, PathBuf)> = files
@@ -114,15 +137,13 @@ fn stamp(here: &Path) -> Result<String> {
 
 /// Builds the console from a copy of its sources.
 fn make(here: &Path, out: &Path) -> Result<PathBuf> {
-    if !node_is_new_enough() {
-        return Err(WAYS_OUT.into());
+    let repository = out.join("sources");
+    if repository.exists() {
+        fs::remove_dir_all(&repository)?;
     }
-    let copy = out.join("web-ui");
-    if copy.exists() {
-        fs::remove_dir_all(&copy)?;
-    }
+    let copy = repository.join("web-ui");
     let mut files = Vec::new();
-    for source in SOURCES {
+    for source in SOURCES.into_iter().chain(DOCS) {
         walk(&here.join(source), &mut files)?;
     }
     for file in files {
@@ -205,12 +226,6 @@ fn embed(dist: &Path, built: bool, out: &Path) -> Result<()> {
             continue;
         }
         let sha256 = hex(&Sha256::digest(fs::read(&target)?));
-        let bytes = |name: &str| {
-            format!(
-                "include_bytes!(concat!(env!(\"OUT_DIR\"), {:?}))",
-                format!("/embedded/{name}")
-            )
-        };
         let packed = |ending: &str| {
             let name = format!("{name}.{ending}");
             if names.contains(&name) {
@@ -230,8 +245,31 @@ fn embed(dist: &Path, built: bool, out: &Path) -> Result<()> {
         )?;
     }
     code.push_str("];\n");
-    fs::write(out.join("embedded.rs"), code)?;
+    fs::write(out.join("embedded.rs"), code + &docs(&names)?)?;
     Ok(())
+}
+
+/// The Rust code for the files of the manual.
+fn docs(names: &[String]) -> Result<String> {
+    let mut code = "/// The manual.\npub static DOCS: &[DocsFile] = &[\n".to_owned();
+    for path in names {
+        if let Some(name) = path.strip_prefix("docs/").and_then(|name| name.strip_suffix(".gz")) {
+            let (kind, gzip) = (content_type(name)?, bytes(path));
+            writeln!(
+                code,
+                "DocsFile {{ name: {name:?}, content_type: {kind:?}, gzip: {gzip} }},"
+            )?;
+        }
+    }
+    Ok(code + "];\n")
+}
+
+/// The expression for the content of an embedded file.
+fn bytes(name: &str) -> String {
+    format!(
+        "include_bytes!(concat!(env!(\"OUT_DIR\"), {:?}))",
+        format!("/embedded/{name}")
+    )
 }
 
 fn ending(name: &str) -> &str {

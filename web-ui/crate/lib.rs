@@ -22,6 +22,17 @@ pub struct Asset {
     pub gzip: Option<&'static [u8]>,
 }
 
+/// A file of the manual. It is stored only in compressed form, to keep the binary small.
+#[derive(Debug)]
+pub struct DocsFile {
+    /// Its name below `/docs/`.
+    pub name: &'static str,
+    /// Its media type.
+    pub content_type: &'static str,
+    /// The content compressed with gzip.
+    pub gzip: &'static [u8],
+}
+
 /// The start page.
 pub const INDEX: &str = "index.html";
 
@@ -29,6 +40,11 @@ pub const INDEX: &str = "index.html";
 pub const NONCE: &str = "__USHER_NONCE__";
 
 include!(concat!(env!("OUT_DIR"), "/embedded.rs"));
+
+/// The paths of all files.
+pub fn paths() -> impl Iterator<Item = &'static str> {
+    ASSETS.iter().map(|asset| asset.path)
+}
 
 /// Finds a file by its path.
 pub fn asset(path: &str) -> Option<&'static Asset> {
@@ -45,7 +61,9 @@ mod tests {
         let index = asset(INDEX).expect("there is an index");
         let html = std::str::from_utf8(index.plain).expect("the index is text");
         assert!(html.contains(NONCE));
-        let named = html.split(['"', '\'']).filter_map(|text| text.strip_prefix("/assets/"));
+        let named = html
+            .split(['"', '\''])
+            .filter_map(|text| text.strip_prefix("./assets/"));
         let mut count = 0;
         for name in named {
             assert!(asset(&format!("assets/{name}")).is_some(), "{name} is not embedded");

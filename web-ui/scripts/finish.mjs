@@ -1,10 +1,9 @@
 // Runs after a build: compresses the files, checks their sizes, and stores a hash of the sources.
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
+import { HERE, stamp, walk } from './sources.mjs';
 
-const HERE = resolve(import.meta.dirname, '..');
 const UI = join(HERE, 'dist/ui');
 // Must match crate/build.rs.
 const SOURCES = [
@@ -20,20 +19,6 @@ const SOURCES = [
 ];
 const ENTRY_GZIP_MAX = 180 * 1024;
 const ALL_MAX = 3 * 1024 * 1024;
-
-function walk(path) {
-  return statSync(path).isDirectory() ? readdirSync(path).flatMap((name) => walk(join(path, name))) : [path];
-}
-
-function stamp() {
-  const names = SOURCES.flatMap((source) => walk(join(HERE, source))).map((file) => relative(HERE, file));
-  const hash = createHash('sha256');
-  for (const name of names.sort()) {
-    const bytes = readFileSync(join(HERE, name));
-    hash.update(`${name}\0${bytes.length}\0`).update(bytes);
-  }
-  return hash.digest('hex');
-}
 
 function pack(file) {
   const bytes = readFileSync(file);
@@ -52,7 +37,7 @@ const kb = (bytes) => `${(bytes / 1024).toFixed(1).padStart(7)} kB`;
 for (const file of walk(UI)) if (/\.(br|gz)$/.test(file)) unlinkSync(file);
 const html = readFileSync(join(UI, 'index.html'), 'utf8');
 // Files that the page loads first.
-const entry = new Set([...html.matchAll(/(?:src|href)="\/(assets\/[^"]+)"/g)].map((match) => match[1]));
+const entry = new Set([...html.matchAll(/(?:src|href)="\.\/(assets\/[^"]+)"/g)].map((match) => match[1]));
 const sizes = walk(UI).map((file) => ({ name: relative(UI, file), ...(file.endsWith('.html') ? {} : pack(file)) }));
 const first = sizes.filter(({ name }) => entry.has(name));
 for (const { name, plain, gzip, brotli } of sizes.filter(({ plain }) => plain > 20_000 || false)) {
@@ -66,4 +51,4 @@ if (entryGzip > ENTRY_GZIP_MAX || all > ALL_MAX) {
   console.error('the console exceeds its size limit');
   process.exit(1);
 }
-writeFileSync(join(HERE, 'dist/stamp'), `${stamp()}\n`);
+writeFileSync(join(HERE, 'dist/stamp'), `${stamp(SOURCES)}\n`);

@@ -44,3 +44,40 @@ export function useDraft<Values extends object>(
     sessionStorage.setItem(key, JSON.stringify({ initial, values: { ...form.values, ...withoutSecrets } }));
   }, [form.values]);
 }
+
+/** Like `useState`, for a dialog with a single value, which is kept as its draft. */
+export function useDraftValue<Value>(initial: Value): [Value, (value: Value) => void] {
+  const [values, setValues] = useState({ value: initial });
+  useDraft({ values, setValues });
+  return [values.value, (value) => setValues({ value })];
+}
+
+/** Like `useState`, for a value of the page that its dialogs need: a reload with an open dialog keeps it. */
+export function useDialogSubject<Value>(initial: Value): [Value, (value: Value) => void] {
+  const [key] = useState(`${PREFIX}${location.pathname}`);
+  const [value, setValue] = useState(() => (draftKey() ? readDraft<Value>(key)?.values : undefined) ?? initial);
+  useEffect(() => {
+    try {
+      sessionStorage.setItem(key, JSON.stringify({ values: value }));
+    } catch {
+      // It is too large for the storage.
+      discardDraft(key);
+    }
+  }, [key, value]);
+  return [value, setValue];
+}
+
+/** Restores and keeps the unsaved values of a form that is part of a page. */
+export function usePageDraft<Values extends object>(
+  name: string,
+  form: { values: Values; setValues: (values: Values) => void; getInitialValues: () => Values },
+) {
+  const key = `${PREFIX}${name}`;
+  // biome-ignore lint/correctness/useExhaustiveDependencies: run once
+  useEffect(() => {
+    const draft = readDraft<Values>(key);
+    if (draft) form.setValues(mergeEdits(draft.initial, form.values, draft.values));
+  }, []);
+  const text = JSON.stringify({ initial: form.getInitialValues(), values: form.values });
+  useEffect(() => sessionStorage.setItem(key, text), [key, text]);
+}

@@ -28,6 +28,24 @@ export interface PersonFilters extends SearchFilter, Sorting<Schemas['PersonSort
   role?: Role;
 }
 
+/** What a link to the buying page can choose. Products and plans are named by their codes. */
+export interface BuyChoice {
+  product?: string;
+  plan?: string;
+  seats?: number;
+  interval?: string;
+  currency?: string;
+  /** The license whose key is kept. */
+  license?: string;
+}
+
+/** A purchase at Stripe, or a license that needed none. */
+export interface Bought {
+  session?: string;
+  license?: string;
+  mailed?: true;
+}
+
 export interface UsageFilters {
   license?: string;
   days?: 1 | 7 | 30 | 90;

@@ -1,7 +1,10 @@
 // Every address of the console.
 import { createRootRoute, createRoute, createRouter, Link, lazyRouteComponent } from '@tanstack/react-router';
+import { BASE_PATH } from './basePath';
 import type {
   ActivityFilters,
+  Bought,
+  BuyChoice,
   CustomerFilters,
   LicenseFilters,
   PersonFilters,
@@ -46,6 +49,7 @@ const oneOf =
   <const Value,>(...values: Value[]) =>
   (value: unknown) =>
     values.find((known) => known === value);
+const code = (value: unknown) => text(value)?.toLowerCase();
 const order = oneOf('asc', 'desc');
 const persons = {
   search: text,
@@ -71,10 +75,28 @@ const routes = root.addChildren([
     sort: oneOf('customer', 'product', 'in_use', 'free', 'ends', 'created'),
     order,
   }),
+  at('/sites', () => import('./pages/Sites')),
+  at('/import', () => import('./pages/Import')),
   at('/licenses/$id', () => import('./pages/LicenseDetail')),
   listAt<'/seats', SearchFilter>('/seats', () => import('./pages/LiveSeats'), { search: text }),
   listAt<'/products', SearchFilter>('/products', () => import('./pages/ProductList'), { search: text }),
   at('/products/$id', () => import('./pages/ProductDetail')),
+  listAt<'/sales', { state?: string }>('/sales', () => import('./pages/sales/Sales'), { state: text }),
+  at('/sales/stripe', () => import('./pages/sales/Stripe')),
+  listAt<'/buy', BuyChoice>('/buy', () => import('./pages/buy/Buy'), {
+    product: code,
+    plan: code,
+    seats: (value) => (Number.isSafeInteger(value) && Number(value) > 0 ? Number(value) : undefined),
+    interval: code,
+    currency: code,
+    license: text,
+  }),
+  listAt<'/buy/done', Bought>('/buy/done', () => import('./pages/buy/Done'), {
+    session: text,
+    license: text,
+    mailed: oneOf(true),
+  }),
+  at('/sign-up', () => import('./pages/buy/SignUp')),
   listAt<'/usage', UsageFilters>('/usage', () => import('./pages/Usage'), { license: text, days: oneOf(1, 7, 30, 90) }),
   listAt<'/refusals', RefusalFilters>('/refusals', () => import('./pages/RefusalList'), {
     license: text,
@@ -93,20 +115,29 @@ const routes = root.addChildren([
   }),
   listAt<'/people', PersonFilters>('/people', () => import('./pages/PersonList'), persons),
   at('/tokens', () => import('./pages/ApiTokenList')),
+  at('/mail', () => import('./pages/Mail')),
+  at('/webhooks', () => import('./pages/Webhooks')),
   at('/cluster', () => import('./pages/Cluster')),
   at('/settings', () => import('./pages/Settings')),
   at('/account', () => import('./pages/Account')),
+  listAt<'/confirm-email', { return_to?: string }>('/confirm-email', () => import('./pages/ConfirmEmail'), {
+    return_to: text,
+  }),
   at('/portal', () => import('./pages/portal/LicenseList')),
+  at('/portal/messages', () => import('./pages/portal/Messages')),
+  at('/portal/billing', () => import('./pages/portal/Billing')),
   at('/portal/licenses/$id', () => import('./pages/portal/LicenseDetail')),
   listAt<'/portal/seats', SearchFilter>('/portal/seats', () => import('./pages/portal/LiveSeats'), { search: text }),
   listAt<'/portal/team', PersonFilters>('/portal/team', () => import('./pages/PersonList'), persons),
   at('/portal/help', () => import('./pages/portal/Help')),
   at('/allow', () => import('./pages/AuthorizeCli')),
+  at('/reset-password', () => import('./pages/ResetPassword')),
   at('/setup', () => import('./pages/SetUp')),
 ]);
 
 export const router = createRouter({
   routeTree: routes,
+  basepath: BASE_PATH || '/',
   defaultPreload: 'intent',
   scrollRestoration: true,
   defaultPendingComponent: Loading,

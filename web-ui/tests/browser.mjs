@@ -2,11 +2,15 @@
 // Violations of the content security policy, errors and warnings in the browser's console, and findings of axe-core are
 // failures.
 import assert from 'node:assert/strict';
+import basePath from './claims/base-path.mjs';
+import borrowing from './claims/borrowing.mjs';
 import customers from './claims/customers.mjs';
 import dialogs from './claims/dialogs.mjs';
+import docs from './claims/docs.mjs';
 import failover from './claims/failover.mjs';
 import firstLoad from './claims/first-load.mjs';
-import identityProviders from './claims/identity-providers.mjs';
+import identityProviders, { providerKeys } from './claims/identity-providers.mjs';
+import imports from './claims/import.mjs';
 import keyboard from './claims/keyboard.mjs';
 import keyboardPortal from './claims/keyboard-portal.mjs';
 import licenses from './claims/licenses.mjs';
@@ -19,15 +23,23 @@ import portal from './claims/portal.mjs';
 import refusals from './claims/refusals.mjs';
 import search from './claims/search.mjs';
 import settings from './claims/settings.mjs';
+import sites from './claims/sites.mjs';
+import successMetrics from './claims/success-metrics.mjs';
+import temporary from './claims/temporary.mjs';
 import tokens from './claims/tokens.mjs';
+import upgrade from './claims/upgrade.mjs';
 import usherLogin from './claims/usher-login.mjs';
 import { Demo } from './demo.mjs';
 import { launch, open } from './page.mjs';
 
+/** In order. Subjects in brackets run at the same time. */
 const SUBJECTS = [
   firstLoad,
-  tokens,
+  [tokens, providerKeys],
   licenses,
+  // Early, while the lists that Tab walks through are short.
+  keyboard,
+  keyboardPortal,
   liveSeats,
   refusals,
   lists,
@@ -35,21 +47,27 @@ const SUBJECTS = [
   customers,
   manyAtOnce,
   dialogs,
-  keyboard,
-  keyboardPortal,
+  temporary,
   persons,
   settings,
   portal,
   namedSeats,
+  borrowing,
   identityProviders,
   usherLogin,
+  imports,
+  sites,
+  successMetrics,
+  basePath,
+  docs,
+  upgrade,
   // Kills a node.
   failover,
 ];
 
 const [usher, pattern = ''] = process.argv.slice(2);
-const claims = SUBJECTS.flatMap(Object.entries).filter(([name]) => new RegExp(pattern).test(name));
-assert.ok(claims.length > 0, `no claim is called ${pattern}`);
+const claimsOf = (subject) => Object.entries(subject).filter(([name]) => new RegExp(pattern).test(name));
+assert.ok(SUBJECTS.flat().flatMap(claimsOf).length > 0, `no claim is called ${pattern}`);
 const demo = new Demo(usher);
 const browser = await launch();
 
@@ -82,12 +100,19 @@ async function check(claim) {
 }
 
 const failures = [];
-try {
-  for (const [name, claim] of claims) {
+
+async function run(subject) {
+  for (const [name, claim] of claimsOf(subject)) {
+    const begun = performance.now();
     const found = await check(claim);
+    const seconds = ((performance.now() - begun) / 1000).toFixed(1);
     if (found.length > 0) failures.push(name);
-    console.log([`${found.length > 0 ? 'FAIL' : 'ok  '} ${name}`, ...found].join('\n'));
+    console.log([`${found.length > 0 ? 'FAIL' : 'ok  '} ${name} (${seconds} s)`, ...found].join('\n'));
   }
+}
+
+try {
+  for (const subjects of SUBJECTS) await Promise.all([subjects].flat().map(run));
 } finally {
   await browser.close();
   demo.stop();

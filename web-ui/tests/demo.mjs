@@ -10,7 +10,8 @@ export class Demo {
   constructor(usher) {
     this.usher = usher;
     this.dir = mkdtempSync(join(tmpdir(), 'usher-console-'));
-    const options = ['--detach', '-o', 'json', '--data', this.dir, '--base-port', String(randomInt(200, 480) * 100)];
+    // Below the ports that the system gives to outgoing connections.
+    const options = ['--detach', '-o', 'json', '--data', this.dir, '--base-port', String(randomInt(200, 320) * 100)];
     const said = JSON.parse(
       execFileSync(usher, ['demo', ...options], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }),
     );
@@ -179,6 +180,8 @@ print("lost", seat.state.name, flush=True)
         version: '5.3',
         sdk: 'rust 0.1.0',
       });
+    await this.call('POST', `/licenses/${company.id}/extra-seats`, { seats: 10, until: days(30) });
+    await this.call('POST', `/licenses/${company.id}/rotate-key`, { old_key_until: days(14) });
     await this.call('POST', `/licenses/${held.id}/suspend`, { reason: 'Invoice 2026-118 is overdue' });
     await this.acquire(held.license_key, 'workshop', {}, 'LICENSE_SUSPENDED');
     await this.call('POST', `/licenses/${ended.id}/revoke`, { reason: 'Refunded' });
@@ -190,7 +193,11 @@ print("lost", seat.state.name, flush=True)
     const refusal = refused.items[0].id;
     await this.person('olga@vendor.example', 'Olga Petrova', 'operator');
     await this.person('sam@vendor.example', 'Sam Okafor', 'support');
-    await this.call('POST', '/people', { email: 'audit@vendor.example', name: 'Ines Weber', role: 'auditor' });
+    const { link: invitation } = await this.call('POST', '/people', {
+      email: 'audit@vendor.example',
+      name: 'Ines Weber',
+      role: 'auditor',
+    });
     await this.call('POST', '/people', {
       email: 'mina@bletchley.example',
       name: 'Mina Clarke',
@@ -235,6 +242,7 @@ print("lost", seat.state.name, flush=True)
       acme,
       refusal,
       link,
+      invitation,
     };
   }
 }

@@ -106,8 +106,9 @@ export const focused = (page) =>
 
 /** Presses Tab until the element has the focus. */
 export async function tabTo(page, locator) {
+  const target = await locator.elementHandle();
   for (let stop = 0; stop < STOPS_MAX; stop++) {
-    if (await locator.evaluate((element) => element === document.activeElement)) return;
+    if (await target.evaluate((element) => element === document.activeElement)) return;
     await page.keyboard.press('Tab');
   }
   assert.fail(`${locator} is not reached by Tab`);

@@ -7,9 +7,32 @@ import { chromium } from 'playwright-core';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
+const DISABLED_FEATURES = [
+  // Each window would load two pages for its address bar, which takes a second of processor time.
+  'WebUIOmniboxPopup',
+  'WebUIOmniboxAimPopup',
+  // Those that Playwright disables, because this list replaces its own.
+  'AimEnabled',
+  'AvoidCorsURLLoaderRestartOnRedirect',
+  'AvoidUnnecessaryBeforeUnloadCheckSync',
+  'DestroyProfileOnBrowserClose',
+  'HttpsFirstBalancedModeAutoEnable',
+  'HttpsUpgrades',
+  'LensOverlay',
+  'MediaRouter',
+  'NetworkTimeServiceQuerying',
+  'OptimizationHints',
+  'PaintHolding',
+  'PreconnectToSearch',
+  'ThirdPartyStoragePartitioning',
+];
+
 export async function launch() {
   const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium';
-  return chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-dev-shm-usage'] });
+  return chromium.launch({
+    executablePath,
+    args: ['--no-sandbox', '--disable-dev-shm-usage', `--disable-features=${DISABLED_FEATURES}`],
+  });
 }
 
 /**
@@ -26,7 +49,7 @@ async function serveBuiltFiles(context, directory) {
       const nonce = /'nonce-([^']+)'/.exec(response.headers()['content-security-policy'])?.[1];
       if (!nonce) return route.fulfill({ response });
       const html = readFileSync(join(directory, 'index.html'), 'utf8').replaceAll('__USHER_NONCE__', nonce);
-      return route.fulfill({ response, body: html });
+      return route.fulfill({ response, body: html.replaceAll('="./', '="/') });
     }
     return existsSync(file) ? route.fulfill({ path: file }) : route.continue();
   });
@@ -91,19 +114,36 @@ export async function settled(page) {
   }
 }
 
-/** The findings of axe-core on the current page. */
+/** Waits until a dialog or menu has taken the focus, a moment after it appears. Earlier keys go to another element. */
+export const takesFocus = (locator) => locator.and(locator.page().locator(':focus-within')).waitFor();
+
+/** The findings of axe-core on the current page. An element that fades meanwhile, such as a toast, has too little contrast. */
 export async function violations(page) {
-  await page.evaluate(axe);
-  await stands(page);
-  return page.evaluate(async () => {
-    const { violations } = await window.axe.run(document, { resultTypes: ['violations'] });
-    return violations.flatMap(({ id, nodes }) =>
-      nodes.map(
-        ({ html, failureSummary }) =>
-          `axe ${id}: ${html.slice(0, 160)} ${failureSummary.replace(/\s+/g, ' ').slice(0, 260)}`,
-      ),
-    );
-  });
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe);
+  const deadline = Date.now() + 15_000;
+  for (;;) {
+    await stands(page);
+    const { found, isFading } = await page.evaluate(runAxe);
+    if (!isFading || Date.now() > deadline) return found;
+  }
+}
+
+/** Runs in the page. `isFading`: all findings are about contrast, and something faded while it was measured. */
+async function runAxe() {
+  let fades = document.getAnimations().some(({ transitionProperty }) => transitionProperty === 'opacity');
+  const note = ({ propertyName }) => {
+    fades ||= propertyName === 'opacity';
+  };
+  document.addEventListener('transitionrun', note);
+  const { violations } = await window.axe.run(document, { resultTypes: ['violations'] });
+  document.removeEventListener('transitionrun', note);
+  const found = violations.flatMap(({ id, nodes }) =>
+    nodes.map(
+      ({ html, failureSummary }) =>
+        `axe ${id}: ${html.slice(0, 160)} ${failureSummary.replace(/\s+/g, ' ').slice(0, 260)}`,
+    ),
+  );
+  return { found, isFading: fades && violations.length === 1 && violations[0].id === 'color-contrast' };
 }
 
 /** Asserts that axe-core finds nothing. */
@@ -125,11 +165,13 @@ export async function signInByPassword(page, url, { email, password }, path = '/
   await page.getByRole('navigation', { name: 'Main' }).waitFor({ state: 'attached' });
 }
 
+/** Opens a page as a tab that has stayed signed in with a token. */
 export async function signIn(page, url, token, path = '/') {
-  await knock(page, url, path);
-  await page.getByLabel('API token', { exact: true }).fill(token);
-  await page.getByLabel('Stay signed in in this tab').check();
-  await page.getByRole('button', { name: 'Sign in', exact: true }).click();
+  await page.addInitScript(
+    ([origin, token]) => location.origin === origin && sessionStorage.setItem('usher.token', token),
+    [new URL(url).origin, token],
+  );
+  await page.goto(url + path);
   await page.getByRole('navigation', { name: 'Main' }).waitFor({ state: 'attached' });
 }
 
@@ -143,5 +185,5 @@ export async function pick(page, label, option) {
 export async function choosePassword(page, password = 'a sentence that is long') {
   await page.getByLabel('Password', { exact: true }).fill(password);
   await page.getByLabel('Repeat password').fill(password);
-  await page.getByRole('button', { name: 'Set password and sign in' }).click();
+  await page.getByRole('button', { name: /^(Set password|Create account) and sign in$/ }).click();
 }

@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { queries } from '../api/queries';
 import { tokenName } from '../format/apiToken';
-import { recordText, recordTone } from '../format/audit';
+import { recordReason, recordText, recordTone } from '../format/audit';
 import { quantity, reasonText } from '../format/refusal';
 import { Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
@@ -24,19 +24,22 @@ export function Timeline({ about, title = 'Timeline' }: { about: string; title?:
       }
     >
       <QueryResult query={audit}>
-        {({ items: shown }) => (
+        {({ items: shown, next_before }) => (
           <>
-            {shown.length === 0 && <EmptyState title="No activity yet" />}
+            {shown.length === 0 && (
+              <EmptyState title={next_before == null ? 'No activity yet' : 'No recent activity'} />
+            )}
             <ol className="timeline">
               {shown.map((record) => (
                 <li key={record.index} data-tone={recordTone(record)}>
                   {recordText(record)}
                   {(record.reason ?? record.code) && (
-                    <span className="dim">: {record.reason ?? reasonText(record.code ?? '')}</span>
+                    <span className="dim">: {recordReason(record) ?? reasonText(record.code ?? '')}</span>
                   )}
                   <RecordChanges record={record} />
                   <div className="dim">
                     {record.actor_name && `${tokenName(record.actor_name)}, `}
+                    {record.host && `${record.host}, `}
                     <RelativeTime time={record.at} />
                     {record.in_use != null && `, ${quantity(record.in_use, 'seat')} in use`}
                   </div>

@@ -1,8 +1,13 @@
 // Usage analytics of a license.
 import { keepPreviousData, queryOptions } from '@tanstack/react-query';
 import { token } from '../auth/login';
+import { BASE_PATH } from '../basePath';
+import { codeFor } from '../format/code';
+import { licenseName } from '../format/license';
+import { dateInputValue, today } from '../format/time';
 import { download } from '../ui/download';
 import { readProblem, type Schemas, UNREACHABLE } from './client';
+import type { License } from './queries';
 
 export type Peaks = Schemas['Peaks'];
 export type HeatMap = Schemas['HeatMap'];
@@ -40,7 +45,7 @@ const figurePath = (license: string, figure: Figure, asked: FigureParameters, fo
 async function get(path: string): Promise<Response> {
   const bearer = token();
   const headers = bearer ? { authorization: `Bearer ${bearer}` } : undefined;
-  const answer = await fetch(path, { headers }).catch(() => {
+  const answer = await fetch(BASE_PATH + path, { headers }).catch(() => {
     throw UNREACHABLE;
   });
   if (answer.ok) return answer;
@@ -57,6 +62,8 @@ export function figureQuery<T extends object>(license: string, name: Figure, ask
 }
 
 /** Downloads a figure as a file. Not a plain link, because the call may need a token in its header. */
-export async function downloadFigure(license: string, name: Figure, asked: FigureParameters, format: 'json' | 'csv') {
-  download(`${name}.${format}`, await (await get(figurePath(license, name, asked, format))).blob());
+export async function downloadFigure(license: License, name: Figure, asked: FigureParameters, format: 'json' | 'csv') {
+  const parts = [name, codeFor(licenseName(license)), license.key_hint, dateInputValue(asked.from), today()];
+  const file = `${parts.filter(Boolean).join('_')}.${format}`;
+  download(file, await (await get(figurePath(license.id, name, asked, format))).blob());
 }

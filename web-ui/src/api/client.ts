@@ -1,11 +1,12 @@
 // Typed calls to the API, and its errors.
 import createClient from 'openapi-fetch';
 import { signedOut, token } from '../auth/login';
+import { BASE_PATH } from '../basePath';
 import type { components, paths } from './schema';
 
 export type Schemas = components['schemas'];
 
-export const api = createClient<paths>({ baseUrl: '/' });
+export const api = createClient<paths>({ baseUrl: `${BASE_PATH}/` });
 
 api.use({
   onRequest({ request }) {

@@ -1,10 +1,12 @@
 // Finds everything that a pasted text may mean: keys, ids, refusal links, names, addresses and computers.
-import { cleaned, keyHint, pastedId, refusalLink } from '../format/pasted';
-import { api, body, type Schemas } from './client';
+import { cleaned, keyHint, pastedId, refusalLink, searchTerm } from '../format/pasted';
+import { api, body, Problem, type Schemas } from './client';
 import type { Customer, License, Person, Product } from './queries';
 import type { Refusal } from './refusals';
 
 const FEW = 5;
+/** A text of this length may be most of a license key, which must not appear in an address. */
+const SECRET_LENGTH = 18;
 
 export interface Found {
   refusals: Pick<Refusal, 'id' | 'reason' | 'code' | 'customer_name' | 'at'>[];
@@ -21,7 +23,10 @@ const NOTHING: Found = { refusals: [], customers: [], licenses: [], persons: [],
 const orNone = <T>(answer: Promise<T>): Promise<T[]> =>
   answer.then(
     (item) => [item],
-    () => [],
+    (error) => {
+      if (error instanceof Problem && !error.isTemporary) return [];
+      throw error;
+    },
   );
 
 async function refusal(id: string) {
@@ -39,6 +44,10 @@ async function byId(id: string): Promise<Found> {
       return { ...NOTHING, customers: await orNone(body(api.GET('/api/v1/customers/{id}', { params }))) };
     case 'prd':
       return { ...NOTHING, products: await orNone(body(api.GET('/api/v1/products/{id}', { params }))) };
+    case 'pln': {
+      const [plan] = await orNone(body(api.GET('/api/v1/plans/{id}', { params })));
+      return plan ? byId(plan.product) : NOTHING;
+    }
     case 'per':
       return { ...NOTHING, persons: await orNone(body(api.GET('/api/v1/people/{id}', { params }))) };
     default:
@@ -51,6 +60,33 @@ async function liveSessions(search: string) {
   return data?.items ?? [];
 }
 
+/** Those of the latest refusals whose computer has this in its name. Such a computer may never have had a session. */
+async function refusedComputers(search: string) {
+  const { data } = await api.GET('/api/v1/refusals', { params: { query: { limit: 200 } } });
+  return data?.items.filter(({ host }) => host?.toLowerCase().includes(search.toLowerCase())).slice(0, FEW) ?? [];
+}
+
+/** The license whose whole key is this text. Only the server can tell a key from another system from a name. */
+async function licensesOfKey(text: string): Promise<License[]> {
+  const key = cleaned(text).replace(/[\r\n\t]/g, '');
+  if (!/^[ -~]{8,256}$/.test(key)) return [];
+  const answer = api.GET('/api/v1/licenses', {
+    // An unsorted page can be empty although a later one has the license.
+    params: { header: { 'License-Key': key }, query: { search: key.slice(-2), sort: 'created' } },
+  });
+  if ((await answer).response.status === 400) return [];
+  const { items } = await body(answer);
+  // Nodes of version 0.1 ignore the header.
+  return items.filter((license) => [license, license.previous_key].some((one) => one && key.endsWith(one.key_hint)));
+}
+
+/** A search text that may appear in addresses, which are logged. A whole key is replaced by a member of its license. */
+export async function withoutKey(text: string, member: 'id' | 'key_hint'): Promise<string> {
+  const [license] = await licensesOfKey(text);
+  // A whole key with a typing error finds no license, and is still nearly the secret.
+  return license?.[member] ?? (text.length > 30 ? keyHint(text) : null) ?? text;
+}
+
 /** Searches everywhere. Parts that the reader may not see are left out. */
 export async function find(text: string): Promise<Found> {
   const link = refusalLink(text);
@@ -60,25 +96,41 @@ export async function find(text: string): Promise<Found> {
   }
   const id = pastedId(text);
   if (id) return byId(id);
-  // Only the end of a license key is sent: a whole key must not appear in an address.
-  const hint = keyHint(text);
-  const search = hint ?? cleaned(text);
+  const ofKey = await licensesOfKey(text);
+  if (ofKey.length > 0) return { ...NOTHING, licenses: ofKey };
+  const search = searchTerm(text);
+  const hint = keyHint(search);
+  if (!hint) return byName(search);
+  const licenses = await licensesWith(hint);
+  if (search.length >= SECRET_LENGTH) return { ...NOTHING, licenses };
+  // A name such as "build-srv01" looks like the end of a key.
+  const named = await byName(search);
+  return named.licenses.length > 0 ? named : { ...named, licenses };
+}
+
+async function licensesWith(search: string) {
+  const [page] = await orNone(body(api.GET('/api/v1/licenses', { params: { query: { search, limit: FEW } } })));
+  return page?.items ?? [];
+}
+
+async function byName(search: string): Promise<Found> {
   const params = { params: { query: { search, limit: FEW } } };
-  const licenses = api.GET('/api/v1/licenses', params);
-  if (hint) return { ...NOTHING, licenses: (await licenses).data?.items ?? [] };
-  const [customers, persons, sessions, products] = await Promise.all([
+  const [licenses, customers, persons, sessions, products] = await Promise.all([
+    licensesWith(search),
     api.GET('/api/v1/customers', params),
     api.GET('/api/v1/people', params),
     liveSessions(search),
     api.GET('/api/v1/products', params),
   ]);
-  return {
+  const found = {
     refusals: [],
     customers: customers.data?.items ?? [],
-    licenses: (await licenses).data?.items ?? [],
+    licenses,
     persons: persons.data?.items ?? [],
     // Sessions are found by their customer too, which is in the list already.
     sessions: sessions.filter(({ client }) => client?.hostname?.toLowerCase().includes(search.toLowerCase())),
     products: products.data?.items ?? [],
   };
+  const isEmpty = Object.values(found).every((items) => items.length === 0);
+  return isEmpty ? { ...found, refusals: await refusedComputers(search) } : found;
 }

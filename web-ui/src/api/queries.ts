@@ -8,6 +8,7 @@ const ITEMS_MAX = 2000;
 
 export type License = Schemas['License'];
 export type Assignment = Schemas['Assignment'];
+export type Loan = Schemas['Loan'];
 export type Session = Schemas['Session'];
 export type Plan = Schemas['Plan'];
 export type Product = Schemas['Product'];
@@ -53,7 +54,7 @@ export async function readAll<T>(read: (cursor?: string) => Promise<Page<T>>, mo
   return { items, complete: !cursor };
 }
 
-function pages<T>(key: unknown[], read: (cursor?: string) => Promise<Page<T>>) {
+export function pages<T>(key: unknown[], read: (cursor?: string) => Promise<Page<T>>) {
   return infiniteQueryOptions({
     queryKey: key,
     queryFn: ({ pageParam }) => read(pageParam),
@@ -69,6 +70,21 @@ export const queries = {
   cluster: queryOptions({
     queryKey: ['cluster'],
     queryFn: () => body(api.GET('/api/v1/cluster')),
+    refetchInterval: 3000,
+  }),
+  backups: queryOptions({
+    queryKey: ['cluster', 'backups'],
+    queryFn: () => body(api.GET('/api/v1/cluster/backups')),
+    refetchInterval: 3000,
+  }),
+  serviceLevels: queryOptions({
+    queryKey: ['cluster', 'service-levels'],
+    queryFn: () => body(api.GET('/api/v1/cluster/service-levels')),
+    refetchInterval: 10_000,
+  }),
+  upgrade: queryOptions({
+    queryKey: ['cluster', 'upgrade'],
+    queryFn: () => body(api.GET('/api/v1/cluster/upgrade')),
     refetchInterval: 3000,
   }),
   node: (id: number) =>
@@ -179,6 +195,7 @@ export const queries = {
     status?: Schemas['Status'];
     customer?: string;
     plan?: string;
+    ends_by?: string;
     product?: string;
     sort?: Schemas['LicenseSort'];
     order?: Order;
@@ -214,9 +231,17 @@ export const queries = {
     pages(['assignments', id, search], (cursor) =>
       body(
         api.GET('/api/v1/licenses/{id}/assignments', {
-          params: { path: { id }, query: { limit: PAGE_SIZE_MAX, cursor, search: nonEmpty(search) } },
+          params: { path: { id }, query: { limit: PAGE_SIZE_MAX, cursor, search: nonEmpty(search), sort: 'email' } },
         }),
       ),
+    ),
+  loans: (id: string) =>
+    pages(['loans', id], (cursor) =>
+      body(api.GET('/api/v1/licenses/{id}/loans', { params: { path: { id }, query: { limit: PAGE_SIZE, cursor } } })),
+    ),
+  ghosts: (id: string) =>
+    pages(['ghosts', id], (cursor) =>
+      body(api.GET('/api/v1/licenses/{id}/ghosts', { params: { path: { id }, query: { limit: PAGE_SIZE, cursor } } })),
     ),
   usage: (id: string, hours: number) =>
     queryOptions({

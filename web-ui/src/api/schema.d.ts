@@ -23,6 +23,215 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/audit/checkpoints": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Sign a checkpoint of the audit log. A third party that keeps it can check that later exports contain the same history. Each
+         *     call adds a record, which is the checkpoint's last one.
+         */
+        post: operations["create_audit_checkpoint"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/audit/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a signed page of the audit log. An export is a checkpoint followed by all pages up to its size. */
+        get: operations["export_audit"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/figures": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the sales figures, calculated from the history of sales. */
+        get: operations["get_sales_figures"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/portal": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Open Stripe's portal for the card, the address and invoices. It works in every state of a subscription. */
+        post: operations["open_billing_portal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/prices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the active recurring prices at Stripe that have a fixed amount per seat, at most 1,000. */
+        get: operations["list_prices"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/purchases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Buy a plan. Free plans, trials and purchases by invoice are complete at once; otherwise send the buyer to Stripe. */
+        post: operations["start_purchase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/purchases/{id}/complete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Get the license of a purchase without waiting for Stripe's webhook. Repeat the call while the purchase is `pending`. */
+        post: operations["complete_purchase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the billing settings. */
+        get: operations["get_billing_settings"];
+        put?: never;
+        post?: never;
+        /** Delete the API key and the webhook secrets. Stripe continues to charge, but licenses are no longer extended. */
+        delete: operations["disconnect_stripe"];
+        options?: never;
+        head?: never;
+        /** Change the billing settings. A new key or policy is then applied to all subscriptions. */
+        patch: operations["change_billing_settings"];
+        trace?: never;
+    };
+    "/api/v1/billing/subscriptions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List subscriptions, also those without a license. */
+        get: operations["list_subscriptions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/sync": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Look for missed events now. The work is done when `pending` is 0. */
+        post: operations["sync_with_stripe"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Test the connection to Stripe. It changes nothing there, so it cannot check write permissions. */
+        post: operations["test_stripe"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/webhook": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Receive a classic or thin event from Stripe, of up to 1 MiB. Its signature authorises the call. */
+        post: operations["receive_stripe_event"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/branding": {
         parameters: {
             query?: never;
@@ -52,6 +261,27 @@ export interface paths {
         get: operations["get_cluster"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/cluster/backups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Show the last good backup, and the backup settings and work of each node. */
+        get: operations["get_backups"];
+        put?: never;
+        /**
+         * Start a backup on the responding node. It contains every change that was confirmed before this call. `GET
+         *     /cluster/backups` shows its progress and result. A repeated call may make another backup.
+         */
+        post: operations["create_backup"];
         delete?: never;
         options?: never;
         head?: never;
@@ -113,6 +343,40 @@ export interface paths {
          *     if the cluster would lose its quorum without the node.
          */
         delete: operations["remove_node"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/cluster/nodes/{id}/can-stop": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Check whether the cluster keeps its majority and its history while a node is stopped. */
+        get: operations["can_stop_node"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/cluster/service-levels": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Show the number, failures and duration of the seat calls of the last hour, on all nodes together. */
+        get: operations["get_service_levels"];
+        put?: never;
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -209,6 +473,78 @@ export interface paths {
         patch: operations["change_customer"];
         trace?: never;
     };
+    "/api/v1/grant": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Show the grant under which this cluster runs, with its pools. */
+        get: operations["get_grant"];
+        /**
+         * Install a grant. The first one makes this cluster a site permanently. Licenses and sessions beyond it are reduced or
+         *     ended. Installing the same grant again changes nothing.
+         */
+        put: operations["install_grant"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/grant/pools": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Create a pool: a license with a share of the granted seats. Change it like any other license. */
+        post: operations["create_pool"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/grant/requests": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Create a request for a first grant or a renewal. Nothing is sent to the vendor. */
+        post: operations["request_grant"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/grant/usage": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Create a signed report of this site's usage. Nothing is sent to the vendor. */
+        post: operations["report_site_usage"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/identity-providers": {
         parameters: {
             query?: never;
@@ -246,6 +582,26 @@ export interface paths {
         patch: operations["change_identity_provider"];
         trace?: never;
     };
+    "/api/v1/imports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Import customers, licenses and named seats from a table. Nothing is created unless the whole table is valid, and
+         *     nothing that exists is changed. Repeat the call until `remaining` is 0.
+         */
+        post: operations["import_table"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses": {
         parameters: {
             query?: never;
@@ -275,6 +631,23 @@ export interface paths {
         put?: never;
         /** Acquire a seat. */
         post: operations["acquire_seat"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Check a license key, for diagnosis. No seat is taken and nothing is recorded. */
+        post: operations["check_license_key"];
         delete?: never;
         options?: never;
         head?: never;
@@ -328,6 +701,23 @@ export interface paths {
         post: operations["release_seat_by_post"];
         /** Release a seat. Repeating the call changes nothing and is not an error. */
         delete: operations["release_seat"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/return": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Return a borrowed seat. The return code authorises the call. For ten minutes, repeating it is not an error. */
+        post: operations["return_seat"];
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -510,6 +900,179 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/billing": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get what Stripe last said about a license, and what usher made of it. */
+        get: operations["get_license_billing"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/billing/cancel": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Cancel a subscription at the end of its period; at once if it is overdue or paused. */
+        post: operations["cancel_subscription"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/billing/change": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Change seats or plan at once. More is charged now; less gives a credit. */
+        post: operations["change_subscription"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/billing/invoices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the invoices of a license's present subscription, newest first. */
+        get: operations["list_invoices"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/billing/pay": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Charge the open invoices of a subscription now. A new card alone does not pay them. */
+        post: operations["pay_open_invoices"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/billing/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Preview a change of seats or plan. Nothing is changed. */
+        post: operations["preview_subscription_change"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/billing/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Withdraw a cancellation that has not taken effect yet. */
+        post: operations["resume_subscription"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/borrow": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Borrow a seat for a machine without a network. The seat is in use until the loan ends, is returned, or is written
+         *     off. The same request of a machine gets the same loan again, with its original end.
+         */
+        post: operations["borrow_seat"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/end-extra-seats": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** End a license's extra seats now. Live sessions continue. */
+        post: operations["end_extra_seats"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/end-previous-key": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Stop accepting a license's previous key now. Live sessions continue. */
+        post: operations["end_previous_key"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/extend": {
         parameters: {
             query?: never;
@@ -521,6 +1084,57 @@ export interface paths {
         put?: never;
         /** Change when a license expires, to a later or earlier date. */
         post: operations["extend_license"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/extra-seats": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Give a license extra seats until a date. They replace any extra seats that it has, and end by themselves. */
+        post: operations["set_extra_seats"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/ghosts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List a license's ghosts in holder order: clients that went silent and may still run offline. */
+        get: operations["list_ghosts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/loans": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the borrowed seats of a license, the oldest first. */
+        get: operations["list_loans"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -570,8 +1184,28 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Rotate a license's key. The old key stops working immediately; live sessions continue. */
+        /**
+         * Rotate a license's key. By default, the old key stops working immediately and live sessions continue. A key from
+         *     before an earlier rotation always stops working.
+         */
         post: operations["rotate_license_key"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/show-key": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Show the key of a sold license again, until it is rotated. The audit log records it. */
+        post: operations["show_license_key"];
         delete?: never;
         options?: never;
         head?: never;
@@ -691,6 +1325,145 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/mail/render": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Preview a mail with example data. Nothing is saved or sent. */
+        post: operations["render_mail"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/mail/settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the mail settings. */
+        get: operations["get_mail_settings"];
+        /** Set the SMTP server. Mails from the time without one are not sent. */
+        put: operations["set_mail_settings"];
+        post?: never;
+        /** Remove the SMTP server. No mails are sent afterwards, and sign-up with a password is off. */
+        delete: operations["remove_mail_settings"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/mail/templates": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the kinds of mail with their wording. */
+        get: operations["list_mail_templates"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/mail/templates/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the wording of a kind of mail. */
+        get: operations["get_mail_template"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        /** Change the wording of a kind of mail, or switch it on or off. */
+        patch: operations["change_mail_template"];
+        trace?: never;
+    };
+    "/api/v1/mail/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Queue a mail with example data. It is tried once; read it again for the result. */
+        post: operations["send_test_mail"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/mails": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the mails of the last 45 days, the newest first. */
+        get: operations["list_mails"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/mails/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a mail. */
+        get: operations["get_mail"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/mails/{id}/resend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Send a mail again to the same address. A queued mail is tried at once. */
+        post: operations["resend_mail"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/me": {
         parameters: {
             query?: never;
@@ -707,6 +1480,40 @@ export interface paths {
         head?: never;
         /** Change your own name. */
         patch: operations["change_me"];
+        trace?: never;
+    };
+    "/api/v1/me/confirm-email": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Confirm your own address with the link that was mailed to it. */
+        post: operations["confirm_email"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/me/email-confirmation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Mail a link that confirms your own address, at most three times per hour. */
+        post: operations["request_email_confirmation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/api/v1/me/login-codes": {
@@ -799,6 +1606,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/offers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List what is for sale, by position. Needs no credentials. */
+        get: operations["list_offers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/openapi.json": {
         parameters: {
             query?: never;
@@ -810,6 +1634,61 @@ export interface paths {
         get: operations["get_openapi"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/password-reset": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the ways to reset a forgotten password. */
+        get: operations["get_password_reset"];
+        put?: never;
+        /**
+         * Mail a link that resets a password, at most three times per hour to one address. The vendor's staff, disabled people
+         *     and people without a password get none.
+         */
+        post: operations["start_password_reset"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/password-reset/finish": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Set a new password and end all logins. The link works once, and a second factor remains. Afterwards, sign in. */
+        post: operations["finish_password_reset"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/password-reset/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Check a link that resets a password without using it. */
+        post: operations["preview_password_reset"];
         delete?: never;
         options?: never;
         head?: never;
@@ -944,6 +1823,24 @@ export interface paths {
         head?: never;
         /** Change a plan. */
         patch: operations["change_plan"];
+        trace?: never;
+    };
+    "/api/v1/plans/{id}/offer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the offer of a plan. */
+        get: operations["get_offer"];
+        /** Replace the offer of a plan. Existing subscriptions keep their prices and their licenses. */
+        put: operations["set_offer"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/api/v1/products": {
@@ -1150,6 +2047,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/sessions/{id}/write-off": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Write off the borrowed seat of a lost machine. The seat is free immediately, although the machine's token works until
+         *     its end. A session that has already ended is returned unchanged.
+         */
+        post: operations["write_off_seat"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/setup": {
         parameters: {
             query?: never;
@@ -1161,6 +2078,23 @@ export interface paths {
         put?: never;
         /** Choose a password with a set-up or invitation link. The link works only once. Afterwards, sign in. */
         post: operations["set_up"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/setup/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Check a set-up or invitation link without using it. */
+        post: operations["preview_link"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1213,6 +2147,131 @@ export interface paths {
         put?: never;
         post?: never;
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sign-up": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the ways to sign up. */
+        get: operations["get_sign_up"];
+        put?: never;
+        /** Start a sign-up with a password. Mails a link, at most three times per hour to one address, and creates no account. */
+        post: operations["start_sign_up"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sign-up/finish": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Finish a sign-up: create a customer and its admin, and sign in. The call can be repeated with the same password. */
+        post: operations["finish_sign_up"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sign-up/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Check a sign-up link without using it. */
+        post: operations["preview_sign_up"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sites": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the sites that got a grant from this cluster. */
+        get: operations["list_sites"];
+        put?: never;
+        /**
+         * Issue a grant for a site's request. Its licenses can then no longer be used on this cluster. A request of a restored or
+         *     copied site is refused with a conflict, and stored as the site's `refused`.
+         */
+        post: operations["issue_grant"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sites/renewals": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Renew a grant, for a site that may fetch renewals. The signature of the request authorises the call. */
+        post: operations["fetch_renewal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sites/usage": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Import a site's usage report into the usage and figures of its licenses. Reports may overlap. */
+        post: operations["import_site_usage"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sites/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a site with its last grant. */
+        get: operations["get_site"];
+        put?: never;
+        post?: never;
+        /** Remove a site, so that its licenses can be used elsewhere. Its last grant stays valid until it expires. */
+        delete: operations["remove_site"];
         options?: never;
         head?: never;
         patch?: never;
@@ -1304,6 +2363,145 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/webhook-deliveries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the webhook deliveries of the last 14 days, the newest first. */
+        get: operations["list_webhook_deliveries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/webhook-deliveries/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a webhook delivery. */
+        get: operations["get_webhook_delivery"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/webhook-deliveries/{id}/resend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Send an event again, with the same `webhook-id` and body. */
+        post: operations["resend_webhook_delivery"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/webhooks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the webhook endpoints. */
+        get: operations["list_webhooks"];
+        put?: never;
+        /** Create a webhook endpoint. It receives the events from now on. Only this response contains its secret. */
+        post: operations["create_webhook"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/webhooks/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a webhook endpoint. */
+        get: operations["get_webhook"];
+        put?: never;
+        post?: never;
+        /** Delete a webhook endpoint. Its pending deliveries fail. */
+        delete: operations["remove_webhook"];
+        options?: never;
+        head?: never;
+        /** Change, disable or enable a webhook endpoint. */
+        patch: operations["change_webhook"];
+        trace?: never;
+    };
+    "/api/v1/webhooks/{id}/replay": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Send the events since a time again that an endpoint has not accepted. Repeating the call can send an event once more. */
+        post: operations["replay_webhook"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/webhooks/{id}/rotate-secret": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Replace the secret of a webhook endpoint. During the overlap, requests have a signature for each of the two secrets. */
+        post: operations["rotate_webhook_secret"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/webhooks/{id}/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Queue the event `ping` for an endpoint. It is tried once; read the delivery again for the result. */
+        post: operations["test_webhook"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
@@ -1370,6 +2568,30 @@ export interface components {
         AssignmentSort: "email";
         /** @description The audience (`aud`) that a user's token must have. */
         Audience: string;
+        /** @description A signed checkpoint of the audit log. It is also the first line of an export. */
+        AuditCheckpoint: {
+            /** @description The cluster's certificates, starting with the one that the root key signed. */
+            chain: string[];
+            /** @description The version of the format: `usher-audit-1`. */
+            format: string;
+            /** @description The signed size, root and time: a compact JWS. */
+            signed: string;
+            /**
+             * Format: int64
+             * @description The number of records.
+             */
+            size: number;
+        };
+        /** @description A page of an export. */
+        AuditExportPage: {
+            /** @description At most 1,000 records and their signature, as JSON Lines. Append them to the file unchanged. */
+            lines: string;
+            /**
+             * Format: int64
+             * @description The value of `start` for the next page; `null` on the last page.
+             */
+            next?: number | null;
+        };
         /** @description Records of the audit log. */
         AuditPage: {
             /**
@@ -1404,6 +2626,55 @@ export interface components {
             /** Format: int64 */
             size: number;
         };
+        /** @description The progress of a backup. */
+        BackupProgress: {
+            /**
+             * Format: int64
+             * @description How much of the step is done, from 0 to 100.
+             */
+            percent: number;
+            step: components["schemas"]["BackupStep"];
+        };
+        /** @description A request for a backup that a node has accepted. */
+        BackupRequest: {
+            /**
+             * Format: int64
+             * @description The node that makes the backup.
+             */
+            node: number;
+            /**
+             * Format: int64
+             * @description The backup has succeeded or failed when the node's `requests_done` has reached this number.
+             */
+            request: number;
+        };
+        /**
+         * @description A step of a backup.
+         * @enum {string}
+         */
+        BackupStep: "writing" | "reading_back";
+        /** @description A backup that was read back after writing. */
+        BackupView: {
+            /**
+             * Format: int64
+             * @description The time since then.
+             */
+            age_seconds: number;
+            /** @description The cluster clock at the last change that it contains. */
+            at: components["schemas"]["Timestamp"];
+            /** Format: int64 */
+            bytes: number;
+            /** @description Its URL, or its path on the node. */
+            location: string;
+        };
+        /** @description The backups of the cluster. Available without a quorum. */
+        BackupsView: {
+            last_good?: components["schemas"]["BackupView"] | null;
+            /** @description Every node that was not removed. */
+            nodes: components["schemas"]["NodeBackups"][];
+            /** @description What is wrong, and what to do about it. */
+            warnings: string[];
+        };
         /** @description One result per id, in the same order. */
         BatchAnswer: {
             results: components["schemas"]["Beat"][];
@@ -1425,6 +2696,85 @@ export interface components {
             /** @description A new token, if requested. */
             signed_token?: string | null;
         };
+        /** @description A visit to Stripe's customer portal. */
+        BillingPortal: {
+            /** @description Open it within five minutes. It needs no sign-in, so do not store or share it. */
+            url: string;
+        };
+        /** @description Whose portal to open. */
+        BillingPortalRequest: {
+            customer_id?: components["schemas"]["CustomerId"] | null;
+        };
+        /** @description The settings of billing and the state of its worker. Secrets are never returned. */
+        BillingSettings: {
+            /** @description The last characters of the API key. */
+            api_key_hint?: string | null;
+            /** @description The version of Stripe's API that usher calls. */
+            api_version: string;
+            automatic_tax: boolean;
+            compared_at?: components["schemas"]["Timestamp"] | null;
+            /** @description Whether a comparison is running. */
+            comparing: boolean;
+            /** @description Whether this cluster has an API key. A copy of a cluster has none. */
+            connected: boolean;
+            events_read_at?: components["schemas"]["Timestamp"] | null;
+            /** Format: int32 */
+            grace_days: number;
+            /** @description The error of a job that is waiting for a retry. */
+            last_error?: string | null;
+            /** @description `test` or `live`. */
+            mode?: string | null;
+            on_dispute: components["schemas"]["OnDispute"];
+            on_refund: components["schemas"]["OnRefund"];
+            /** @description The number of queued jobs. */
+            pending: number;
+            promotion_codes: boolean;
+            return_url?: string | null;
+            /** @description The events to select for it. */
+            webhook_events: string[];
+            /** @description The last characters of each webhook secret. */
+            webhook_secret_hints: string[];
+            /** @description The address for the webhook endpoint at Stripe. */
+            webhook_url: string;
+        };
+        /** @description Changes to the billing settings. Members that are left out stay unchanged. */
+        BillingSettingsChange: {
+            /** @description A restricted or secret key of the Stripe account. */
+            api_key?: components["schemas"]["ClientSecret"];
+            /** @description Whether Stripe Tax calculates taxes for new subscriptions. */
+            automatic_tax?: boolean;
+            /**
+             * Format: int32
+             * @description How long a license works after the paid period, while a payment is still expected.
+             */
+            grace_days?: number;
+            on_dispute?: components["schemas"]["OnDispute"];
+            on_refund?: components["schemas"]["OnRefund"];
+            /** @description Whether buyers can enter promotion codes. */
+            promotion_codes?: boolean;
+            /** @description The address at which buyers reach usher. With `null`, it is the one in the links of mails. */
+            return_url?: string | null;
+            /** @description The signing secrets of up to 5 webhook endpoints. Replaces all. */
+            webhook_secrets?: components["schemas"]["ClientSecret"][];
+        };
+        /** @description What to fetch from Stripe. */
+        BillingSync: {
+            /** @description Also compare all subscriptions. */
+            full?: boolean;
+        };
+        /** @description A request to borrow a seat. */
+        BorrowRequest: {
+            email?: components["schemas"]["Email"] | null;
+            /** @description The machine's request, `borrow_…`, as `python -m usher_client borrow request` prints it. */
+            request: components["schemas"]["LoanText"];
+            /** @description When the loan ends: within the license's `borrow_days`, and not after its end. */
+            until: components["schemas"]["Timestamp"];
+        };
+        /** @description A borrowed seat with its token. */
+        Borrowed: components["schemas"]["Loan"] & {
+            /** @description The content of the token file for the machine. */
+            file: string;
+        };
         /** @description The vendor's branding on the sign-in page and in the customer portal. */
         Branding: {
             /** @description The colour of buttons and highlights, such as `#0b7a5e`. */
@@ -1439,6 +2789,14 @@ export interface components {
              */
             version: number;
         };
+        /** @description Whether a node can be stopped now. */
+        CanStop: {
+            can_stop: boolean;
+            /** @description The answer as a sentence. */
+            reason: string;
+        };
+        /** @description Certificates in PEM format. */
+        CertificatesPem: string;
         /** @description A PKCE code challenge: the SHA-256 hash of the verifier in base64url (RFC 7636). */
         Challenge: string;
         /** @description A field that was changed. */
@@ -1447,8 +2805,63 @@ export interface components {
             after: unknown;
             /** @description The value before it. Missing if it is not known. */
             before?: unknown;
-            /** @description Its name in the resource; `key_hint` for a new license key. */
+            /** @description Its name in the resource; `key_hint` for a new license key, `extra_seats` for `seats.extra`. */
             field: string;
+        };
+        /** @description What a change would take away. No session is ended, and no assignment is deleted. */
+        ChangeLosses: {
+            /**
+             * Format: int32
+             * @description How many more named seats are assigned than the license would have.
+             */
+            assigned_over: number;
+            /** @description The entitlements that the new plan lacks or reduces. */
+            entitlements: string[];
+            /** @description Up to 50 users or machines that would compete for the remaining seats. */
+            holders: string[];
+            /** Format: int32 */
+            seats_in_use: number;
+            /**
+             * Format: int32
+             * @description How many more seats are in use than the license would have. None is granted until enough were released.
+             */
+            seats_over: number;
+        };
+        /** @description The price of a change, as Stripe calculates it. Amounts are in the currency's smallest unit. */
+        ChangePreview: {
+            /**
+             * Format: int64
+             * @description What is charged now.
+             */
+            amount_due: number;
+            currency: string;
+            lines: components["schemas"]["InvoiceLine"][];
+            losses: components["schemas"]["ChangeLosses"];
+            plan_id: components["schemas"]["PlanId"];
+            price: components["schemas"]["Price"];
+            /**
+             * Format: int64
+             * @description Send this with the change, within an hour, to get this price.
+             */
+            proration_date: number;
+            /**
+             * Format: int64
+             * @description The list price of each following period.
+             */
+            recurring_amount: number;
+            /** Format: int32 */
+            seats: number;
+            /**
+             * Format: int64
+             * @description The invoice's total. A negative one is a credit for later invoices.
+             */
+            total: number;
+        };
+        /** @description A change to be priced. Members that are left out stay unchanged. */
+        ChangePreviewRequest: {
+            price?: components["schemas"]["Handle"] | null;
+            /** Format: int32 */
+            seats?: number | null;
         };
         /** @description Information from the client. It is not verified. */
         Client: {
@@ -1475,7 +2888,7 @@ export interface components {
         ClientId: string;
         /**
          * Format: password
-         * @description This server's client secret at an identity provider.
+         * @description This server's secret at another service.
          */
         ClientSecret: string;
         /** @description Information about the client, for display. Only the first 128 characters are stored. An empty string means none. */
@@ -1494,7 +2907,7 @@ export interface components {
             audit: components["schemas"]["AuditTree"];
             /**
              * @description When the issuer certificate of the responding node expires. Without a valid certificate, no seat can be acquired
-             *     or renewed.
+             *     or renewed. The start of 1970 if there is none yet.
              */
             certified_until: components["schemas"]["Timestamp"];
             /** @description What to do if the cluster clock and the system clocks differ too much; `null` if they do not. */
@@ -1504,6 +2917,11 @@ export interface components {
              * @description The cluster version: it selects the commands and rules in use.
              */
             cluster_version: number;
+            /**
+             * Format: int32
+             * @description How often the cluster was restored or recovered.
+             */
+            epoch: number;
             id: components["schemas"]["ClusterId"];
             /**
              * Format: int64
@@ -1527,6 +2945,10 @@ export interface components {
             node: number;
             /** @description Every node that was not removed. */
             nodes: components["schemas"]["NodeView"][];
+            /** @description What else needs an operator's attention, such as a node that runs twice. Each says what to do. */
+            notices: string[];
+            /** @description Whether the cluster runs under a vendor's grant, with which its certificate is renewed. */
+            site: boolean;
             /**
              * Format: int64
              * @description The index of the last entry that its snapshot contains.
@@ -1580,13 +3002,18 @@ export interface components {
          *     - `RATE_LIMITED` (429): Too many failed lookups or sign-ins from this address, or for this account. Wait for `retry_after`.
          *     - `NO_LEADER` (503): The cluster currently has no leader. Nothing was changed. Retry, on this or another node.
          *     - `OVERLOADED` (503): This node is overloaded or shutting down. Nothing was changed. Retry, on this or another node.
+         *     - `NODE_SEALED` (503): This node cannot decrypt its keys yet, and answers no call. Nothing was changed. Retry on another node.
          *     - `PROVIDER_UNAVAILABLE` (503): The identity provider does not respond, and its keys are needed to verify the user's token. Retry later.
+         *     - `STRIPE_UNAVAILABLE` (503): Stripe does not respond. Retry with the same `Idempotency-Key`.
+         *     - `STRIPE_REFUSED` (409): Stripe refused the call, for example because a card was declined. `detail` has its explanation.
          *     - `CERTIFICATE_EXPIRED` (503): The server's certificate has expired, so it cannot sign tokens. The operator must install a new one.
+         *     - `RECENTLY_RESTORED` (503): The license would be refused, but the cluster was restored or recovered less than a day ago and may lack recent changes. Continue in offline grace and retry.
+         *     - `NO_LICENSES_YET` (503): The key is unknown, but the cluster has no license at all, so it may have lost its data. Continue in offline grace and retry.
          *     - `OUTCOME_UNKNOWN` (504): It is unknown whether the request was executed. Repeat it with the same `request_id`: this is safe.
          *     - `INTERNAL` (500): An unexpected error occurred in the server. Report it with the `request_id`.
          * @enum {string}
          */
-        Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "PROVIDER_UNAVAILABLE" | "CERTIFICATE_EXPIRED" | "OUTCOME_UNKNOWN" | "INTERNAL";
+        Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "NODE_SEALED" | "PROVIDER_UNAVAILABLE" | "STRIPE_UNAVAILABLE" | "STRIPE_REFUSED" | "CERTIFICATE_EXPIRED" | "RECENTLY_RESTORED" | "NO_LICENSES_YET" | "OUTCOME_UNKNOWN" | "INTERNAL";
         /** @description A colour in hexadecimal, such as `#0b7a5e`. */
         Colour: string;
         /** @description The current time, from a reliable source. */
@@ -1660,6 +3087,22 @@ export interface components {
          * @enum {string}
          */
         CustomerSort: "name" | "created" | "licenses" | "in_use";
+        /**
+         * @description The state of a delivery.
+         * @enum {string}
+         */
+        DeliveryState: "pending" | "delivered" | "failed";
+        /**
+         * @description Why an endpoint is not called.
+         * @enum {string}
+         */
+        DisabledReason: "manual" | "gone" | "failing" | "copy";
+        /**
+         * @description Why a request needs the vendor's decision.
+         * @enum {string}
+         */
+        Divergence: "restored" | "copied" | "unknown";
+        DocumentId: string;
         /** @description An e-mail address. */
         Email: string;
         /** @description Active licenses that expire soon. */
@@ -1735,6 +3178,16 @@ export interface components {
         /** @description A new end date. */
         Extension: {
             expires_at: components["schemas"]["Timestamp"] | null;
+        };
+        /** @description Seats that a license has until a date. */
+        ExtraSeats: {
+            /**
+             * Format: int32
+             * @description Their number.
+             */
+            seats: number;
+            /** @description When they end. */
+            until: components["schemas"]["Timestamp"];
         };
         /** @description An error in one field. */
         FieldError: {
@@ -1844,6 +3297,14 @@ export interface components {
          * @enum {string}
          */
         Format: "json" | "csv";
+        /** @description A holder whose session has expired, but whose client may still be running. */
+        Ghost: {
+            /** @description When its offline grace ends. */
+            grace_until: components["schemas"]["Timestamp"];
+            holder: components["schemas"]["HolderKey"];
+            /** @description The host name that its client reported; `null` if it is not recorded. */
+            host?: string | null;
+        };
         /** @description An id, code or reference that identifies a resource. */
         Handle: string;
         /** @description The machine's fingerprint. Only a keyed hash of it is stored. */
@@ -1921,6 +3382,8 @@ export interface components {
              */
             limit: number;
         };
+        /** @description An `https://` or `http://` URL. */
+        HttpUrl: string;
         /** @description An identity provider, without its secret. */
         IdentityProvider: {
             /** @description Whether the provider's tokens are accepted as `jwt_token` when a seat is acquired. */
@@ -2019,8 +3482,104 @@ export interface components {
              */
             p95?: number | null;
         };
+        /** @description Numbers of objects in a table. */
+        ImportCounts: {
+            customers: number;
+            licenses: number;
+            named_seats: number;
+        };
+        /** @description What a table contains, and how far its import is. */
+        ImportReport: {
+            /** @description The licenses in the order of the table. Only in a check, and when nothing remains. */
+            licenses: components["schemas"]["ImportedLicense"][];
+            /** @description What did not exist before this call. */
+            new: components["schemas"]["ImportCounts"];
+            /** @description The customers that did not exist before this call. Only in a check. */
+            new_customers: components["schemas"]["ImportedCustomer"][];
+            /** @description What was left out and why, for people. */
+            notes: string[];
+            /** @description How many of these do not exist yet. Unless it is a check, repeat the call until this is 0. */
+            remaining: number;
+        };
+        /** @description A table to import. */
+        ImportRequest: {
+            /** @description Only check the table. */
+            check?: boolean;
+            /** @description The file's encoding, such as `windows-1252`, if it is neither UTF-8 nor UTF-16. */
+            encoding?: string | null;
+            /** @description The bytes of a CSV file of up to 8 MiB and 50,000 rows, in base64. docs/import.md describes the columns. */
+            file: string;
+        };
+        /** @description A customer of a table. */
+        ImportedCustomer: {
+            email?: string | null;
+            name: string;
+            reference: string;
+        };
+        /** @description A license of a table. One that existed is shown with its stored seats and dates. */
+        ImportedLicense: {
+            /** @description The customer's name. */
+            customer: string;
+            expires_at?: components["schemas"]["Timestamp"] | null;
+            id: components["schemas"]["LicenseId"];
+            /** @description The complete key. `null` in a check, and if the license has a key that did not come from this table. */
+            license_key?: string | null;
+            /** @description The plan in the table, as `product:plan`. */
+            plan: string;
+            /** @description The customer's reference. */
+            reference: string;
+            /**
+             * Format: int64
+             * @description Its first row in the spreadsheet.
+             */
+            row: number;
+            /**
+             * Format: int32
+             * @description Its own number of seats; `null` if the plan's number applies.
+             */
+            seats?: number | null;
+            starts_at?: components["schemas"]["Timestamp"] | null;
+            /** @description The addresses of the named seats in the table. */
+            users: string[];
+        };
+        /** @description The grant under which this cluster runs. */
+        InstalledGrant: {
+            grant?: components["schemas"]["SiteGrant"] | null;
+            /** @description Whether the cluster's certificate allows it to issue grants to sites. */
+            issues_grants: boolean;
+            /** @description The licenses that share the granted seats. */
+            pools: components["schemas"]["Pool"][];
+            /** @description Whether the cluster has neither a grant nor a certificate, so that it cannot sign yet. */
+            uncertified: boolean;
+            /** @description What to do, from 30 days before the end of the grant or of one of its licenses. */
+            warning?: string | null;
+        };
         /** @description Identifies an instance of the application on its machine. It is stored unchanged, because seats can be counted by it. An empty string means none. */
         Instance: string;
+        /** @description An invoice at Stripe. */
+        Invoice: {
+            created_at: components["schemas"]["Timestamp"];
+            currency: string;
+            due_at?: components["schemas"]["Timestamp"] | null;
+            id: string;
+            number?: string | null;
+            pdf_url?: string | null;
+            /** @description `open`, `paid`, `uncollectible` or `void`. */
+            status: string;
+            /**
+             * Format: int64
+             * @description In the currency's smallest unit.
+             */
+            total: number;
+            /** @description The page where it can be read and paid. */
+            url?: string | null;
+        };
+        /** @description A line of an invoice. */
+        InvoiceLine: {
+            /** Format: int64 */
+            amount: number;
+            description: string;
+        };
         /** @description The issuer URL of an identity provider. `https://`; plain `http://` is allowed on loopback only. */
         IssuerUrl: string;
         /** @description A join token, without its secret. */
@@ -2041,10 +3600,31 @@ export interface components {
             /** @description The complete token, for `usher join` on the new node. It gives access to all secrets of the cluster. */
             token: string;
         };
+        /** @description A key to check. */
+        KeyCheck: {
+            /** @description The license key. */
+            license_key: components["schemas"]["LicenseKey"];
+        };
         /** @description The prefix of a product's license keys, such as `CODITECT`. */
         KeyPrefix: string;
+        /** @description What happens to the old key and to live sessions. */
+        KeyRotation: {
+            /** @description Also ends all live sessions of the license, for a key that has leaked. Not together with `old_key_until`. */
+            end_sessions?: boolean;
+            old_key_until?: components["schemas"]["Timestamp"] | null;
+        };
         /** @description A JSON Web Key Set (RFC 7517) with public keys. */
         KeySet: Record<string, never>;
+        /** @description What the holder of a key may know about its license. It is not signed, and grants nothing. */
+        KeyStatus: {
+            expires_at?: components["schemas"]["Timestamp"] | null;
+            /** @description The operator's reason for the suspension or revocation. */
+            reason?: string | null;
+            /** @description The page where the license can be renewed. */
+            renewal_url?: string | null;
+            starts_at: components["schemas"]["Timestamp"];
+            status: components["schemas"]["Status"];
+        };
         /**
          * @description The kind of caller.
          * @enum {string}
@@ -2052,6 +3632,11 @@ export interface components {
         Kind: "operator" | "member" | "token";
         /** @description A license: the right to a number of seats of a plan until a date. */
         License: {
+            /**
+             * Format: int64
+             * @description The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
+             */
+            borrow_days?: number | null;
             created_at: components["schemas"]["Timestamp"];
             customer: components["schemas"]["Licensee"];
             /** @description The license's own entitlements. They override those of the plan. */
@@ -2061,6 +3646,7 @@ export interface components {
             /** @description The last characters of its key. */
             key_hint: string;
             plan: components["schemas"]["LicensedPlan"];
+            previous_key?: components["schemas"]["PreviousKey"] | null;
             product: components["schemas"]["LicensedProduct"];
             /** @description The operator's reason for the suspension or revocation. */
             reason?: string | null;
@@ -2074,6 +3660,20 @@ export interface components {
              * @description Starts at 1 and increases with every change. Also sent as `ETag`.
              */
             version: number;
+        };
+        /** @description How a license is paid for, and what its customer can do. */
+        LicenseBilling: {
+            /** @description Whether a new purchase can continue this license. */
+            can_buy: boolean;
+            can_cancel: boolean;
+            /** @description Whether seats and plan can be changed. */
+            can_change: boolean;
+            /** @description Whether the key can be shown again. */
+            can_show_key: boolean;
+            /** @description The last 20 changes of the subscription, newest first. */
+            history: components["schemas"]["SubscriptionStep"][];
+            source: components["schemas"]["LicenseSource"];
+            subscription?: components["schemas"]["Subscription"] | null;
         };
         /**
          * @description Changes to a license. Missing members are not changed. Reducing the seats below the number in use ends no session,
@@ -2100,8 +3700,19 @@ export interface components {
             id: components["schemas"]["LicenseId"];
         };
         LicenseId: string;
+        /** @description A license in a grant. Its terms apply to all pools together. */
+        LicenseInGrant: {
+            expires_at: components["schemas"]["Timestamp"];
+            /** @description The vendor's id of the license. */
+            id: string;
+            /** @description Their display names. */
+            name: string;
+            /** @description The codes of product and plan, such as `cad:pro`. */
+            plan: string;
+            terms: components["schemas"]["Terms"];
+        };
         /**
-         * @description A license key. Case, spaces, line breaks and extra dashes are ignored.
+         * @description A license key. Case, spaces, line breaks and extra dashes are ignored. In a key that was imported from another system, case, spaces and dashes count.
          * @example CODITECT-7K3M9-4QZXT-1V8NR-C2H6B-W5DJE-0GAPF
          */
         LicenseKey: string;
@@ -2110,6 +3721,11 @@ export interface components {
          * @enum {string}
          */
         LicenseSort: "customer" | "product" | "in_use" | "free" | "ends" | "created";
+        /**
+         * @description Where a license comes from.
+         * @enum {string}
+         */
+        LicenseSource: "manual" | "free" | "trial" | "subscription";
         /** @description A license with its key. The key is shown only once. */
         LicenseWithKey: components["schemas"]["License"] & {
             /** @description The complete license key. It is not stored and cannot be shown again, except when this same call is repeated. */
@@ -2137,11 +3753,37 @@ export interface components {
         };
         /** @default 50 */
         Limit: number;
+        /** @description A link that can be used. */
+        LinkPreview: {
+            /** @description The address of the invited person; `null` if the link is for the first owner. */
+            email?: string | null;
+        };
+        /** @description An empty object. Only the mail shows whether the address has an account. */
+        LinkRequested: Record<string, never>;
         /**
          * Format: password
          * @description The part of a link after the `#`.
          */
         LinkSecret: string;
+        /** @description A borrowed seat. */
+        Loan: {
+            /** @description When it was borrowed. */
+            borrowed_at: components["schemas"]["Timestamp"];
+            /** @description The id of the person or API token that borrowed it. */
+            borrowed_by: string;
+            /** @description The name of that person or token, if the caller may see it. */
+            borrowed_by_name?: string | null;
+            /** @description The address to which the seat is assigned, if it is a named seat. */
+            email?: string | null;
+            /** @description The host name that the machine reported. It is not verified. */
+            host?: string | null;
+            /** @description The public name of its session. */
+            session: components["schemas"]["SessionName"];
+            /** @description When its token expires. */
+            until: components["schemas"]["Timestamp"];
+        };
+        /** @description A machine's request for a loan, or its return code. Line breaks in it are ignored. */
+        LoanText: string;
         /** @description A login, without its secret. */
         Login: {
             /** @description The IP address. */
@@ -2183,6 +3825,89 @@ export interface components {
             /** @description The token. Applications send it as `jwt_token`. It is not stored. */
             token: string;
         };
+        /** @description A mail in the outbox. */
+        Mail: {
+            /** @description The next attempt of a queued mail; otherwise the last one. */
+            attempt_at: components["schemas"]["Timestamp"];
+            /** Format: int32 */
+            attempts: number;
+            /** @description Whether it can be sent again. A secret link is deleted when it is sent. */
+            can_resend: boolean;
+            created_at: components["schemas"]["Timestamp"];
+            customer?: components["schemas"]["CustomerId"] | null;
+            /** @description Why the last attempt failed. Customers do not see it. */
+            error?: string | null;
+            id: components["schemas"]["DocumentId"];
+            kind: components["schemas"]["MailKind"];
+            license?: components["schemas"]["LicenseId"] | null;
+            state: components["schemas"]["MailState"];
+            subject: string;
+            /** @description The text in the current wording, without a key or secret link. */
+            text: string;
+            to?: string | null;
+        };
+        /** @description The plain text of a mail, with variables such as `{product}`. */
+        MailBody: string;
+        /** @description A wording to try. Missing members are taken from the saved one. */
+        MailDraft: {
+            body?: components["schemas"]["MailBody"] | null;
+            kind: components["schemas"]["MailKind"];
+            subject?: components["schemas"]["MailSubject"] | null;
+        };
+        /**
+         * @description The kind of a mail.
+         * @enum {string}
+         */
+        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset";
+        /** @description How mail is sent. */
+        MailSettings: {
+            /** @description The start of links in mails. */
+            links_to: string;
+            /** @description Whether mails are sent. In a copy of a cluster, it is false until the settings are saved again. */
+            sending: boolean;
+            smtp?: components["schemas"]["SmtpServer"] | null;
+        };
+        /**
+         * @description The state of a mail.
+         * @enum {string}
+         */
+        MailState: "queued" | "sending" | "sent" | "unconfirmed" | "failed" | "not_sent";
+        /** @description The subject of a mail, with variables such as `{product}`. */
+        MailSubject: string;
+        /** @description The wording of a kind of mail. */
+        MailTemplate: {
+            body: string;
+            /** @description Whether the vendor has changed the wording. */
+            edited: boolean;
+            /** @description Whether mails of this kind are queued. */
+            enabled: boolean;
+            kind: components["schemas"]["MailKind"];
+            /** @description Whether it cannot be switched off, because the recipient waits for it. */
+            required: boolean;
+            subject: string;
+            /** @description The names that the wording can use in braces. */
+            variables: string[];
+            /**
+             * Format: int32
+             * @description Increases with every change. Also sent as `ETag`.
+             */
+            version: number;
+        };
+        /** @description Changes to a kind of mail. Missing members are not changed, and `null` restores the default wording. */
+        MailTemplateChange: {
+            body?: components["schemas"]["MailBody"] | null;
+            enabled?: boolean;
+            subject?: components["schemas"]["MailSubject"] | null;
+        };
+        /** @description The wording of all kinds. */
+        MailTemplates: {
+            items: components["schemas"]["MailTemplate"][];
+        };
+        /** @description A link from a mail. */
+        MailedLink: {
+            /** @description The part of the link after the `#`. */
+            secret: components["schemas"]["LinkSecret"];
+        };
         /** @description The caller. */
         Me: {
             customer?: components["schemas"]["CustomerId"] | null;
@@ -2202,6 +3927,12 @@ export interface components {
         };
         /** @default 0 */
         MinutesAhead: number;
+        /** @description An amount in the smallest unit of its currency. */
+        Money: {
+            /** Format: int64 */
+            amount: number;
+            currency: string;
+        };
         MoreSeats: number;
         /** @description Changes to your own account. */
         MyChange: {
@@ -2214,6 +3945,14 @@ export interface components {
         };
         /** @description A display name. */
         Name: string;
+        /** @description The data of a new account. */
+        NewAccount: {
+            company?: components["schemas"]["Name"] | null;
+            name: components["schemas"]["Name"];
+            password: components["schemas"]["NewPassword"];
+            /** @description The part of the link after the `#`. */
+            secret: components["schemas"]["LinkSecret"];
+        };
         /** @description The new branding. It replaces the existing one completely: missing members are removed. */
         NewBranding: {
             colour?: components["schemas"]["Colour"] | null;
@@ -2230,6 +3969,38 @@ export interface components {
             email?: components["schemas"]["Email"] | null;
             name: components["schemas"]["Name"];
             reference?: components["schemas"]["Reference"] | null;
+        };
+        /** @description A request to confirm one's own address. */
+        NewEmailConfirmation: {
+            /** @description The page to open afterwards. */
+            return_to: components["schemas"]["ReturnTo"];
+        };
+        /** @description Extra seats until a date. */
+        NewExtraSeats: {
+            /**
+             * Format: int32
+             * @description The license's expected version. If the current version differs, the change fails with a conflict.
+             */
+            if_version?: number | null;
+            /**
+             * Format: int32
+             * @description The number of seats in addition to the license's own or its plan's.
+             */
+            seats: number;
+            /** @description When they end. A date without a time means its last moment in UTC. */
+            until: components["schemas"]["Timestamp"];
+        };
+        /** @description A first grant or a renewal. */
+        NewGrant: {
+            /** @description Issue the grant even if the site was restored or copied. Every other copy can then no longer renew. */
+            allow?: boolean;
+            expires_at?: components["schemas"]["Timestamp"] | null;
+            /** @description The text of the site's request file. */
+            file: string;
+            /** @description Licenses of one customer, with different plans. Default for a renewal: the active ones of those chosen before. */
+            licenses?: components["schemas"]["LicenseId"][];
+            /** @description Whether the site may fetch renewals from this cluster. Default: as before, at first `false`. */
+            self_renewal?: boolean;
         };
         /** @description An identity provider to add. */
         NewIdentityProvider: {
@@ -2289,11 +4060,50 @@ export interface components {
             /** @description The PKCE code challenge of the program. */
             challenge: components["schemas"]["Challenge"];
         };
+        /** @description How a plan is to be sold. */
+        NewOffer: {
+            /**
+             * Format: int32
+             * @description For `invoice`: 1 to 365; default 30.
+             */
+            days_until_due?: number | null;
+            description?: components["schemas"]["Name"] | null;
+            /** @description Up to 20 lines that say what the plan includes. */
+            features?: components["schemas"]["Name"][];
+            kind: components["schemas"]["OfferKind"];
+            /**
+             * Format: int32
+             * @description Its place among the offers, lowest first; default 0.
+             */
+            position?: number | null;
+            /** @description For `subscription` and `invoice`: the ids of 1 to 10 recurring prices per seat at Stripe. */
+            prices?: components["schemas"]["Handle"][];
+            /**
+             * Format: int32
+             * @description The most seats that can be bought; default 1,000, for `invoice` 10, and at least `seats_min`.
+             */
+            seats_max?: number | null;
+            /**
+             * Format: int32
+             * @description The fewest seats that can be bought; default 1.
+             */
+            seats_min?: number | null;
+            /**
+             * Format: int32
+             * @description For `trial`: 1 to 365; default 14.
+             */
+            trial_days?: number | null;
+        };
         /**
          * Format: password
          * @description A new password. It can contain any characters except control characters.
          */
         NewPassword: string;
+        /** @description A request for a link that resets a password. */
+        NewPasswordReset: {
+            email: components["schemas"]["Email"];
+            return_to?: components["schemas"]["ReturnTo"] | null;
+        };
         /** @description A person to add. */
         NewPerson: {
             customer?: components["schemas"]["Handle"] | null;
@@ -2348,12 +4158,36 @@ export interface components {
              */
             ttl_seconds?: number | null;
         };
+        /** @description A new pool. */
+        NewPool: {
+            /** @description Its name, such as that of a department. */
+            name: components["schemas"]["Name"];
+            /** @description A plan of the grant, such as `cad:pro`. */
+            plan: components["schemas"]["Handle"];
+            /**
+             * Format: int32
+             * @description Its seats. Default: all seats of the granted license, also after renewals.
+             */
+            seats?: number | null;
+        };
         /** @description A product to create. */
         NewProduct: {
             code: components["schemas"]["ShortName"];
             key_prefix: components["schemas"]["KeyPrefix"];
             name: components["schemas"]["Name"];
             renewal_url?: components["schemas"]["WebAddress"] | null;
+        };
+        /** @description What to buy. */
+        NewPurchase: {
+            customer_id?: components["schemas"]["CustomerId"] | null;
+            license_id?: components["schemas"]["LicenseId"] | null;
+            plan_id: components["schemas"]["PlanId"];
+            price?: components["schemas"]["Handle"] | null;
+            /**
+             * Format: int32
+             * @description For paid plans. The default is the offer's minimum.
+             */
+            seats?: number | null;
         };
         /** @description The new retention setting. It replaces the existing one completely: history without a limit is kept forever. */
         NewRetention: {
@@ -2373,6 +4207,28 @@ export interface components {
              */
             usage_days?: number | null;
         };
+        /** @description The start of a sign-up. */
+        NewSignUp: {
+            email: components["schemas"]["Email"];
+            return_to?: components["schemas"]["ReturnTo"] | null;
+        };
+        /** @description The SMTP server. It replaces the existing settings completely. */
+        NewSmtpServer: {
+            ca_certificate?: components["schemas"]["CertificatesPem"] | null;
+            /** @description The sender's address. The sender's name is that of the branding. */
+            from: components["schemas"]["Email"];
+            host: components["schemas"]["SmtpHost"];
+            password?: components["schemas"]["SmtpCredential"] | null;
+            /**
+             * Format: int32
+             * @description Default: 587 for `starttls`, 465 for `tls`, 25 for `none`.
+             */
+            port?: number | null;
+            public_url?: components["schemas"]["HttpUrl"] | null;
+            reply_to?: components["schemas"]["Email"] | null;
+            tls?: components["schemas"]["SmtpTls"] | null;
+            username?: components["schemas"]["SmtpCredential"] | null;
+        };
         /** @description An API token to create. */
         NewToken: {
             customer?: components["schemas"]["Handle"] | null;
@@ -2381,6 +4237,10 @@ export interface components {
             name: components["schemas"]["Name"];
             scope: components["schemas"]["Scope"];
         };
+        /** @description The period of a usage report, which ends now. */
+        NewUsageReport: {
+            from?: components["schemas"]["Timestamp"] | null;
+        };
         /** @description A request for a user token. */
         NewUserToken: {
             /**
@@ -2388,6 +4248,44 @@ export interface components {
              * @description The lifetime in seconds. Default: 30 days.
              */
             expires_seconds?: number | null;
+        };
+        /** @description An endpoint to add. */
+        NewWebhook: {
+            /** @description The types to receive. Default: all, including those of later releases. */
+            events?: components["schemas"]["WebhookEventType"][];
+            url: components["schemas"]["HttpUrl"];
+        };
+        /** @description The backup settings of a node, and its work since it started. */
+        NodeBackups: {
+            /** @description Whether it responded. */
+            answers: boolean;
+            /** @description Where it writes backups. This and the members below are `null` if it did not respond or has no backup settings. */
+            destination?: string | null;
+            /** @description Why its last attempt failed. */
+            failure?: string | null;
+            /** Format: int64 */
+            id: number;
+            /**
+             * Format: int64
+             * @description The time between two backups while it is the leader.
+             */
+            interval_seconds?: number | null;
+            last_good?: components["schemas"]["BackupView"] | null;
+            /** @description Its display name. */
+            name: string;
+            /** @description The public key for which it encrypts them. */
+            recovery_key?: string | null;
+            /**
+             * Format: int64
+             * @description The number of the last request that it accepted.
+             */
+            requests?: number | null;
+            /**
+             * Format: int64
+             * @description The number of the last request that has succeeded or failed.
+             */
+            requests_done?: number | null;
+            running?: components["schemas"]["BackupProgress"] | null;
         };
         /** @description The status of a node, as reported by the node itself. */
         NodeFacts: {
@@ -2421,6 +4319,8 @@ export interface components {
              * @description The size of its log on disk.
              */
             log_bytes?: number | null;
+            /** @description Why the node is sealed and answers no calls; `null` if it is not. */
+            sealed?: string | null;
             /** @description The usher version of the node. */
             version?: string | null;
         };
@@ -2445,6 +4345,11 @@ export interface components {
             admitted_at: components["schemas"]["Timestamp"];
             /** @description The URL of its API. */
             api_url: string;
+            /**
+             * Format: int64
+             * @description The number of audit records that it has not copied from the other nodes yet; `null` if it is not known.
+             */
+            audit_missing?: number | null;
             /**
              * Format: int64
              * @description Its clock minus the leader's clock, at its last response.
@@ -2473,6 +4378,39 @@ export interface components {
             replaces?: number | null;
             role: components["schemas"]["Role"];
         };
+        /** @description The conditions on which a plan is sold. */
+        Offer: {
+            /** Format: int32 */
+            days_until_due?: number | null;
+            description?: string | null;
+            features: string[];
+            kind: components["schemas"]["OfferKind"];
+            plan_code: string;
+            plan_id: components["schemas"]["PlanId"];
+            plan_name: string;
+            /** Format: int32 */
+            position: number;
+            prices: components["schemas"]["Price"][];
+            product_code: string;
+            product_id: components["schemas"]["ProductId"];
+            product_name: string;
+            /**
+             * Format: int32
+             * @description The seats of a free or trial license.
+             */
+            seats: number;
+            /** Format: int32 */
+            seats_max: number;
+            /** Format: int32 */
+            seats_min: number;
+            /** Format: int32 */
+            trial_days?: number | null;
+        };
+        /**
+         * @description How a plan is sold.
+         * @enum {string}
+         */
+        OfferKind: "not_for_sale" | "free" | "trial" | "subscription" | "invoice";
         /** @description What the client may do while it is disconnected. */
         Offline: {
             /**
@@ -2490,6 +4428,16 @@ export interface components {
          * @enum {string}
          */
         OfflineModeName: "strict" | "lenient" | "reserved";
+        /**
+         * @description What an open dispute does to a license.
+         * @enum {string}
+         */
+        OnDispute: "flag" | "suspend";
+        /**
+         * @description What a full refund or a lost dispute does to a license.
+         * @enum {string}
+         */
+        OnRefund: "end" | "revoke";
         /**
          * @description The sort direction.
          * @enum {string}
@@ -2556,6 +4504,24 @@ export interface components {
             total?: number | null;
         };
         /** @description A page of a list. */
+        Page_Ghost: {
+            /** @description The items of this page. */
+            items: {
+                /** @description When its offline grace ends. */
+                grace_until: components["schemas"]["Timestamp"];
+                holder: components["schemas"]["HolderKey"];
+                /** @description The host name that its client reported; `null` if it is not recorded. */
+                host?: string | null;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
         Page_IdentityProvider: {
             /** @description The items of this page. */
             items: {
@@ -2599,6 +4565,34 @@ export interface components {
             total?: number | null;
         };
         /** @description A page of a list. */
+        Page_Invoice: {
+            /** @description The items of this page. */
+            items: {
+                created_at: components["schemas"]["Timestamp"];
+                currency: string;
+                due_at?: components["schemas"]["Timestamp"] | null;
+                id: string;
+                number?: string | null;
+                pdf_url?: string | null;
+                /** @description `open`, `paid`, `uncollectible` or `void`. */
+                status: string;
+                /**
+                 * Format: int64
+                 * @description In the currency's smallest unit.
+                 */
+                total: number;
+                /** @description The page where it can be read and paid. */
+                url?: string | null;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
         Page_JoinToken: {
             /** @description The items of this page. */
             items: {
@@ -2624,6 +4618,11 @@ export interface components {
         Page_License: {
             /** @description The items of this page. */
             items: {
+                /**
+                 * Format: int64
+                 * @description The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
+                 */
+                borrow_days?: number | null;
                 created_at: components["schemas"]["Timestamp"];
                 customer: components["schemas"]["Licensee"];
                 /** @description The license's own entitlements. They override those of the plan. */
@@ -2633,6 +4632,7 @@ export interface components {
                 /** @description The last characters of its key. */
                 key_hint: string;
                 plan: components["schemas"]["LicensedPlan"];
+                previous_key?: components["schemas"]["PreviousKey"] | null;
                 product: components["schemas"]["LicensedProduct"];
                 /** @description The operator's reason for the suspension or revocation. */
                 reason?: string | null;
@@ -2646,6 +4646,102 @@ export interface components {
                  * @description Starts at 1 and increases with every change. Also sent as `ETag`.
                  */
                 version: number;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
+        Page_Loan: {
+            /** @description The items of this page. */
+            items: {
+                /** @description When it was borrowed. */
+                borrowed_at: components["schemas"]["Timestamp"];
+                /** @description The id of the person or API token that borrowed it. */
+                borrowed_by: string;
+                /** @description The name of that person or token, if the caller may see it. */
+                borrowed_by_name?: string | null;
+                /** @description The address to which the seat is assigned, if it is a named seat. */
+                email?: string | null;
+                /** @description The host name that the machine reported. It is not verified. */
+                host?: string | null;
+                /** @description The public name of its session. */
+                session: components["schemas"]["SessionName"];
+                /** @description When its token expires. */
+                until: components["schemas"]["Timestamp"];
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
+        Page_Mail: {
+            /** @description The items of this page. */
+            items: {
+                /** @description The next attempt of a queued mail; otherwise the last one. */
+                attempt_at: components["schemas"]["Timestamp"];
+                /** Format: int32 */
+                attempts: number;
+                /** @description Whether it can be sent again. A secret link is deleted when it is sent. */
+                can_resend: boolean;
+                created_at: components["schemas"]["Timestamp"];
+                customer?: components["schemas"]["CustomerId"] | null;
+                /** @description Why the last attempt failed. Customers do not see it. */
+                error?: string | null;
+                id: components["schemas"]["DocumentId"];
+                kind: components["schemas"]["MailKind"];
+                license?: components["schemas"]["LicenseId"] | null;
+                state: components["schemas"]["MailState"];
+                subject: string;
+                /** @description The text in the current wording, without a key or secret link. */
+                text: string;
+                to?: string | null;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
+        Page_Offer: {
+            /** @description The items of this page. */
+            items: {
+                /** Format: int32 */
+                days_until_due?: number | null;
+                description?: string | null;
+                features: string[];
+                kind: components["schemas"]["OfferKind"];
+                plan_code: string;
+                plan_id: components["schemas"]["PlanId"];
+                plan_name: string;
+                /** Format: int32 */
+                position: number;
+                prices: components["schemas"]["Price"][];
+                product_code: string;
+                product_id: components["schemas"]["ProductId"];
+                product_name: string;
+                /**
+                 * Format: int32
+                 * @description The seats of a free or trial license.
+                 */
+                seats: number;
+                /** Format: int32 */
+                seats_max: number;
+                /** Format: int32 */
+                seats_min: number;
+                /** Format: int32 */
+                trial_days?: number | null;
             }[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -2757,6 +4853,7 @@ export interface components {
             /** @description The items of this page. */
             items: {
                 beat_at?: components["schemas"]["Timestamp"] | null;
+                borrowed_until?: components["schemas"]["Timestamp"] | null;
                 client?: components["schemas"]["Client"] | null;
                 /** @description The license's customer. */
                 customer: components["schemas"]["Licensee"];
@@ -2802,6 +4899,95 @@ export interface components {
             total?: number | null;
         };
         /** @description A page of a list. */
+        Page_Site: {
+            /** @description The items of this page. */
+            items: {
+                /**
+                 * Format: int32
+                 * @description How many such requests were allowed.
+                 */
+                allowed: number;
+                /** @description The file of that grant. */
+                file: string;
+                /** @description Its last grant. */
+                grant: components["schemas"]["SiteGrant"];
+                /** @description Its cluster id. */
+                id: string;
+                refused?: components["schemas"]["RefusedRequest"] | null;
+                /** @description Whether it may fetch renewals. */
+                self_renewal: boolean;
+                usage?: components["schemas"]["UsageSummary"] | null;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
+        Page_StripePrice: {
+            /** @description The items of this page. */
+            items: {
+                nickname?: string | null;
+                plan_id?: components["schemas"]["PlanId"] | null;
+                price: components["schemas"]["Price"];
+                /** @description The name of its product at Stripe. */
+                product_name: string;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
+        Page_Subscription: {
+            /** @description The items of this page. */
+            items: {
+                /** @description Whether the vendor should look at it. */
+                alert: boolean;
+                /**
+                 * Format: int64
+                 * @description What paying its open invoices charges, in the smallest unit of the price's currency.
+                 */
+                amount_due: number;
+                by_invoice: boolean;
+                cancel_at?: components["schemas"]["Timestamp"] | null;
+                /** @description When usher last saw a change. */
+                changed_at: components["schemas"]["Timestamp"];
+                /** @description When usher last fetched it with its invoices. */
+                checked_at: components["schemas"]["Timestamp"];
+                customer_id?: components["schemas"]["CustomerId"] | null;
+                customer_name?: string | null;
+                /** @description What the state means for the license. */
+                explanation: string;
+                /** @description Its id at Stripe. */
+                id: string;
+                license_ends_at?: components["schemas"]["Timestamp"] | null;
+                license_id?: components["schemas"]["LicenseId"] | null;
+                paid_until?: components["schemas"]["Timestamp"] | null;
+                period_end?: components["schemas"]["Timestamp"] | null;
+                plan_id?: components["schemas"]["PlanId"] | null;
+                price?: components["schemas"]["Price"] | null;
+                /** Format: int32 */
+                seats: number;
+                state: components["schemas"]["SubscriptionState"];
+                /** @description Its status at Stripe. */
+                status: string;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
         Page_Token: {
             /** @description The items of this page. */
             items: {
@@ -2816,6 +5002,32 @@ export interface components {
                 revoked_at?: components["schemas"]["Timestamp"] | null;
                 scope: components["schemas"]["Scope"];
                 used_at?: components["schemas"]["Timestamp"] | null;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
+        Page_WebhookDelivery: {
+            /** @description The items of this page. */
+            items: {
+                /** @description The last ten attempts, the newest first. */
+                attempts: components["schemas"]["WebhookAttempt"][];
+                /** @description When the event happened. */
+                created_at: components["schemas"]["Timestamp"];
+                event: components["schemas"]["WebhookEventType"];
+                /** @description The header `webhook-id`. */
+                event_id: string;
+                id: components["schemas"]["DocumentId"];
+                next_attempt_at?: components["schemas"]["Timestamp"] | null;
+                /** @description The body of the request. */
+                payload: string;
+                state: components["schemas"]["DeliveryState"];
+                webhook: components["schemas"]["DocumentId"];
             }[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -2840,6 +5052,25 @@ export interface components {
         PasswordProof: {
             password: components["schemas"]["Password"];
         };
+        /** @description A link and the new password. */
+        PasswordReset: {
+            password: components["schemas"]["NewPassword"];
+            /** @description The part of the link after the `#`. */
+            secret: components["schemas"]["LinkSecret"];
+        };
+        /** @description The ways to reset a password without an administrator. */
+        PasswordResetOptions: {
+            /** @description Whether customers' people can ask for a link. This needs an SMTP server. */
+            by_mail: boolean;
+        };
+        /** @description The account whose password a link resets. */
+        PasswordResetPreview: {
+            /** @description Whether a stranger may have added the address to their team. Warn the person, who can leave it by signing up. */
+            can_leave_team: boolean;
+            email: string;
+            /** @description The page to open afterwards. */
+            return_to: string;
+        };
         /** @description A page of history. Old history may have been deleted. */
         PastPage_Refusal: {
             /** @description The items of this page. */
@@ -2859,7 +5090,7 @@ export interface components {
                 first_at: components["schemas"]["Timestamp"];
                 /** @description The holder as the plan counts, as in `holder` of sessions. If the acquire has none: the user or the machine. */
                 holder: components["schemas"]["HolderKey"];
-                /** @description The host name of one of the holder's live sessions, if there is one now. */
+                /** @description The host name that the client reported. If the record has none, that of one of the holder's live sessions. */
                 host?: string | null;
                 /** @description The id of the latest attempt. */
                 id: components["schemas"]["RefusalId"];
@@ -3027,6 +5258,8 @@ export interface components {
              *     cannot be shown again, except when this same call is repeated.
              */
             link: string;
+            /** @description Whether the link is also sent to the person by mail. */
+            mailed: boolean;
         };
         /** @description A plan: an edition of a product. */
         Plan: components["schemas"]["Terms"] & {
@@ -3102,6 +5335,47 @@ export interface components {
             code: string;
             /** @description The display name. */
             name: string;
+        };
+        /** @description A share of a granted license. */
+        Pool: {
+            /** @description Its id as a license of this cluster. */
+            id: components["schemas"]["LicenseId"];
+            /** Format: int32 */
+            in_use: number;
+            name: string;
+            /** @description The codes of product and plan, as in the grant. */
+            plan: string;
+            /**
+             * Format: int32
+             * @description The seats that it takes from the grant.
+             */
+            seats: number;
+        };
+        /** @description A key that was replaced and still works. */
+        PreviousKey: {
+            /** @description Its last characters. */
+            key_hint: string;
+            /** @description When it stops working. */
+            until: components["schemas"]["Timestamp"];
+        };
+        /** @description A recurring price per seat at Stripe. */
+        Price: {
+            /** @description The ISO code in lower case. */
+            currency: string;
+            /** @description Its id at Stripe. */
+            id: string;
+            /** @description `day`, `week`, `month` or `year`. */
+            interval: string;
+            /**
+             * Format: int32
+             * @description The number of intervals in a period.
+             */
+            interval_count: number;
+            /**
+             * Format: int64
+             * @description The amount per seat and period, in the currency's smallest unit.
+             */
+            unit_amount: number;
         };
         /** @description An error (RFC 9457). */
         Problem: {
@@ -3180,6 +5454,24 @@ export interface components {
         };
         ProductId: string;
         ProviderId: string;
+        /** @description A purchase. */
+        Purchase: {
+            /** @description Stripe's payment page. */
+            checkout_url?: string | null;
+            /** @description Its id at Stripe; `null` for free plans and trials. */
+            id?: string | null;
+            /** @description The license key; `null` if it cannot be shown again. */
+            key?: string | null;
+            license_id?: components["schemas"]["LicenseId"] | null;
+            /** @description Whether the customer also gets a mail. */
+            mailed: boolean;
+            status: components["schemas"]["PurchaseStatus"];
+        };
+        /**
+         * @description The buyer has yet to pay, the payment is on its way, the license exists, or the purchase was given up.
+         * @enum {string}
+         */
+        PurchaseStatus: "checkout" | "pending" | "complete" | "expired";
         /** @description The operator's reason for an action. It is shown to clients. */
         Reason: string;
         /** @description The reason for an action. */
@@ -3214,6 +5506,8 @@ export interface components {
             history?: string | null;
             /** @description The holder of the seat. */
             holder?: string | null;
+            /** @description The host name that the client reported. */
+            host?: string | null;
             /**
              * Format: int32
              * @description Seats in use after the event.
@@ -3267,7 +5561,7 @@ export interface components {
             first_at: components["schemas"]["Timestamp"];
             /** @description The holder as the plan counts, as in `holder` of sessions. If the acquire has none: the user or the machine. */
             holder: components["schemas"]["HolderKey"];
-            /** @description The host name of one of the holder's live sessions, if there is one now. */
+            /** @description The host name that the client reported. If the record has none, that of one of the holder's live sessions. */
             host?: string | null;
             /** @description The id of the latest attempt. */
             id: components["schemas"]["RefusalId"];
@@ -3327,6 +5621,16 @@ export interface components {
             /** Format: int64 */
             total: number;
         };
+        /** @description A request that needs the vendor's decision. */
+        RefusedRequest: {
+            /** @description When it was refused. */
+            at: components["schemas"]["Timestamp"];
+            /** @description The reason as a sentence. */
+            detail: string;
+            /** @description The request file. To allow it, issue a grant for it with `allow`. */
+            file: string;
+            reason: components["schemas"]["Divergence"];
+        };
         /** @description The session has ended. */
         Released: {
             /** @description Whether this call ended the session. `false` if it had already ended or never existed. */
@@ -3334,8 +5638,30 @@ export interface components {
             /** @description The session's public name. */
             session: components["schemas"]["SessionName"];
         };
+        /** @description A mail with example data. */
+        RenderedMail: {
+            html: string;
+            subject: string;
+            text: string;
+        };
         /** @description Identifies the request, chosen by the client. Send the same value to repeat a request, and a new value for a new request. */
         RequestName: string;
+        /** @description The state of a site when it made a request. */
+        RequestedAt: {
+            at: components["schemas"]["Timestamp"];
+            /** @description The root of their hash tree. */
+            audit_root: string;
+            /**
+             * Format: int64
+             * @description The number of audit records.
+             */
+            audit_size: number;
+            /**
+             * Format: int32
+             * @description Increases with each restore and recovery.
+             */
+            epoch: number;
+        };
         /** @description The retention setting, and the history that exists. */
         Retention: {
             /** @description The time on the cluster clock. */
@@ -3360,8 +5686,18 @@ export interface components {
              */
             version: number;
         };
+        /** @description A request to return a borrowed seat. */
+        ReturnRequest: {
+            /** @description One or more codes, `return_…`, as `python -m usher_client borrow return` prints them. */
+            return_code: components["schemas"]["LoanText"];
+        };
         /** @description A path in the console. */
         ReturnTo: string;
+        /** @description The loans that have ended. */
+        Returned: {
+            /** @description The public names of their sessions. Unknown codes are left out. */
+            sessions: components["schemas"]["SessionName"][];
+        };
         /**
          * @description The role of a node in the cluster.
          * @enum {string}
@@ -3377,6 +5713,28 @@ export interface components {
         RootKeys: {
             /** @description The keys, ordered by id. */
             keys: Record<string, never>[];
+        };
+        /** @description What was sold, and what is at risk. */
+        SalesFigures: {
+            /** @description The time for which the figures hold. */
+            at: components["schemas"]["Timestamp"];
+            /** @description The 100 of them whose licenses end first, in their present state. */
+            at_risk: components["schemas"]["Subscription"][];
+            /**
+             * @description The number of subscriptions with a failed payment, an alert, or an end within 30 days and no renewal in sight.
+             *     The alert that Stripe has not confirmed a subscription for days does not count.
+             */
+            at_risk_total: number;
+            by_state: components["schemas"]["SubscriptionCount"][];
+            free_licenses: number;
+            /** @description Their list prices per month, before discounts and taxes. */
+            monthly_revenue: components["schemas"]["Money"][];
+            /**
+             * Format: int64
+             * @description The seats of subscriptions that are running, without trials and pauses.
+             */
+            seats_sold: number;
+            trials: components["schemas"]["TrialFigures"];
         };
         /**
          * @description The permissions of an API token: everything, heartbeat batches only, or those of the role with the same name.
@@ -3422,6 +5780,21 @@ export interface components {
              */
             ttl_seconds: number;
         };
+        /** @description Seat calls of one kind. */
+        SeatCalls: {
+            /** Format: int64 */
+            count: number;
+            /**
+             * Format: int64
+             * @description Calls that got a server error, or whose client gave up after more than a second. A refusal is not a failure.
+             */
+            failed: number;
+            /**
+             * Format: double
+             * @description The time that all of them took together.
+             */
+            seconds: number;
+        };
         /** @description The current seats of a license. */
         SeatCount: {
             /**
@@ -3429,6 +5802,7 @@ export interface components {
              * @description The number of assigned seats. They have an effect if the plan's `holder` is `named_user`.
              */
             assigned: number;
+            extra?: components["schemas"]["ExtraSeats"] | null;
             /**
              * Format: int32
              * @description The number of ghosts: holders whose session has expired, but whose client may still be running in its offline
@@ -3442,9 +5816,11 @@ export interface components {
             in_use: number;
             /**
              * Format: int32
-             * @description The maximum number of seats in use, including overage.
+             * @description The maximum number of seats in use, including overage and extra seats.
              */
             limit: number;
+            /** @description The number of borrowed sessions. Missing if there are none. */
+            loans?: number | null;
             /**
              * Format: int32
              * @description The part of `limit` that is overage.
@@ -3465,7 +5841,7 @@ export interface components {
         SeatHolder: {
             ended_at?: components["schemas"]["Timestamp"] | null;
             holder: components["schemas"]["HolderKey"];
-            /** @description The host name, if the holder still has a live session. */
+            /** @description The host name that its client reported. */
             host?: string | null;
             /**
              * Format: int32
@@ -3502,9 +5878,32 @@ export interface components {
         };
         /** @default 600 */
         Seconds: number;
+        /** @description The rotation of a secret. */
+        SecretRotation: {
+            /**
+             * Format: int32
+             * @description How long the previous secret also signs. Default: one day.
+             */
+            overlap_seconds?: number | null;
+        };
+        /** @description The seat calls of the last hour. Each node counts in memory, from its start. Available without a quorum. */
+        ServiceLevelsView: {
+            acquires: components["schemas"]["SeatCalls"];
+            /** @description A batch of heartbeats is one call. */
+            heartbeats: components["schemas"]["SeatCalls"];
+            /** @description The names of the nodes whose calls are missing, because they do not respond or run an earlier release. */
+            nodes_missing: string[];
+            releases: components["schemas"]["SeatCalls"];
+            /**
+             * Format: int64
+             * @description The longest time that a session kept its seat without a heartbeat.
+             */
+            silence_max_seconds: number;
+        };
         /** @description A live or recently ended session. */
         Session: {
             beat_at?: components["schemas"]["Timestamp"] | null;
+            borrowed_until?: components["schemas"]["Timestamp"] | null;
             client?: components["schemas"]["Client"] | null;
             /** @description The license's customer. */
             customer: components["schemas"]["Licensee"];
@@ -3591,8 +5990,17 @@ export interface components {
             /** @description The part of the link after the `#`. */
             secret: components["schemas"]["LinkSecret"];
         };
+        /** @description A set-up or invitation link. */
+        SetUpLink: {
+            /** @description The part of the link after the `#`. */
+            secret: components["schemas"]["LinkSecret"];
+        };
         /** @description A short name for tokens, commands and URLs, such as `coditect-pro`. */
         ShortName: string;
+        /** @description The key of a sold license. */
+        ShownKey: {
+            key: string;
+        };
         /** @description The public data of a provider, for the sign-in page. */
         SignInProvider: {
             id: components["schemas"]["ProviderId"];
@@ -3604,11 +6012,187 @@ export interface components {
         SignInProviders: {
             items: components["schemas"]["SignInProvider"][];
         };
+        /** @description What a link was requested for. */
+        SignUp: {
+            email: string;
+            /** @description The page to open next. */
+            return_to: string;
+        };
+        /** @description The ways to sign up. There are none while no plan is for sale. */
+        SignUpOptions: {
+            /** @description Whether sign-up with a password is on. It needs an SMTP server. */
+            password: boolean;
+            /** @description The providers with self-registration. Use `GET /sign-in/start` with one of them. */
+            providers: components["schemas"]["SignInProvider"][];
+        };
+        /** @description A customer's cluster that got a grant from this one. */
+        Site: {
+            /**
+             * Format: int32
+             * @description How many such requests were allowed.
+             */
+            allowed: number;
+            /** @description The file of that grant. */
+            file: string;
+            /** @description Its last grant. */
+            grant: components["schemas"]["SiteGrant"];
+            /** @description Its cluster id. */
+            id: string;
+            refused?: components["schemas"]["RefusedRequest"] | null;
+            /** @description Whether it may fetch renewals. */
+            self_renewal: boolean;
+            usage?: components["schemas"]["UsageSummary"] | null;
+        };
+        /** @description A request, grant or usage file. */
+        SiteFile: {
+            /** @description The text of the file. */
+            file: string;
+        };
+        /** @description What a vendor allows a site to hand out. */
+        SiteGrant: {
+            /** @description The customer's name. */
+            customer: string;
+            expires_at: components["schemas"]["Timestamp"];
+            issued_at: components["schemas"]["Timestamp"];
+            licenses: components["schemas"]["LicenseInGrant"][];
+            /** @description The request that it answers. */
+            request: components["schemas"]["RequestedAt"];
+            /**
+             * Format: int32
+             * @description Increases with each grant for this site.
+             */
+            serial: number;
+            /** @description The site's cluster id. */
+            site: string;
+        };
+        /** @description A user name or password at an SMTP server. */
+        SmtpCredential: string;
+        /** @description The host name or IP address of an SMTP server. */
+        SmtpHost: string;
+        /** @description The SMTP server, without its password. */
+        SmtpServer: {
+            ca_certificate?: string | null;
+            from: string;
+            host: string;
+            /** Format: int32 */
+            port: number;
+            public_url?: string | null;
+            reply_to?: string | null;
+            tls: components["schemas"]["SmtpTls"];
+            username?: string | null;
+        };
+        /**
+         * @description How the connection to the SMTP server is encrypted.
+         * @enum {string}
+         */
+        SmtpTls: "starttls" | "tls" | "none";
         /**
          * @description The current status of a license.
          * @enum {string}
          */
         Status: "active" | "suspended" | "revoked" | "expired" | "not_started";
+        /** @description One check of the connection. */
+        StripeCheck: {
+            /** @description What was found, or what to do. */
+            detail: string;
+            name: string;
+            ok: boolean;
+        };
+        /** @description What became of an event. */
+        StripeEventReceipt: {
+            /** @description `accepted`, `duplicate`, or `ignored` if its type cannot change a license. */
+            result: string;
+        };
+        /** @description A price of the Stripe account. */
+        StripePrice: {
+            nickname?: string | null;
+            plan_id?: components["schemas"]["PlanId"] | null;
+            price: components["schemas"]["Price"];
+            /** @description The name of its product at Stripe. */
+            product_name: string;
+        };
+        /** @description The result of a connection test. */
+        StripeTest: {
+            checks: components["schemas"]["StripeCheck"][];
+            /** @description Whether all checks passed. */
+            ok: boolean;
+        };
+        /** @description What Stripe says about a subscription, and what usher made of it. */
+        Subscription: {
+            /** @description Whether the vendor should look at it. */
+            alert: boolean;
+            /**
+             * Format: int64
+             * @description What paying its open invoices charges, in the smallest unit of the price's currency.
+             */
+            amount_due: number;
+            by_invoice: boolean;
+            cancel_at?: components["schemas"]["Timestamp"] | null;
+            /** @description When usher last saw a change. */
+            changed_at: components["schemas"]["Timestamp"];
+            /** @description When usher last fetched it with its invoices. */
+            checked_at: components["schemas"]["Timestamp"];
+            customer_id?: components["schemas"]["CustomerId"] | null;
+            customer_name?: string | null;
+            /** @description What the state means for the license. */
+            explanation: string;
+            /** @description Its id at Stripe. */
+            id: string;
+            license_ends_at?: components["schemas"]["Timestamp"] | null;
+            license_id?: components["schemas"]["LicenseId"] | null;
+            paid_until?: components["schemas"]["Timestamp"] | null;
+            period_end?: components["schemas"]["Timestamp"] | null;
+            plan_id?: components["schemas"]["PlanId"] | null;
+            price?: components["schemas"]["Price"] | null;
+            /** Format: int32 */
+            seats: number;
+            state: components["schemas"]["SubscriptionState"];
+            /** @description Its status at Stripe. */
+            status: string;
+        };
+        /** @description A change that was previewed. */
+        SubscriptionChange: {
+            price?: components["schemas"]["Handle"] | null;
+            /**
+             * Format: int64
+             * @description From the preview.
+             */
+            proration_date: number;
+            /** Format: int32 */
+            seats?: number | null;
+        };
+        /** @description The result of a change. */
+        SubscriptionChanged: {
+            /** @description False if the payment failed. The old seats and plan stay until it succeeds. */
+            applied: boolean;
+            billing: components["schemas"]["LicenseBilling"];
+            /** @description Where a failed payment can be completed. */
+            payment_url?: string | null;
+        };
+        /** @description The subscriptions in one state. */
+        SubscriptionCount: {
+            /** Format: int64 */
+            seats: number;
+            state: components["schemas"]["SubscriptionState"];
+            /** Format: int64 */
+            subscriptions: number;
+        };
+        /**
+         * @description What usher makes of a subscription.
+         * @enum {string}
+         */
+        SubscriptionState: "waiting" | "trial" | "active" | "invoice_open" | "payment_failed" | "canceling" | "paused" | "disputed" | "refunded" | "unpaid" | "ended" | "unmapped_price" | "unknown_customer" | "unsupported";
+        /** @description A subscription after a change. */
+        SubscriptionStep: {
+            /** @description When usher saw it. */
+            at: components["schemas"]["Timestamp"];
+            license_ends_at?: components["schemas"]["Timestamp"] | null;
+            /** Format: int32 */
+            seats: number;
+            state: components["schemas"]["SubscriptionState"];
+            /** @description The status at Stripe. */
+            status: string;
+        };
         /** @description The hash of a complete subtree of the RFC 6962 tree whose records were deleted. */
         Subtree: {
             /** @description The hash, in hexadecimal. */
@@ -3682,6 +6266,11 @@ export interface components {
              */
             ttl_seconds: number;
         };
+        /** @description A test mail. */
+        TestMail: {
+            kind?: components["schemas"]["MailKind"] | null;
+            to: components["schemas"]["Email"];
+        };
         /**
          * Format: date-time
          * @example 2026-11-22T10:00:00.000Z
@@ -3745,6 +6334,53 @@ export interface components {
              */
             to?: number | null;
         };
+        /** @description All trial licenses so far. */
+        TrialFigures: {
+            /**
+             * Format: int64
+             * @description The customer has paid for the product, with this license or another.
+             */
+            converted: number;
+            /**
+             * Format: int64
+             * @description Neither expired nor converted.
+             */
+            running: number;
+            /** Format: int64 */
+            started: number;
+        };
+        /** @description The totals of one license in a usage report. */
+        TrueUp: {
+            /** @description The number of hours whose peak exceeded the seats. */
+            hours_over: number;
+            /** @description The vendor's id of the license. */
+            id: string;
+            /**
+             * Format: int32
+             * @description The most seats in use at the same time.
+             */
+            peak: number;
+            /**
+             * Format: int64
+             * @description The number of refused acquires.
+             */
+            refused: number;
+            /**
+             * Format: int32
+             * @description The granted seats, without overage.
+             */
+            seats: number;
+            /**
+             * Format: int32
+             * @description How far the peak exceeded the seats.
+             */
+            seats_over: number;
+            /**
+             * Format: int64
+             * @description The number of sessions that began.
+             */
+            sessions: number;
+        };
         /** @description The progress of an upgrade. */
         UpgradeView: {
             /**
@@ -3754,6 +6390,9 @@ export interface components {
             cluster_version: number;
             /** @description Whether the cluster uses the target version. */
             finished: boolean;
+            finishes_at?: components["schemas"]["Timestamp"] | null;
+            /** @description The names of the nodes whose setting `upgrade.finish` is `manual`, while the upgrade is not finished. */
+            held_by: string[];
             /** @description Every node that was not removed. */
             nodes: components["schemas"]["NodeUpgrade"][];
             /**
@@ -3805,6 +6444,18 @@ export interface components {
              */
             renewals: number;
         };
+        /** @description A usage report. */
+        UsageReport: {
+            /** @description The text of the signed file. It has these totals for each hour, and no names. */
+            file: string;
+            usage: components["schemas"]["UsageSummary"];
+        };
+        /** @description The totals of a usage report. */
+        UsageSummary: {
+            from: components["schemas"]["Timestamp"];
+            licenses: components["schemas"]["TrueUp"][];
+            to: components["schemas"]["Timestamp"];
+        };
         UserToken: string;
         /**
          * @description The result of a forecast.
@@ -3850,6 +6501,81 @@ export interface components {
         };
         /** @description An `https://` URL. */
         WebAddress: string;
+        /** @description An endpoint that receives events. */
+        Webhook: {
+            created_at: components["schemas"]["Timestamp"];
+            disabled?: components["schemas"]["DisabledReason"] | null;
+            /** @description The types that it receives; all if empty. */
+            events: components["schemas"]["WebhookEventType"][];
+            failing_since?: components["schemas"]["Timestamp"] | null;
+            id: components["schemas"]["DocumentId"];
+            previous_secret_until?: components["schemas"]["Timestamp"] | null;
+            /** @description The signing secret. Only present when it was just created or rotated. */
+            secret?: string | null;
+            /** @description Only owners see the path and the query, which may contain a secret. */
+            url: string;
+            /**
+             * Format: int32
+             * @description Increases with every change. Also sent as `ETag`.
+             */
+            version: number;
+        };
+        /** @description One call of an endpoint. */
+        WebhookAttempt: {
+            at: components["schemas"]["Timestamp"];
+            /** @description The first 300 characters of the response, or why there was none. */
+            detail: string;
+            /**
+             * Format: int32
+             * @description The HTTP status; `null` if there was no response.
+             */
+            status?: number | null;
+        };
+        /** @description Changes to an endpoint. Missing members are not changed. */
+        WebhookChange: {
+            /** @description Events for a disabled endpoint are recorded as failed, and can be replayed. */
+            enabled?: boolean;
+            /** @description The types to receive; all if empty. */
+            events?: components["schemas"]["WebhookEventType"][];
+            url?: components["schemas"]["HttpUrl"] | null;
+        };
+        /** @description One event for one endpoint. */
+        WebhookDelivery: {
+            /** @description The last ten attempts, the newest first. */
+            attempts: components["schemas"]["WebhookAttempt"][];
+            /** @description When the event happened. */
+            created_at: components["schemas"]["Timestamp"];
+            event: components["schemas"]["WebhookEventType"];
+            /** @description The header `webhook-id`. */
+            event_id: string;
+            id: components["schemas"]["DocumentId"];
+            next_attempt_at?: components["schemas"]["Timestamp"] | null;
+            /** @description The body of the request. */
+            payload: string;
+            state: components["schemas"]["DeliveryState"];
+            webhook: components["schemas"]["DocumentId"];
+        };
+        /**
+         * @description The type of an event.
+         * @enum {string}
+         */
+        WebhookEventType: "license.created" | "license.updated" | "license.suspended" | "license.reinstated" | "license.revoked" | "license.expiring_soon" | "license.expired" | "license.seat_limit_reached" | "customer.created" | "customer.updated" | "subscription.created" | "subscription.updated" | "subscription.payment_failed" | "subscription.cancelled" | "subscription.ended" | "ping";
+        /** @description The events to send again. */
+        WebhookReplay: {
+            /** @description Whether events that were delivered are sent again too. Default: false. */
+            include_delivered?: boolean;
+            /** @description The time of the first event. */
+            since: components["schemas"]["Timestamp"];
+        };
+        /** @description The result of a replay. */
+        WebhookReplayed: {
+            /** @description The number of deliveries that were queued. */
+            queued: number;
+        };
+        /** @description All endpoints. */
+        Webhooks: {
+            items: components["schemas"]["Webhook"][];
+        };
         /** @description The effect of more seats. */
         WhatIf: components["schemas"]["AboutFigure"] & {
             /** @description The source of this assumption. */
@@ -3896,8 +6622,26 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
+        /** @description `CONFLICT` */
+        CONFLICT: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
         /** @description `CONFLICT`, `ALREADY_EXISTS`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
         "CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `CONFLICT`, `ALREADY_EXISTS`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE`, `STRIPE_REFUSED` */
+        "CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED": {
             headers: {
                 [name: string]: unknown;
             };
@@ -3914,8 +6658,26 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
+        /** @description `CONFLICT`, `REQUEST_TOO_LATE` */
+        "CONFLICT-REQUEST_TOO_LATE": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
         /** @description `FORBIDDEN` */
         FORBIDDEN: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `FORBIDDEN`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED` */
+        "FORBIDDEN-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED": {
             headers: {
                 [name: string]: unknown;
             };
@@ -3986,6 +6748,15 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
+        /** @description `NOT_FOUND`, `LICENSE_NOT_FOUND` */
+        "NOT_FOUND-LICENSE_NOT_FOUND": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
         /** @description `OUTCOME_UNKNOWN` */
         OUTCOME_UNKNOWN: {
             headers: {
@@ -4019,8 +6790,41 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `OVERLOADED`, `NO_LEADER`, `PROVIDER_UNAVAILABLE`, `CERTIFICATE_EXPIRED` */
-        "OVERLOADED-NO_LEADER-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED": {
+        /** @description `OVERLOADED`, `NO_LEADER`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NODE_SEALED` */
+        "OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NODE_SEALED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `OVERLOADED`, `NO_LEADER`, `NO_LICENSES_YET`, `NODE_SEALED` */
+        "OVERLOADED-NO_LEADER-NO_LICENSES_YET-NODE_SEALED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `OVERLOADED`, `NO_LEADER`, `PROVIDER_UNAVAILABLE`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NO_LICENSES_YET`, `NODE_SEALED` */
+        "OVERLOADED-NO_LEADER-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET-NODE_SEALED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `OVERLOADED`, `NO_LEADER`, `STRIPE_UNAVAILABLE` */
+        "OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -4041,15 +6845,6 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
-        "REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
-            headers: {
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
         /** @description `REQUEST_TOO_LATE` */
         REQUEST_TOO_LATE: {
             headers: {
@@ -4062,6 +6857,17 @@ export interface components {
         /** @description `SEATS_ALL_ASSIGNED`, `ALREADY_EXISTS`, `CONFLICT`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
         "SEATS_ALL_ASSIGNED-ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
             headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `SEAT_LIMIT_REACHED`, `GHOST_LIMIT_REACHED`, `HOLDER_LIMIT_REACHED`, `CONFLICT`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
+        "SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
                 [name: string]: unknown;
             };
             content: {
@@ -4202,6 +7008,493 @@ export interface operations {
             503: components["responses"]["OVERLOADED-NO_LEADER"];
         };
     };
+    create_audit_checkpoint: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The checkpoint. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AuditCheckpoint"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    export_audit: {
+        parameters: {
+            query: {
+                /** @description 0 for the first page, then the `next` of the previous page. */
+                start: components["schemas"]["RecordIndex"];
+                /** @description The `size` of the export's checkpoint. */
+                size: components["schemas"]["RecordIndex"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The page. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AuditExportPage"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            409: components["responses"]["CONFLICT"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    get_sales_figures: {
+        parameters: {
+            query?: {
+                /** @description A time in the last 400 days; for any other, the nearest of them is used. Default: now. */
+                at?: components["schemas"]["Timestamp"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The figures. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SalesFigures"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+        };
+    };
+    open_billing_portal: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["BillingPortalRequest"];
+            };
+        };
+        responses: {
+            /** @description The portal's address. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingPortal"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_prices: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The prices. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_StripePrice"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+        };
+    };
+    start_purchase: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewPurchase"];
+            };
+        };
+        responses: {
+            /** @description The purchase. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Purchase"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    complete_purchase: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The purchase's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The purchase. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Purchase"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_billing_settings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The settings. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingSettings"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+        };
+    };
+    disconnect_stripe: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Stripe is disconnected. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    change_billing_settings: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BillingSettingsChange"];
+            };
+        };
+        responses: {
+            /** @description The settings. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingSettings"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_subscriptions: {
+        parameters: {
+            query?: {
+                /** @description Only subscriptions in this state. */
+                state?: components["schemas"]["SubscriptionState"];
+                /** @description The maximum number of items. */
+                limit?: components["schemas"]["Limit"];
+                /** @description The `next_cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of subscriptions. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Subscription"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+        };
+    };
+    sync_with_stripe: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["BillingSync"];
+            };
+        };
+        responses: {
+            /** @description The work is queued. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingSettings"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    test_stripe: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The checks. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StripeTest"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    receive_stripe_event: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description Stripe's signature of the time and the body. */
+                "Stripe-Signature": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": Record<string, never>;
+            };
+        };
+        responses: {
+            /** @description Stripe need not send the event again. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StripeEventReceipt"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     get_branding: {
         parameters: {
             query?: never;
@@ -4289,6 +7582,66 @@ export interface operations {
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    get_backups: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The backups of the cluster. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BackupsView"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    create_backup: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The node has accepted the request. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BackupRequest"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
     confirm_clock: {
@@ -4464,6 +7817,62 @@ export interface operations {
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["OVERLOADED-NO_LEADER"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    can_stop_node: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The node's number. */
+                id: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer, with its reason. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CanStop"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    get_service_levels: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The figures of the last hour. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ServiceLevelsView"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
         };
     };
     transfer_lead: {
@@ -4715,6 +8124,182 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    get_grant: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The grant, if there is one. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["InstalledGrant"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    install_grant: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SiteFile"];
+            };
+        };
+        responses: {
+            /** @description The installed grant. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["InstalledGrant"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    create_pool: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewPool"];
+            };
+        };
+        responses: {
+            /** @description The license, with its key. The key is shown only once. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseWithKey"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    request_grant: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The request file, valid for 30 days. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SiteFile"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    report_site_usage: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["NewUsageReport"];
+            };
+        };
+        responses: {
+            /** @description The file and its totals. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["UsageReport"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     list_identity_providers: {
         parameters: {
             query?: {
@@ -4894,6 +8479,44 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    import_table: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ImportRequest"];
+            };
+        };
+        responses: {
+            /** @description The progress, and at the end the licenses. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportReport"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     list_licenses: {
         parameters: {
             query?: {
@@ -5030,7 +8653,40 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    check_license_key: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["KeyCheck"];
+            };
+        };
+        responses: {
+            /** @description The status of the key's license. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeyStatus"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NO_LICENSES_YET-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -5067,7 +8723,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -5162,6 +8818,38 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    return_seat: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ReturnRequest"];
+            };
+        };
+        responses: {
+            /** @description The loan has ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Returned"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            404: components["responses"]["SESSION_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
@@ -5599,6 +9287,383 @@ export interface operations {
             503: components["responses"]["OVERLOADED-NO_LEADER"];
         };
     };
+    get_license_billing: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The license's billing. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseBilling"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    cancel_subscription: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The license's billing. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseBilling"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    change_subscription: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SubscriptionChange"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SubscriptionChanged"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_invoices: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The invoices. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Invoice"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+        };
+    };
+    pay_open_invoices: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The license's billing. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseBilling"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    preview_subscription_change: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["ChangePreviewRequest"];
+            };
+        };
+        responses: {
+            /** @description The price and the losses. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ChangePreview"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    resume_subscription: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The license's billing. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseBilling"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    borrow_seat: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BorrowRequest"];
+            };
+        };
+        responses: {
+            /** @description The loan and its token file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Borrowed"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    end_extra_seats: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The updated license. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["License"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    end_previous_key: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The updated license. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["License"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     extend_license: {
         parameters: {
             query?: never;
@@ -5639,6 +9704,118 @@ export interface operations {
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["OVERLOADED-NO_LEADER"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    set_extra_seats: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewExtraSeats"];
+            };
+        };
+        responses: {
+            /** @description The updated license. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["License"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_ghosts: {
+        parameters: {
+            query?: {
+                /** @description The maximum number of items per page. */
+                limit?: components["schemas"]["Limit"];
+                /** @description The `next_cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of ghosts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Ghost"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    list_loans: {
+        parameters: {
+            query?: {
+                /** @description The maximum number of items per page. */
+                limit?: components["schemas"]["Limit"];
+                /** @description The `next_cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of borrowed seats. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Loan"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
         };
     };
     reinstate_license: {
@@ -5734,7 +9911,11 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: never;
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["KeyRotation"];
+            };
+        };
         responses: {
             /** @description The license with its new key. */
             200: {
@@ -5743,6 +9924,44 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["LicenseWithKey"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    show_license_key: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The key. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ShownKey"];
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];
@@ -5832,7 +10051,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
@@ -6041,6 +10260,385 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    render_mail: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MailDraft"];
+            };
+        };
+        responses: {
+            /** @description The mail. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RenderedMail"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_mail_settings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The settings. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MailSettings"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    set_mail_settings: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewSmtpServer"];
+            };
+        };
+        responses: {
+            /** @description The updated settings. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MailSettings"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    remove_mail_settings: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description There is no SMTP server. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_mail_templates: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All kinds. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MailTemplates"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    get_mail_template: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The kind, such as `key`. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The wording. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MailTemplate"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    change_mail_template: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path: {
+                /** @description The kind, such as `key`. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MailTemplateChange"];
+            };
+        };
+        responses: {
+            /** @description The updated wording. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MailTemplate"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    send_test_mail: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["TestMail"];
+            };
+        };
+        responses: {
+            /** @description The queued mail. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Mail"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_mails: {
+        parameters: {
+            query?: {
+                /** @description The maximum number of items per page. */
+                limit?: components["schemas"]["Limit"];
+                /** @description The `next_cursor` of the previous page. */
+                cursor?: string;
+                /** @description Only mails about the customer with this id or reference. */
+                customer?: components["schemas"]["Handle"];
+                /** @description Only mails of this kind. */
+                kind?: components["schemas"]["MailKind"];
+                /** @description Only mails in this state. */
+                state?: components["schemas"]["MailState"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of mails. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Mail"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    get_mail: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The mail's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The mail. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Mail"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    resend_mail: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The mail's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The queued mail. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Mail"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     get_me: {
         parameters: {
             query?: never;
@@ -6092,6 +10690,82 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Me"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    confirm_email: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MailedLink"];
+            };
+        };
+        responses: {
+            /** @description The address is confirmed. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignUp"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    request_email_confirmation: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewEmailConfirmation"];
+            };
+        };
+        responses: {
+            /** @description The mail is queued. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LinkRequested"];
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];
@@ -6216,7 +10890,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             404: components["responses"]["SESSION_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             410: components["responses"]["SESSION_EXPIRED-SESSION_REVOKED-SESSION_RELEASED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
@@ -6338,6 +11012,32 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    list_offers: {
+        parameters: {
+            query?: {
+                /** @description Only offers of the product with this code. */
+                product?: components["schemas"]["Handle"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All offers. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Offer"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
     get_openapi: {
         parameters: {
             query?: never;
@@ -6356,6 +11056,130 @@ export interface operations {
                     "application/json": Record<string, never>;
                 };
             };
+        };
+    };
+    get_password_reset: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The ways to reset a password. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PasswordResetOptions"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    start_password_reset: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewPasswordReset"];
+            };
+        };
+        responses: {
+            /** @description The same response for every address. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LinkRequested"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    finish_password_reset: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PasswordReset"];
+            };
+        };
+        responses: {
+            /** @description The password is changed. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignUp"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            410: components["responses"]["INVITATION_INVALID"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    preview_password_reset: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MailedLink"];
+            };
+        };
+        responses: {
+            /** @description The link is valid. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PasswordResetPreview"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            408: components["responses"]["INVALID_REQUEST"];
+            410: components["responses"]["INVITATION_INVALID"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
     list_people: {
@@ -6801,6 +11625,81 @@ export interface operations {
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_offer: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The plan's id, or PRODUCT:PLAN. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The offer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Offer"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+        };
+    };
+    set_offer: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path: {
+                /** @description The plan's id, or PRODUCT:PLAN. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewOffer"];
+            };
+        };
+        responses: {
+            /** @description The offer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Offer"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7291,7 +12190,50 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             404: components["responses"]["SESSION_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            410: components["responses"]["SESSION_EXPIRED-SESSION_REVOKED-SESSION_RELEASED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    write_off_seat: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The session's public name, `ses_…`. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ReasonRequest"];
+            };
+        };
+        responses: {
+            /** @description The ended session. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Session"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["SESSION_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             410: components["responses"]["SESSION_EXPIRED-SESSION_REVOKED-SESSION_RELEASED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
@@ -7327,6 +12269,39 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            410: components["responses"]["INVITATION_INVALID"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    preview_link: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SetUpLink"];
+            };
+        };
+        responses: {
+            /** @description The link can be used. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LinkPreview"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            408: components["responses"]["INVALID_REQUEST"];
             410: components["responses"]["INVITATION_INVALID"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
@@ -7405,6 +12380,338 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    get_sign_up: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The ways to sign up. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignUpOptions"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    start_sign_up: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewSignUp"];
+            };
+        };
+        responses: {
+            /** @description The same response for every address. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LinkRequested"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    finish_sign_up: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewAccount"];
+            };
+        };
+        responses: {
+            /** @description The account exists. `Set-Cookie` has the login. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignUp"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            410: components["responses"]["INVITATION_INVALID"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    preview_sign_up: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MailedLink"];
+            };
+        };
+        responses: {
+            /** @description The link is valid. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignUp"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            408: components["responses"]["INVALID_REQUEST"];
+            410: components["responses"]["INVITATION_INVALID"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_sites: {
+        parameters: {
+            query?: {
+                /** @description The maximum number of items per page. */
+                limit?: components["schemas"]["Limit"];
+                /** @description The `next_cursor` of the previous page. */
+                cursor?: components["schemas"]["ClusterId"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of sites. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Site"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    issue_grant: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewGrant"];
+            };
+        };
+        responses: {
+            /** @description The site, with the grant file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Site"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    fetch_renewal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SiteFile"];
+            };
+        };
+        responses: {
+            /** @description The grant file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SiteFile"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    import_site_usage: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SiteFile"];
+            };
+        };
+        responses: {
+            /** @description The site, with the report's totals. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Site"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_site: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The site's cluster id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The site. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Site"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    remove_site: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The site's cluster id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The site was removed. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
     get_summary: {
@@ -7596,6 +12903,405 @@ export interface operations {
             401: components["responses"]["TOKEN_INVALID"];
             403: components["responses"]["FORBIDDEN"];
             408: components["responses"]["INVALID_REQUEST"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_webhook_deliveries: {
+        parameters: {
+            query?: {
+                /** @description The maximum number of items per page. */
+                limit?: components["schemas"]["Limit"];
+                /** @description The `next_cursor` of the previous page. */
+                cursor?: string;
+                /** @description Only deliveries to this endpoint. */
+                webhook?: components["schemas"]["DocumentId"];
+                /** @description Only deliveries in this state. */
+                state?: components["schemas"]["DeliveryState"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of deliveries. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_WebhookDelivery"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    get_webhook_delivery: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The delivery's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The delivery. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WebhookDelivery"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    resend_webhook_delivery: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The delivery's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The pending delivery. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WebhookDelivery"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_webhooks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All endpoints, the oldest first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Webhooks"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    create_webhook: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewWebhook"];
+            };
+        };
+        responses: {
+            /** @description The endpoint with its secret. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Webhook"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_webhook: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The endpoint's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The endpoint. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Webhook"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+        };
+    };
+    remove_webhook: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The endpoint's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The endpoint is deleted. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    change_webhook: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path: {
+                /** @description The endpoint's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["WebhookChange"];
+            };
+        };
+        responses: {
+            /** @description The updated endpoint. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Webhook"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    replay_webhook: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The endpoint's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["WebhookReplay"];
+            };
+        };
+        responses: {
+            /** @description The number of queued deliveries. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WebhookReplayed"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    rotate_webhook_secret: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The endpoint's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["SecretRotation"];
+            };
+        };
+        responses: {
+            /** @description The endpoint with its new secret. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Webhook"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    test_webhook: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The endpoint's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The pending delivery. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WebhookDelivery"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];

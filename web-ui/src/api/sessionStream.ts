@@ -1,6 +1,7 @@
 // The event stream of live sessions. It reconnects automatically.
 import { useEffect, useRef, useState } from 'react';
 import { signedOut, token } from '../auth/login';
+import { BASE_PATH } from '../basePath';
 import type { Schemas } from './client';
 import type { SessionFilter } from './queries';
 import { readEvents } from './serverSentEvents';
@@ -21,7 +22,7 @@ async function readStream(filter: SessionFilter, signal: AbortSignal, heard: Han
     Object.entries(filter).filter((pair): pair is [string, string] => Boolean(pair[1])),
   );
   const bearer = token();
-  const answer = await fetch(`/api/v1/sessions/stream?${query}`, {
+  const answer = await fetch(`${BASE_PATH}/api/v1/sessions/stream?${query}`, {
     signal,
     headers: bearer ? { authorization: `Bearer ${bearer}` } : {},
   });

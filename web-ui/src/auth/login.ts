@@ -1,5 +1,6 @@
 // The signed-in account. An API token is kept in memory, and in the tab's session storage only on request.
 import { useSyncExternalStore } from 'react';
+import { BASE_PATH } from '../basePath';
 import { discardAllDrafts } from '../drafts';
 
 /** The body of `GET /api/v1/me`. */
@@ -19,7 +20,7 @@ export type Role = 'owner' | 'operator' | 'support' | 'auditor' | 'member-admin'
 
 export type Login = { state: 'asking' } | { state: 'out'; notice?: string } | { state: 'in'; account: Account };
 
-const STORAGE_KEY = 'usher.token';
+const STORAGE_KEY = `usher.token${BASE_PATH}`;
 let bearer: string | null = sessionStorage.getItem(STORAGE_KEY);
 let login: Login = { state: 'asking' };
 const listeners = new Set<() => void>();
@@ -56,8 +57,10 @@ export function usePermissions() {
     sell: is('owner', 'operator'),
     /** End sessions, and make new license keys. */
     support: is('owner', 'operator', 'support', 'member-admin'),
-    /** Named seats. */
+    /** Named and borrowed seats. */
     assign: is('owner', 'operator', 'member-admin'),
+    /** Change, cancel and pay subscriptions. */
+    pay: is('owner', 'operator', 'member-admin'),
     /** People. */
     invite: is('owner', 'member-admin'),
     /** Tokens, the cluster, settings. */
@@ -75,17 +78,19 @@ async function request(path: string, init: RequestInit = {}, shown = bearer): Pr
   const headers = new Headers(init.headers);
   if (shown) headers.set('authorization', `Bearer ${shown}`);
   if (init.body) headers.set('content-type', 'application/json');
-  return fetch(`/api/v1${path}`, { ...init, headers });
+  return fetch(`${BASE_PATH}/api/v1${path}`, { ...init, headers });
 }
 
 /** Restores the login from the stored token or the cookie when the page loads. */
-export async function restoreLogin(): Promise<void> {
+export async function restoreLogin(retries = 3): Promise<void> {
   const me = await request('/me').catch(() => null);
   if (me === null) {
     setLogin({ state: 'asking' });
     setTimeout(restoreLogin, 2000);
     return;
   }
+  // During an election, a node cannot check the login yet.
+  if (me.status >= 500 && retries > 0) return void setTimeout(() => restoreLogin(retries - 1), 500);
   if (me.ok) return setLogin({ state: 'in', account: await me.json() });
   bearer = null;
   setLogin({ state: 'out' });

@@ -18,3 +18,11 @@ test('addresses are found in lists from mail programs and spreadsheets', () => {
 test('a name is suggested from the address', () => {
   expect([nameOf('ann.smith@example.com'), nameOf('bob@example.com')]).toEqual(['Ann Smith', 'Bob']);
 });
+
+test('an apostrophe in a name stays, and quotation marks go', () => {
+  expect(addressesIn("sean.o'brien@example.com; 'ann@example.com', “d’arcy@example.com”")).toEqual([
+    "sean.o'brien@example.com",
+    'ann@example.com',
+    "d'arcy@example.com",
+  ]);
+});

@@ -1,10 +1,16 @@
 // Reads e-mail addresses as people paste them.
 
-const ADDRESS = /[^\s<>()[\],;:"']+@[^\s<>()[\],;:"']+/g;
+// An apostrophe is a quotation mark, except within a name such as o'brien.
+const ADDRESS = /[^\s<>()[\],;:"'][^\s<>()[\],;:"]*@[^\s<>()[\],;:"']+/g;
 
 /** All addresses in a text such as "Ann <ann@example.com>; bob@example.com", in lower case and without duplicates. */
 export function addressesIn(text: string): string[] {
-  const found = text.replaceAll(/mailto:/gi, '').match(ADDRESS) ?? [];
+  const found =
+    text
+      .replaceAll(/mailto:/gi, '')
+      .replace(/[‘’]/g, "'")
+      .replace(/[“”„«»]/g, '"')
+      .match(ADDRESS) ?? [];
   return [...new Set(found.map((address) => address.replace(/[.]+$/, '').toLowerCase()))];
 }
 

@@ -10,6 +10,7 @@ const FIELDS: { [field: string]: string } = {
   plan: 'Plan',
   expires_at: 'Last day',
   key_hint: 'Key',
+  extra_seats: 'Extra seats',
   email: 'E-mail',
   reference: 'Reference',
   renewal_url: 'Renewal page',
@@ -30,6 +31,10 @@ export function fieldText(command: string | null | undefined, field: string, val
   if (field === 'seats' && value == null) return command === 'update_license' ? "the plan's number" : '–';
   if (field === 'expires_at') return value ? dateText(String(value)) : 'never';
   if (field === 'key_hint') return `…${value}`;
+  if (field === 'extra_seats') {
+    const extra = value as License['seats']['extra'];
+    return extra ? `${extra.seats} until ${dateText(extra.until)}` : 'none';
+  }
   if (field === 'role') return ROLES[value as Role]?.name ?? String(value);
   if (field === 'disabled') return value ? 'yes' : 'no';
   return termText(field, value);

@@ -48,3 +48,17 @@ test('a leader without a majority is a former leader', () => {
   expect(isFormerLeader(cluster({ tolerance: 0 }))).toBe(false);
   expect(isFormerLeader(cluster({ node: 2, tolerance: null }))).toBe(false);
 });
+
+test('a cluster with an expired certificate or a notice is not healthy', () => {
+  const expired = { certified_until: '2027-01-01T00:00:00Z', at: '2027-01-02T00:00:00Z' };
+  expect(clusterHealth(cluster(expired)).sentence).toBe('Certificate expired: seats cannot be taken');
+  expect(isImpaired(cluster({ ...expired, voters: 1, tolerance: 0, nodes: nodes(null) }))).toBe(true);
+  expect(clusterHealth(cluster({ ...expired, at: '2026-12-31T00:00:00Z' })).tone).toBe('good');
+  expect(clusterHealth(cluster({ notices: ['Node 2 runs twice.'] })).tone).toBe('warn');
+});
+
+test('two nodes need a third', () => {
+  expect(clusterHealth(cluster({ voters: 2, tolerance: 0, nodes: nodes(null, 80) })).more).toContain(
+    'Add a third node',
+  );
+});

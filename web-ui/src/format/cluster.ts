@@ -16,18 +16,55 @@ const isVoter = ({ role }: Node) => role === 'voter' || role === 'leader';
 export const silentVoters = ({ nodes, leader }: Cluster): Node[] =>
   nodes.filter((node) => isVoter(node) && node.id !== leader && (node.heard_ms_ago ?? Infinity) > SILENT_MS);
 
+export const nodeName = ({ nodes }: Cluster, id: number) => nodes.find((node) => node.id === id)?.name ?? `Node ${id}`;
+
 const names = (nodes: Node[]) => new Intl.ListFormat('en').format(nodes.map(({ name }) => name));
 
 /** Whether the cluster needs attention now. A cluster of one node is a risk, but not a fault. */
-export const isImpaired = (cluster: Cluster) => clusterHealth(cluster).tone !== 'good' && cluster.voters !== 1;
+export function isImpaired(cluster: Cluster): boolean {
+  const { tone } = clusterHealth(cluster);
+  return tone === 'bad' || (tone === 'warn' && cluster.voters !== 1) || hasNotices(cluster);
+}
 
-export function clusterHealth(cluster: Cluster): { tone: Tone; sentence: string; more: string } {
-  const { tolerance, leader, voters, node } = cluster;
-  if (tolerance == null && leader != null && leader !== node) {
-    const name = cluster.nodes?.find(({ id }) => id === leader)?.name ?? `Node ${leader}`;
+export const isCertificateExpired = ({ certified_until, at }: Cluster) => Date.parse(certified_until) <= Date.parse(at);
+
+/** A node of the previous release sends no notices. */
+const hasNotices = ({ notices, clock_notice }: Partial<Cluster>) => Boolean(notices?.length || clock_notice);
+
+interface Health {
+  tone: Tone;
+  sentence: string;
+  more: string;
+}
+
+/** The most serious thing to know about the cluster. */
+export function clusterHealth(cluster: Cluster): Health {
+  const health = nodeHealth(cluster);
+  if (health.tone !== 'bad' && isCertificateExpired(cluster)) {
     return {
       tone: 'bad',
-      sentence: `${name} does not respond`,
+      sentence: 'Certificate expired: seats cannot be taken',
+      more: cluster.site
+        ? 'Renew the grant on the Sites page.'
+        : "Renew the cluster's certificate with the vendor's root key.",
+    };
+  }
+  if (health.tone === 'good' && hasNotices(cluster)) {
+    return {
+      tone: 'warn',
+      sentence: 'Works, but needs your attention',
+      more: 'All nodes are up. The notices on the Cluster page say what to do.',
+    };
+  }
+  return health;
+}
+
+function nodeHealth(cluster: Cluster): Health {
+  const { tolerance, leader, voters, node } = cluster;
+  if (tolerance == null && leader != null && leader !== node) {
+    return {
+      tone: 'bad',
+      sentence: `${nodeName(cluster, leader)} does not respond`,
       more: 'It is the leader. If it is down, the other nodes elect a new one within seconds.',
     };
   }
@@ -44,7 +81,11 @@ export function clusterHealth(cluster: Cluster): { tone: Tone; sentence: string;
   if (tolerance > 0) {
     const lost = tolerance === 1 ? 'One node may fail.' : `${tolerance} nodes may fail.`;
     if (silent.length > 0) return { tone: 'warn', sentence: down, more: `Seats still work. ${lost} ${remedy}` };
-    return { tone: 'good', sentence: `Healthy. ${lost}`, more: `${voters} voters, node ${leader} is the leader.` };
+    return {
+      tone: 'good',
+      sentence: `Healthy. ${lost}`,
+      more: `${voters} voters, ${nodeName(cluster, leader)} is the leader.`,
+    };
   }
   if (voters === 1) {
     return {
@@ -55,5 +96,12 @@ export function clusterHealth(cluster: Cluster): { tone: Tone; sentence: string;
   }
   const more = 'Seats still work. If another node fails, they stop.';
   if (silent.length > 0) return { tone: 'warn', sentence: down, more: `${more} ${remedy}` };
+  if (voters === 2 && cluster.nodes.length === 2) {
+    return {
+      tone: 'warn',
+      sentence: 'Works, but has only two nodes',
+      more: 'If either fails, seats stop working. Add a third node.',
+    };
+  }
   return { tone: 'warn', sentence: 'A node is catching up', more };
 }

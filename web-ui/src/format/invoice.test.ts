@@ -15,8 +15,8 @@ test('an invoice has a row for each license and their total', () => {
   const hour = (peak: number, grants: number, refused = 0) =>
     ({ peak, grants, refusals: { seat_limit_reached: refused } }) as unknown as UsageHour;
   const rows = invoiceRows([
-    { license: license('WA5FE', 5), hours: [hour(3, 4), hour(5, 2, 7)] },
-    { license: license('7K3QD', 2), hours: [] },
+    { license: license('WA5FE', 1), seats: 5, hours: [hour(3, 4), hour(5, 2, 7)] },
+    { license: license('7K3QD', 2), seats: 2, hours: [] },
   ]);
   const lines = csv(rows, invoiceColumns({ name: 'Ada Ltd', reference: null }, '2026-11')).split('\r\n');
   expect(lines[1]).toBe('Ada Ltd,,2026-11,Studio Team,WA5FE,5,5,6,7');

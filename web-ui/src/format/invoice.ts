@@ -5,11 +5,13 @@ import type { Columns } from './csv';
 export interface LicenseUsage {
   license: License;
   hours: UsageHour[];
+  /** The most seats that the license had in the month; missing if its history does not say. */
+  seats?: number;
 }
 
 interface Row {
   license?: License;
-  seats: number;
+  seats?: number;
   peak: number;
   sessions: number;
   refused: number;
@@ -38,9 +40,9 @@ const sum = (values: number[]) => values.reduce((total, value) => total + value,
 
 /** A row for each license, and their total. */
 export function invoiceRows(usage: LicenseUsage[]): Row[] {
-  const rows = usage.map(({ license, hours }) => ({
+  const rows = usage.map(({ license, hours, seats }) => ({
     license,
-    seats: license.seats.limit,
+    seats,
     peak: Math.max(0, ...hours.map(({ peak }) => peak)),
     sessions: sum(hours.map(({ grants }) => grants)),
     refused: sum(hours.flatMap(({ refusals }) => Object.values(refusals))),
@@ -49,7 +51,7 @@ export function invoiceRows(usage: LicenseUsage[]): Row[] {
   return [
     ...rows,
     {
-      seats: total(({ seats }) => seats),
+      seats: rows.some(({ seats }) => seats === undefined) ? undefined : total(({ seats = 0 }) => seats),
       peak: total(({ peak }) => peak),
       sessions: total(({ sessions }) => sessions),
       refused: total(({ refused }) => refused),

@@ -9,3 +9,8 @@ test('each example contains the key and a server', () => {
   }
   expect(usages.filter(({ code }) => code.includes('https://a.example,https://b.example'))).toHaveLength(2);
 });
+
+test("examples for HTTPS say how to trust the cluster's own certificate", () => {
+  for (const { about } of keyUsages('K', ['https://a.example'])) expect(about).toContain('cluster-ca.pem');
+  for (const { about } of keyUsages('K', ['http://localhost'])) expect(about).not.toContain('cluster-ca.pem');
+});

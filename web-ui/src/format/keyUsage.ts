@@ -12,10 +12,14 @@ export interface KeyUsage {
 /** `urls` are the addresses of the nodes. Clients use the next one if a node fails. */
 export function keyUsages(key: string, urls: string[]): KeyUsage[] {
   const all = urls.join(',');
+  const trust = (how: string) =>
+    all.includes('https:')
+      ? ` If the server has no public TLS certificate, get cluster-ca.pem from a node and ${how}.`
+      : '';
   return [
     {
       name: 'Python',
-      about: `Holds a seat while the block runs. Ship ${ROOT_FILE} with your application.`,
+      about: `Holds a seat while the block runs. Ship ${ROOT_FILE} with your application.${trust('add ca_file="cluster-ca.pem"')}`,
       code: `import usher_client
 
 with usher_client.seat(
@@ -27,14 +31,14 @@ with usher_client.seat(
     },
     {
       name: 'Any program',
-      about: 'Runs a command while holding a seat.',
+      about: `Runs a command while holding a seat.${trust('set USHER_CACERT to its path')}`,
       code: `export USHER_URL='${all}'
 export USHER_LICENSE_KEY='${key}'
 usher run -- ./your-application`,
     },
     {
       name: 'curl',
-      about: 'Takes one seat, to test the key. It is free again after a few minutes.',
+      about: `Takes one seat, to test the key. It is free again after a few minutes.${trust('add --cacert cluster-ca.pem')}`,
       code: `curl '${urls[0]}/api/v1/licenses/acquire' \\
   -H 'content-type: application/json' \\
   -d '{"license_key": "${key}", "hardware_id": "test-machine"}'`,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { keyHint, pastedId, refusalLink } from './pasted';
+import { keyHint, pastedId, refusalLink, searchTerm } from './pasted';
 
 const KEY = 'STUDIO-7K3QD-02M9X-ZZ81A-4RTFH-CY5W0-WA5FE';
 
@@ -29,4 +29,11 @@ test('refusal links and ids are found in a text', () => {
   expect(pastedId('Refusal ref_000000000001, thanks')).toBe('ref_000000000001');
   expect(pastedId('lic_01h')).toBe('lic_01h');
   expect(pastedId('prefix_x')).toBe(null);
+});
+
+test('a key or an address is taken out of the text around it', () => {
+  expect(searchTerm(`ann@example.com wrote: my key is ${KEY}.`)).toBe(KEY);
+  expect(searchTerm('Ann Lee <ann@example.com>')).toBe('ann@example.com');
+  expect(searchTerm('…WA5FE')).toBe('WA5FE');
+  expect(searchTerm('Ada Ltd.')).toBe('Ada Ltd.');
 });

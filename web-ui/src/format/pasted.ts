@@ -1,4 +1,5 @@
 // Recognises what people paste into a search: license keys, refusal links and ids.
+import { addressesIn } from './addresses';
 
 /** Removes what mail programs and documents add: line breaks, invisible characters, quotes, and other kinds of dashes. */
 export const cleaned = (text: string) =>
@@ -21,8 +22,16 @@ export function keyHint(text: string): string | null {
   return compact.slice(-5).toUpperCase().replaceAll('O', '0').replace(/[IL]/g, '1');
 }
 
+/** What to search for in a line from a mail: its license key, else its first address, else all of it. */
+export function searchTerm(text: string): string {
+  const line = cleaned(text);
+  const key = /\b[a-z0-9]{1,16}(-[a-z0-9]{5}){6}\b/i.exec(line)?.[0];
+  // Lists show the end of a key after an ellipsis.
+  return key ?? addressesIn(line)[0] ?? line.replace(/^(…|\.{3})(?=.)/, '');
+}
+
 /** The secret of a refusal link, or null. */
 export const refusalLink = (text: string) => /why_[\w-]+/.exec(cleaned(text).replace(/[\r\n]+/g, ''))?.[0] ?? null;
 
 /** The first id in a text, such as `ref_…` or `lic_…`, or null. */
-export const pastedId = (text: string) => /\b(lic|cus|prd|per|ref|ses)_[0-9a-z]+/.exec(text)?.[0] ?? null;
+export const pastedId = (text: string) => /\b(lic|cus|prd|pln|per|ref|ses)_[0-9a-z]+/.exec(text)?.[0] ?? null;

@@ -101,7 +101,7 @@ export function licenseChangeEffects(
   plan: Plan,
   seats: number | null,
 ): string[] {
-  const own = seats ?? plan.seats;
+  const own = (seats ?? plan.seats) + (now.extra?.seats ?? 0);
   const limit = own + plan.overage_max;
   const isNamed = plan.holder === 'named_user';
   const wasNamed = before.holder === 'named_user';

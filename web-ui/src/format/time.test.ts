@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { addMonths, dateInputValue, durationText, endOfDay, relativeTime } from './time';
+import { addMonths, dateInputValue, durationText, endOfDay, relativeTime, withReadableTimes } from './time';
 
 const zone = process.env.TZ;
 afterEach(() => {
@@ -57,4 +57,10 @@ test('months are added to a date, at most to the last day of a month', () => {
     '2027-04-30',
   ]);
   expect(addMonths('2027-11-30', 3)).toBe('2028-02-29');
+});
+
+test('times in a message are rewritten', () => {
+  expect(withReadableTimes('From 2026-12-15T04:17:10.255Z. Until 2027-01-15T04:18:17Z, wait.')).toMatch(
+    /^From 1\d Dec 2026, .+\. Until 1\d Jan 2027, .+, wait\.$/,
+  );
 });

@@ -29,6 +29,9 @@ export function relativeTime(time: string, now = Date.now()): string {
 /** A time in the reader's time zone, which it names. */
 export const dateTimeText = (time: string) => full.format(new Date(time));
 
+/** A message of the server, with its times written like all others. */
+export const withReadableTimes = (text: string) => text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, dateTimeText);
+
 /** A time in UTC, which it names. */
 export const utcDateTimeText = (time: string) => fullUtc.format(new Date(time));
 
@@ -56,6 +59,9 @@ export const startOfDay = (date: string) => `${date}T00:00:00.000Z`;
 /** The value of a date input for a time: its date in UTC. */
 export const dateInputValue = (time: string | null | undefined) =>
   time ? new Date(time).toISOString().slice(0, 10) : '';
+
+/** Today's date in UTC, as the value of a date input. */
+export const today = () => dateInputValue(new Date().toISOString());
 
 /** Adds months to a date such as "2027-01-31". A day that the month does not have becomes its last one. */
 export function addMonths(date: string, months: number): string {

@@ -1,18 +1,31 @@
 import { Radio, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { api } from '../api/client';
+import { api, body, Problem } from '../api/client';
 import type { License } from '../api/queries';
+import { useDraftValue } from '../drafts';
 import { extendedUntil, licenseName } from '../format/license';
 import { quantity } from '../format/refusal';
-import { endOfDay } from '../format/time';
+import { dateText, endOfDay, today } from '../format/time';
 import { BulkDialog } from '../ui/BulkDialog';
 
 type Choice = '12' | '1' | 'date';
 
+/** Sets the end, unless it has changed since the license was selected: the new one could then shorten the license. */
+async function extend(selected: License, expires_at: string, header: { 'Idempotency-Key': string }) {
+  const path = { id: selected.id };
+  const { expires_at: current } = await body(api.GET('/api/v1/licenses/{id}', { params: { path } }));
+  if (current !== selected.expires_at && current !== expires_at) {
+    throw new Problem({
+      code: 'CONFLICT',
+      detail: `Its end was changed to ${current ? dateText(current) : 'never'} after you selected it. To extend it anyway, select it again.`,
+    });
+  }
+  return api.POST('/api/v1/licenses/{id}/extend', { params: { path, header }, body: { expires_at } });
+}
+
 export function BulkExtendForm(props: { licenses: License[]; onClose: () => void; onDone: () => void }) {
-  const [choice, setChoice] = useState<Choice>('12');
-  const [date, setDate] = useState('');
-  const [isMissing, setMissing] = useState(false);
+  const [{ choice, date }, setEnd] = useDraftValue({ choice: '12' as Choice, date: '' });
+  const [isChecked, setChecked] = useState(false);
   const licenses = props.licenses.filter(({ expires_at }) => choice === 'date' || expires_at);
   const endless = props.licenses.length - licenses.length;
   return (
@@ -22,20 +35,17 @@ export function BulkExtendForm(props: { licenses: License[]; onClose: () => void
       items={licenses}
       name={licenseName}
       send={(license, header) =>
-        api.POST('/api/v1/licenses/{id}/extend', {
-          params: { path: { id: license.id }, header },
-          body: { expires_at: endOfDay(choice === 'date' ? date : extendedUntil(license, Number(choice))) },
-        })
+        extend(license, endOfDay(choice === 'date' ? date : extendedUntil(license, Number(choice))), header)
       }
       validate={() => {
-        setMissing(choice === 'date' && !date);
-        return choice !== 'date' || date !== '';
+        setChecked(true);
+        return choice !== 'date' || date >= today();
       }}
       successMessage={`${quantity(licenses.length, 'license')} extended.`}
       onClose={props.onClose}
       onDone={props.onDone}
     >
-      <Radio.Group label="New end" value={choice} onChange={(value) => setChoice(value as Choice)}>
+      <Radio.Group label="New end" value={choice} onChange={(value) => setEnd({ choice: value as Choice, date })}>
         <Stack gap={6} mt={6}>
           <Radio value="12" label="One year later" data-autofocus />
           <Radio value="1" label="One month later" />
@@ -47,8 +57,8 @@ export function BulkExtendForm(props: { licenses: License[]; onClose: () => void
           label="Last day"
           type="date"
           value={date}
-          error={isMissing && !date && 'Choose a date.'}
-          onChange={(event) => setDate(event.currentTarget.value)}
+          error={isChecked && date < today() && 'Choose today or a later date.'}
+          onChange={(event) => setEnd({ choice, date: event.currentTarget.value })}
         />
       )}
       {endless > 0 && (

@@ -1,5 +1,6 @@
 import { Text, TextInput } from '@mantine/core';
 import { type ReactNode, useState } from 'react';
+import { useDraftValue } from '../drafts';
 import { BulkDialog } from '../ui/BulkDialog';
 
 type Answer = Promise<{ data?: unknown; error?: unknown; response: Response }>;
@@ -17,7 +18,7 @@ export function BulkReasonForm<Item>(props: {
   children: ReactNode;
 }) {
   const { send, children, ...dialog } = props;
-  const [reason, setReason] = useState('');
+  const [reason, setReason] = useDraftValue('');
   const [isMissing, setMissing] = useState(false);
   return (
     <BulkDialog

@@ -1,16 +1,16 @@
 import { Button, Group, TextInput } from '@mantine/core';
-import { useState } from 'react';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
-import { addMonths, dateInputValue, dateText, endOfDay } from '../format/time';
+import { useDraftValue } from '../drafts';
+import { addMonths, dateInputValue, dateText, endOfDay, today } from '../format/time';
 import { FormDialog } from '../ui/FormDialog';
 import { fieldErrors } from './fieldErrors';
 
 export function ExtendForm({ license, onClose }: { license: License; onClose: () => void }) {
   const before = dateInputValue(license.expires_at);
   // The buttons add to the same start date, so that three times one month is three months.
-  const [{ start, months }, setEnd] = useState({ start: before, months: 0 });
+  const [{ start, months }, setEnd] = useDraftValue({ start: before, months: 0 });
   const until = start && addMonths(start, months);
   const save = useSave({
     send: (date: string, header) =>
@@ -23,8 +23,7 @@ export function ExtendForm({ license, onClose }: { license: License; onClose: ()
     onDone: onClose,
   });
   const extend = (count: number) => {
-    const today = dateInputValue(new Date().toISOString());
-    setEnd(until < today ? { start: today, months: count } : { start, months: months + count });
+    setEnd(until < today() ? { start: today(), months: count } : { start, months: months + count });
   };
   const { at, all } = fieldErrors(save.error, ['expires_at']);
   return (

@@ -5,6 +5,7 @@ import { useEffect } from 'react';
 import { api, body, type Schemas } from '../api/client';
 import type { Provider } from '../api/queries';
 import { useSave } from '../api/useSave';
+import { SERVER_URL } from '../basePath';
 import { useDraft } from '../drafts';
 import { callbackUrl, KINDS, parseScopes } from '../format/identityProvider';
 import { CopyIcon } from '../ui/CopyIcon';
@@ -50,7 +51,9 @@ const LABELS: { [name: string]: string } = {
 
 /** Replaces field names in an API message by the labels of the form. */
 const inOurWords = (message: string) =>
-  message.replace(/\b(?:an? )?([a-z]+(?:_[a-z]+)+)\b/g, (all, name) => LABELS[name] ?? all);
+  message.startsWith('missing; without it')
+    ? 'Enter the client id that the provider gave you.'
+    : message.replace(/\b(?:an? )?([a-z]+(?:_[a-z]+)+)\b/g, (all, name) => LABELS[name] ?? all);
 
 /** The pinned keys as JSON, or null if the field is empty. */
 const keysIn = (text: string): { [member: string]: never } | null => (text.trim() ? JSON.parse(text) : null);
@@ -243,7 +246,7 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
 
 /** How to register usher at the provider, with the redirect URI. */
 function Registered({ kind }: { kind: Kind }) {
-  const callback = callbackUrl(location.origin);
+  const callback = callbackUrl(SERVER_URL);
   return (
     <div>
       <Text size="sm" c="dimmed" mb={6}>

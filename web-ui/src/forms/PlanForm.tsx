@@ -208,7 +208,7 @@ function Advanced({ form, plan }: { form: UseFormReturnType<Values>; plan?: Plan
       />
       <Textarea
         label="Features"
-        description="One per line: a name, or name = value"
+        description="One per line: a name, or name = value. With usher.borrow_days = 14, seats can be borrowed for 14 days."
         placeholder={'gpu\nprojects = 20'}
         autosize
         minRows={2}

@@ -1,53 +1,70 @@
-import { Checkbox, Text } from '@mantine/core';
-import { notifications } from '@mantine/notifications';
-import { useState } from 'react';
+import { Radio, Stack, TextInput } from '@mantine/core';
+import { useForm } from '@mantine/form';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
+import { useDraft } from '../drafts';
 import { quantity } from '../format/refusal';
-import { endSessionsOf } from '../seats/endSessions';
+import { addMonths, endOfDay, today } from '../format/time';
+import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
+import { useFieldErrors } from './useFieldErrors';
+
+const DATE = 'Choose today or a later date.';
 
 export function RotateKeyForm(props: { license: License; onClose: () => void; onDone: (key: string) => void }) {
   const { license, onClose } = props;
-  const { sessions } = license.seats;
-  const [hasLeaked, setLeaked] = useState(false);
+  const form = useForm({
+    initialValues: { old: 'stops' as 'stops' | 'overlaps' | 'leaked', until: addMonths(today(), 1) },
+    validate: { until: (date, { old }) => (old === 'overlaps' && !date ? DATE : null) },
+  });
+  useDraft(form);
   const save = useSave({
-    send: (_: undefined, header) =>
-      api.POST('/api/v1/licenses/{id}/rotate-key', { params: { path: { id: license.id }, header } }),
+    send: ({ old, until }: typeof form.values, header) =>
+      api.POST('/api/v1/licenses/{id}/rotate-key', {
+        params: { path: { id: license.id }, header },
+        body: { stops: {}, overlaps: { old_key_until: endOfDay(until) }, leaked: { end_sessions: true } }[old],
+      }),
     onDone: ({ license_key }) => {
       onClose();
-      // The key is shown whatever becomes of the sessions, because it cannot be shown again.
       props.onDone(license_key);
-      if (!hasLeaked) return;
-      endSessionsOf(license.id, 'The license has a new key').then(
-        () => notifications.show({ message: `${quantity(sessions, 'session')} ended.` }),
-        (error: Error) =>
-          notifications.show({ color: 'red', title: 'Some sessions are still live', message: error.message }),
-      );
     },
   });
+  const error = useFieldErrors(form, save.error, { old_key_until: { input: 'until', message: DATE } });
   return (
     <FormDialog
       title="Create a new license key"
       submit="Create new key"
-      danger
+      danger={form.values.old !== 'overlaps'}
       busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      error={error}
+      onSubmit={form.onSubmit((values) => save.mutate(values))}
       onClose={onClose}
     >
-      <Text size="sm">
-        The key that ends with <span className="mono">{license.key_hint}</span> stops working immediately. Live sessions
-        continue, but every new start needs the new key.
-      </Text>
-      {sessions > 0 && (
-        <Checkbox
-          label="The old key has leaked: end live sessions too"
-          description={`Ends ${quantity(sessions, 'session')}.`}
-          checked={hasLeaked}
-          onChange={(event) => setLeaked(event.currentTarget.checked)}
-        />
+      <Radio.Group label={`The old key, which ends with ${license.key_hint}`} {...form.getInputProps('old')}>
+        <Stack gap="sm" mt="xs">
+          <Radio
+            value="stops"
+            label="Stops working now"
+            description="Live sessions continue, but every new start needs the new key."
+          />
+          <Radio
+            value="overlaps"
+            label="Works until a date"
+            description="Both keys work, so there is time to hand out the new one."
+          />
+          <Radio
+            value="leaked"
+            label="Has leaked: end live sessions too"
+            description={`Stops the key now and ends ${quantity(license.seats.sessions, 'session')}.`}
+          />
+        </Stack>
+      </Radio.Group>
+      {form.values.old === 'overlaps' && (
+        <TextInput label="Last day of the old key" type="date" {...form.getInputProps('until')} />
+      )}
+      {license.previous_key && (
+        <Callout tone="warn">{`The key before it, which ends with ${license.previous_key.key_hint}, stops working now in any case.`}</Callout>
       )}
     </FormDialog>
   );

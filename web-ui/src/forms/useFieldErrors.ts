@@ -8,7 +8,8 @@ interface Form {
 }
 
 /** Turns an API message such as "expected 1 to 63 of a-z" into a sentence. */
-const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`;
+export const sentence = (text: string) =>
+  `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`;
 
 /**
  * Shows the API's validation errors at the inputs and focuses the first one. `fields` maps the API's names to the inputs'

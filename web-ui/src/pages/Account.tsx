@@ -7,6 +7,7 @@ import { queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { refreshAccount, signedOut, useAccount } from '../auth/login';
 import { dateTimeText } from '../format/time';
+import { OwnNameForm } from '../forms/OwnNameForm';
 import { CopyIcon } from '../ui/CopyIcon';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { FactList } from '../ui/FactList';
@@ -22,7 +23,7 @@ import { useDialog } from '../ui/useDialog';
 
 export function Page() {
   const account = useAccount();
-  const { dialog, open, close } = useDialog<'password' | 'on' | 'off'>();
+  const { dialog, open, close } = useDialog<'name' | 'password' | 'on' | 'off'>();
   if (!account) return null;
   if (account.kind === 'token') {
     return (
@@ -40,7 +41,14 @@ export function Page() {
       <Panel>
         <FactList
           facts={{
-            Name: account.name,
+            Name: (
+              <Group gap={8}>
+                {account.name}
+                <Button variant="default" size="compact-xs" aria-label="Edit your name" onClick={() => open('name')}>
+                  Edit
+                </Button>
+              </Group>
+            ),
             Role: account.role ? <RoleName role={account.role} /> : '–',
             Password: (
               <Button variant="default" size="compact-xs" onClick={() => open('password')}>
@@ -60,6 +68,7 @@ export function Page() {
       </Panel>
       <UserTokens />
       <Logins />
+      {dialog === 'name' && <OwnNameForm name={account.name} onClose={close} />}
       {dialog === 'password' && <ChangePassword onClose={close} />}
       {dialog === 'on' && <SetUpTotp onClose={close} />}
       {dialog === 'off' && <RemoveTotp onClose={close} />}

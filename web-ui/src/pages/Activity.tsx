@@ -7,7 +7,7 @@ import { RecordChanges } from '../activity/RecordChanges';
 import { UndoButton } from '../activity/UndoButton';
 import { type AuditFilter, queries, type Record, readNewestRecords } from '../api/queries';
 import { tokenName } from '../format/apiToken';
-import { recordText, recordTone } from '../format/audit';
+import { recordReason, recordText, recordTone } from '../format/audit';
 import { changesLine } from '../format/changes';
 import { quantity, reasonText } from '../format/refusal';
 import { dateInputValue, endOfDay, startOfDay } from '../format/time';
@@ -24,11 +24,13 @@ const KINDS = [
   { value: 'changed', label: 'Changes' },
   { value: 'refused', label: 'Refused' },
   { value: 'granted', label: 'Seats taken' },
-  { value: 'ended', label: 'Sessions ended' },
+  { value: 'ended', label: 'Ended' },
 ] as const;
 
 export function Page() {
-  const { event, ...search } = useSearch({ from: '/activity' });
+  // The address also has the open dialog, which is no filter.
+  const { event, actor, about: subject, from, to } = useSearch({ from: '/activity' });
+  const search = { actor, about: subject, from, to };
   const navigate = useNavigate();
   const go = (change: AuditFilter) =>
     navigate({ to: '/activity', search: { event, ...search, ...change }, replace: true });
@@ -64,6 +66,7 @@ export function Page() {
             ['Record', ({ index }) => index],
             ['When', ({ at }) => at],
             ['Who', ({ actor, actor_name }) => (actor_name ? tokenName(actor_name) : actor)],
+            ['Computer', ({ host }) => host],
             ['What', recordText],
             ['Changes', changesLine],
             ['About', ({ about_name }) => about_name],
@@ -145,8 +148,20 @@ export function Page() {
               wrap: true,
               cell: ({ actor, actor_name }) => <Actor id={actor} name={actor_name && tokenName(actor_name)} />,
             },
-            { label: 'About', wrap: true, cell: (record) => about(record) },
-            { label: 'Reason', wrap: true, cell: ({ reason }) => reason ?? null },
+            {
+              label: 'About',
+              wrap: true,
+              cell: (record) =>
+                record.host ? (
+                  <div>
+                    {about(record)}
+                    <div className="dim small">{record.host}</div>
+                  </div>
+                ) : (
+                  about(record)
+                ),
+            },
+            { label: 'Reason', wrap: true, cell: (record) => recordReason(record) ?? null },
             { label: 'Record', wide: true, align: 'right', cell: ({ index }) => index },
           ]}
           empty={<EmptyState title="No matching activity" />}
@@ -170,7 +185,7 @@ function Who({ value, onChange }: { value?: string; onChange: (actor?: string) =
   const { persons, tokens } = useActors();
   const known = [
     { group: 'People', items: persons.map(({ id, name }) => ({ value: id, label: name })) },
-    { group: 'API tokens', items: tokens.map(({ id, name }) => ({ value: id, label: name })) },
+    { group: 'API tokens', items: tokens.map(({ id, name }) => ({ value: id, label: tokenName(name) })) },
     {
       group: 'Other',
       items: [

@@ -6,10 +6,10 @@ import { api } from '../api/client';
 import { type Cluster, type NodeFacts, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
-import { clusterHealth, isFormerLeader } from '../format/cluster';
+import { clusterHealth, isCertificateExpired, isFormerLeader, nodeName } from '../format/cluster';
 import { quantity } from '../format/refusal';
 import { sizeText } from '../format/size';
-import { dateText, dateTimeText } from '../format/time';
+import { dateText, dateTimeText, withReadableTimes } from '../format/time';
 import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
 import { FactList } from '../ui/FactList';
@@ -21,6 +21,8 @@ import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
+import { Backups } from './cluster/Backups';
+import { Upgrade } from './cluster/Upgrade';
 
 const RENEWAL_DUE_MS = 30 * 86_400_000;
 
@@ -47,23 +49,35 @@ export function Page() {
                   {more}
                 </Text>
               </Panel>
-              {Date.parse(view.certified_until) - Date.now() < RENEWAL_DUE_MS && (
-                <Callout tone="warn" title="The cluster's certificate expires soon">
-                  After that, no seat can be taken. Create a new certificate with `usher key certify` on the machine
+              {!view.site && Date.parse(view.certified_until) - Date.now() < RENEWAL_DUE_MS && (
+                <Callout
+                  tone="warn"
+                  title={`The cluster's certificate ${isCertificateExpired(view) ? 'has expired' : 'expires soon'}`}
+                >
+                  Without it, no seat can be taken. Create a new certificate with `usher key certify` on the machine
                   that has the root key, and install it on each node with `usher key install`.
                 </Callout>
               )}
+              {/* A node of the previous release sends no notices. */}
+              {(view as Partial<typeof view>).notices?.map((notice) => (
+                <Callout key={notice} tone="warn" title="The cluster needs your attention">
+                  {withReadableTimes(notice)}
+                </Callout>
+              ))}
               {view.clock_notice && (
                 <Callout tone="warn" title="The cluster clock differs from the system clocks">
                   {view.clock_notice}
                 </Callout>
               )}
               <Nodes view={view} mayChange={mayChange} />
-              <Panel title={`Status reported by node ${view.node}`}>
+              <Upgrade mayChange={mayChange} />
+              <Backups mayChange={mayChange} />
+              <Panel title={`Status reported by ${nodeName(view, view.node)}`}>
                 <FactList
                   wide={['Queue']}
                   facts={{
-                    Leader: view.leader == null || isFormerLeader(view) ? 'none' : `node ${view.leader}`,
+                    Leader: view.leader == null || isFormerLeader(view) ? 'none' : nodeName(view, view.leader),
+                    Epoch: view.epoch ?? 0,
                     Term: view.term.toLocaleString('en'),
                     'Last log entry': view.last_log.toLocaleString('en'),
                     'Entries to apply': view.lag.toLocaleString('en'),
@@ -198,8 +212,15 @@ function Told({ id, children }: { id: number; children: (facts: NodeFacts) => Re
   return children(facts.data) ?? <span className="dim">–</span>;
 }
 
-const answersOf = ({ answers }: NodeFacts) =>
-  answers ? <Status tone="good">up</Status> : <Status tone="bad">does not respond</Status>;
+function answersOf({ answers, sealed }: NodeFacts) {
+  if (!answers) return <Status tone="bad">does not respond</Status>;
+  if (!sealed) return <Status tone="good">up</Status>;
+  return (
+    <span title={sealed}>
+      <Status tone="bad">sealed</Status>
+    </span>
+  );
+}
 
 const entries = (count: number) => `${count.toLocaleString('en')} ${count === 1 ? 'entry' : 'entries'}`;
 
@@ -257,6 +278,7 @@ function Remove({ node, onClose }: { node: Node; onClose: () => void }) {
       danger
       busy={save.isPending}
       error={save.error}
+      waits={name !== node.name}
       onSubmit={() => name === node.name && save.mutate(undefined)}
       onClose={onClose}
     >

@@ -97,6 +97,7 @@ function Detail({ customer }: { customer: Customer }) {
           }
         />
       </Panel>
+      <Persons customer={customer} />
       <Panel title="Live seats" flush>
         <LiveSeatTable
           label={`Live seats of ${customer.name}`}
@@ -105,7 +106,6 @@ function Detail({ customer }: { customer: Customer }) {
           empty={<EmptyState title="No seats in use" />}
         />
       </Panel>
-      <Persons customer={customer} />
       <Refusals customer={customer} />
       <Timeline about={id} title="Activity" />
       {dialog === 'edit' && <CustomerForm customer={customer} onClose={close} />}

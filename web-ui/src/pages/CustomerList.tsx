@@ -9,6 +9,7 @@ import { quantity } from '../format/refusal';
 import { CustomerForm } from '../forms/CustomerForm';
 import { CopyIcon } from '../ui/CopyIcon';
 import { ExportButton } from '../ui/ExportButton';
+import { ImportButton } from '../ui/ImportButton';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
 import { SearchBox } from '../ui/SearchBox';
@@ -82,15 +83,16 @@ export function Page() {
             }
             columns={[
               ['Name', ({ name }) => name],
-              ['Reference', ({ reference }) => reference],
+              ['Reference', ({ reference, id }) => reference ?? id],
               ['E-mail', ({ email }) => email],
               ['Licenses', ({ holding }) => holding.licenses],
               ['Seats in use', ({ holding }) => holding.in_use],
               ['Seats', ({ holding }) => holding.limit],
-              ['Created', ({ created_at }) => created_at],
+              ['Since', ({ created_at }) => created_at],
               ['Id', ({ id }) => id],
             ]}
           />
+          <ImportButton />
           {mayChange && <Button onClick={() => open('new')}>New customer</Button>}
         </>
       }

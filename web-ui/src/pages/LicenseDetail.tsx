@@ -8,16 +8,21 @@ import { api } from '../api/client';
 import { type License, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
+import { BillingPanel } from '../billing/BillingPanel';
 import { quantity } from '../format/refusal';
 import { dateText } from '../format/time';
 import { EditLicenseForm } from '../forms/EditLicenseForm';
 import { ExtendForm } from '../forms/ExtendForm';
+import { ExtraSeatsForm } from '../forms/ExtraSeatsForm';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
 import { RotateKeyForm } from '../forms/RotateKeyForm';
 import { PeakChart } from '../plots/PeakChart';
 import { AssignSeatForm } from '../seats/AssignSeatForm';
+import { BorrowedSeats, hasLoans } from '../seats/BorrowedSeats';
 import { LiveSeatTable } from '../seats/LiveSeatTable';
 import { hasNamedSeats, NamedSeats } from '../seats/NamedSeats';
+import { OfflineApps } from '../seats/OfflineApps';
+import { TemporaryTerms } from '../seats/TemporaryTerms';
 import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
 import { FactList } from '../ui/FactList';
@@ -29,7 +34,7 @@ import { SeatUsage } from '../ui/SeatUsage';
 import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 
-type Dialog = 'change' | 'extend' | 'suspend' | 'revoke' | 'key' | 'assign';
+type Dialog = 'change' | 'extra' | 'extend' | 'suspend' | 'revoke' | 'key' | 'assign';
 
 const BACK = { to: '/licenses', name: 'Licenses' } as const;
 
@@ -77,7 +82,9 @@ function Shown({ license }: { license: License }) {
             Id: <ShortId value={license.id} />,
           }}
         />
+        <TemporaryTerms license={license} />
       </Panel>
+      <BillingPanel license={license} />
       {Object.keys(license.entitlements).length > 0 && (
         <Panel title="Features of this license">
           <FactList
@@ -92,11 +99,14 @@ function Shown({ license }: { license: License }) {
       )}
       {hasNamedSeats(license) && <NamedSeats license={license} />}
       <Sessions license={license} />
+      {hasLoans(license) && <BorrowedSeats license={license} />}
+      {license.seats.ghosts > 0 && <OfflineApps license={license} />}
       <div className="split">
         <Day license={license} />
         <Timeline about={license.id} />
       </div>
       {dialog === 'change' && <EditLicenseForm license={license} onClose={close} />}
+      {dialog === 'extra' && <ExtraSeatsForm license={license} onClose={close} />}
       {dialog === 'extend' && <ExtendForm license={license} onClose={close} />}
       {dialog === 'suspend' && <Suspend license={license} onClose={close} />}
       {dialog === 'revoke' && <Revoke license={license} onClose={close} />}
@@ -138,6 +148,9 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
       <Button variant="default" onClick={() => onOpen('change')}>
         Plan and seats
       </Button>
+      <Button variant="default" onClick={() => onOpen('extra')}>
+        Extra seats
+      </Button>
       <Button variant="default" onClick={() => onOpen('extend')}>
         Extend
       </Button>
@@ -160,7 +173,7 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
           <Menu.Item data-autofocus onClick={() => onOpen('key')}>
             New key …
           </Menu.Item>
-          {!hasNamedSeats(license) && <Menu.Item onClick={() => onOpen('assign')}>Assign a seat …</Menu.Item>}
+          {!hasNamedSeats(license) && <Menu.Item onClick={() => onOpen('assign')}>Prepare named seats …</Menu.Item>}
           <Menu.Item c="var(--usher-bad)" onClick={() => onOpen('revoke')}>
             Revoke …
           </Menu.Item>

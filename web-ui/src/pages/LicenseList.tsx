@@ -1,9 +1,9 @@
 import { Button, Select } from '@mantine/core';
-import { type InfiniteData, useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import { api, body, type Schemas } from '../api/client';
-import { type License, type Page as ListPage, queries } from '../api/queries';
+import { type License, queries } from '../api/queries';
 import { usePermissions } from '../auth/login';
 import type { LicenseFilters } from '../filters';
 import { addressesIn } from '../format/addresses';
@@ -17,6 +17,7 @@ import { NewLicenseForm } from '../forms/NewLicenseForm';
 import { endSessionsOf } from '../seats/endSessions';
 import { BulkBar } from '../ui/BulkBar';
 import { ExportButton } from '../ui/ExportButton';
+import { ImportButton } from '../ui/ImportButton';
 import { licenseColumns, licenseExport } from '../ui/licenseColumns';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
@@ -30,49 +31,50 @@ const ENDS = [30, 60, 90] as const;
 const DAY_MS = 86_400_000;
 
 /** The API's filter for the filters in the address. */
-function useLicenseFilter({ search, status, product, plan, ends, sort = 'customer', order = 'asc' }: LicenseFilters) {
+function useLicenseFilter({
+  search,
+  status,
+  product,
+  plan,
+  ends,
+  sort = ends ? 'ends' : 'customer',
+  order = 'asc',
+}: LicenseFilters) {
   const [email] = search && !search.includes(' ') ? addressesIn(search) : [];
   const owner = useQuery({ ...queries.customerByEmail(email ?? ''), enabled: email !== undefined }).data;
+  const ends_by = useMemo(() => ends && new Date(Date.now() + ends * DAY_MS).toISOString(), [ends]);
   return {
     ...(owner ? { customer: owner.id } : { search: (search && keyHint(search)) ?? search }),
     product,
     plan,
-    // The licenses that end first come first, so the list can stop at the last day.
-    ...(ends ? { status: 'active' as const, sort: 'ends' as const, order: 'asc' as const } : { status, sort, order }),
+    sort,
+    order,
+    ...(ends ? { status: 'active' as const, ends_by } : { status }),
   };
-}
-
-/** Cuts off the licenses that end later, or never. */
-function endingWithin(days: number, data: InfiniteData<ListPage<License>>): InfiniteData<ListPage<License>> {
-  const last = Date.now() + days * DAY_MS;
-  const isWithin = ({ expires_at }: License) => expires_at != null && Date.parse(expires_at) <= last;
-  const pages = data.pages.map((page) => {
-    const items = page.items.filter(isWithin);
-    return items.length < page.items.length ? { items, next_cursor: null } : page;
-  });
-  return { ...data, pages };
 }
 
 export function Page() {
   const filters = useSearch({ from: '/licenses' });
-  const { search, status, product, plan, ends, sort = 'customer', order = 'asc' } = filters;
+  const { search, status, product, plan, ends } = filters;
   const navigate = useNavigate();
   const go = (change: LicenseFilters) =>
     navigate({ to: '/licenses', search: { ...filters, ...change }, replace: true });
   const { dialog, open, close } = useDialog<'new'>();
   const [key, setKey] = useState<string | null>(null);
   const filter = useLicenseFilter(filters);
-  const all = useInfiniteQuery({ ...queries.licenses(filter), refetchInterval: 10_000 });
-  const data = all.data && ends ? endingWithin(ends, all.data) : all.data;
-  const query = { ...all, data, hasNextPage: all.hasNextPage && data?.pages.at(-1)?.next_cursor != null };
+  const { sort, order } = filter;
+  const query = useInfiniteQuery({ ...queries.licenses(filter), refetchInterval: 10_000 });
+  const plans = useQuery(queries.allPlans).data?.items ?? [];
   const products = useQuery(queries.allProducts).data?.items ?? [];
-  const total = ends ? undefined : data?.pages[0]?.total;
+  const total = query.data?.pages[0]?.total;
   const mayChange = usePermissions().sell;
   const selection = useSelection<License>(({ id }) => id, licenseName);
   const create = mayChange && <Button onClick={() => open('new')}>New license</Button>;
-  const sorting = ends
-    ? undefined
-    : { sort, order, onSort: (sort: Schemas['LicenseSort'], order: Schemas['Order']) => go({ sort, order }) };
+  const sorting = {
+    sort,
+    order,
+    onSort: (sort: Schemas['LicenseSort'], order: Schemas['Order']) => go({ sort, order }),
+  };
   return (
     <PageLayout
       title="Licenses"
@@ -81,13 +83,12 @@ export function Page() {
         <>
           <ExportButton
             name="licenses"
-            read={async (cursor) => {
-              const query = { ...filter, limit: 200, cursor };
-              const page = await body(api.GET('/api/v1/licenses', { params: { query } }));
-              return ends ? (endingWithin(ends, { pages: [page], pageParams: [] }).pages[0] ?? page) : page;
-            }}
+            read={(cursor) =>
+              body(api.GET('/api/v1/licenses', { params: { query: { ...filter, limit: 200, cursor } } }))
+            }
             columns={licenseExport}
           />
+          <ImportButton />
           {create}
         </>
       }
@@ -96,7 +97,12 @@ export function Page() {
         flush
         actions={
           <>
-            <SearchBox label="Customer, e-mail or key" value={search} onChange={(search) => go({ search })} />
+            <SearchBox
+              label="Customer, e-mail or key"
+              keyAs="id"
+              value={search}
+              onChange={(search) => go({ search })}
+            />
             <Select
               size="xs"
               w={130}
@@ -121,13 +127,29 @@ export function Page() {
               size="xs"
               w={150}
               clearable
+              placeholder="Any plan"
+              aria-label="Plan"
+              data={products
+                .filter(({ id, code }) => !product || id === product || code === product)
+                .flatMap((of) =>
+                  plans
+                    .filter((plan) => plan.product === of.id)
+                    .map(({ id, name }) => ({ value: id, label: `${of.name} ${name}` })),
+                )}
+              value={plan ?? null}
+              onChange={(plan) => go({ plan: plan ?? undefined })}
+            />
+            <Select
+              size="xs"
+              w={150}
+              clearable
               placeholder="Any end date"
               aria-label="End date"
               data={ENDS.map((days) => ({ value: `${days}`, label: `ends in ${days} days` }))}
               value={ends ? `${ends}` : null}
               onChange={(value) => go({ ends: ENDS.find((days) => `${days}` === value), status: undefined })}
             />
-            {sorting && <SortSelect columns={licenseColumns} sorting={sorting} />}
+            <SortSelect columns={licenseColumns} sorting={sorting} />
           </>
         }
       >

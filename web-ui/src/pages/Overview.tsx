@@ -13,6 +13,7 @@ import { SeatUsage, UsageBar } from '../ui/SeatUsage';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
 import { EndDate } from '../ui/Time';
+import { SuccessMetrics } from './cluster/SuccessMetrics';
 
 const LATEST = 8;
 
@@ -42,6 +43,7 @@ export function Page() {
                 <ByProduct summary={all} />
                 <Ending summary={all} />
               </div>
+              <SuccessMetrics />
               <Refusals />
             </>
           )
@@ -80,9 +82,9 @@ const number = (count: number) => count.toLocaleString('en');
 function SeatsCard({ summary: { all } }: Of) {
   return (
     <Panel title="Seats in use">
-      <div className="figure">
+      <Link to="/seats" className="figure">
         {number(all.in_use)} <small>of {number(all.limit)}</small>
-      </div>
+      </Link>
       <div className="card-bar">
         <UsageBar share={all.limit ? Math.min(1, all.in_use / all.limit) : 0} />
       </div>
@@ -144,9 +146,9 @@ function EndingCard({ summary: { ending } }: Of) {
 function RefusalsCard({ summary: { refusals } }: Of) {
   return (
     <Panel title="Refused in 24 hours">
-      <div className="figure">
+      <Link to="/refusals" search={{ days: 1 }} className="figure">
         {number(refusals.total)} <small>{refusals.total === 1 ? 'attempt' : 'attempts'}</small>
-      </div>
+      </Link>
       <Text size="xs" c="dimmed" component="div">
         {refusals.total === 0 ? (
           'Nobody was refused.'
@@ -211,10 +213,12 @@ function ByProduct({ summary: { products } }: Of) {
           {
             label: 'Licenses',
             align: 'right',
-            cell: ({ usable, full }) => (
+            cell: ({ id, usable, full }) => (
               <span className="counts">
                 {full > 0 && <Status tone="warn">{number(full)} full</Status>}
-                <span>{number(usable)}</span>
+                <Link to="/licenses" search={{ product: id, status: 'active' }}>
+                  {number(usable)}
+                </Link>
               </span>
             ),
           },
@@ -238,15 +242,15 @@ function Ending({ summary: { ending } }: Of) {
           id={({ id }) => id}
           columns={[
             {
-              label: 'Customer',
+              label: 'License',
               wrap: true,
-              cell: ({ id, customer }) => (
+              cell: ({ id, product, plan }) => (
                 <Link to="/licenses/$id" params={{ id }}>
-                  {customer.name}
+                  {product.name} {plan.name}
                 </Link>
               ),
             },
-            { label: 'Product', wrap: true, cell: ({ product, plan }) => `${product.name} ${plan.name}` },
+            { label: 'Customer', wrap: true, cell: ({ customer }) => customer.name },
             { label: 'Ends', cell: ({ expires_at }) => <EndDate time={expires_at} /> },
           ]}
         />

@@ -3,6 +3,8 @@ import { useQuery } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import { queries } from '../api/queries';
 import { usePermissions } from '../auth/login';
+import { OfferButton } from '../billing/OfferButton';
+import { OfferForm } from '../billing/OfferForm';
 import { entitlementsText } from '../format/entitlements';
 import { offlineText } from '../format/plan';
 import { dateText, durationText } from '../format/time';
@@ -21,8 +23,9 @@ export function Page() {
   const { id } = useParams({ from: '/products/$id' });
   const product = useQuery(queries.product(id));
   const plans = useQuery(queries.allPlans);
-  const { dialog, open, close } = useDialog<'edit' | 'plan' | `plan:${string}`>();
+  const { dialog, open, close } = useDialog<'edit' | 'plan' | `${'plan' | 'offer'}:${string}`>();
   const plan = plans.data?.items.find(({ id }) => dialog === `plan:${id}`);
+  const offered = plans.data?.items.find(({ id }) => dialog === `offer:${id}`);
   const mayChange = usePermissions().sell;
   return (
     <ResourcePage kind="Product" back={BACK} query={product}>
@@ -96,6 +99,10 @@ export function Page() {
                         cell: ({ entitlements }) => entitlementsText(entitlements).split('\n').join(', ') || null,
                       },
                       {
+                        label: 'Offer',
+                        cell: (plan) => <OfferButton plan={plan} onClick={() => open(`offer:${plan.id}`)} />,
+                      },
+                      {
                         label: '',
                         align: 'right',
                         cell: (plan) =>
@@ -118,6 +125,7 @@ export function Page() {
           </Panel>
           {dialog === 'edit' && <ProductForm product={product} onClose={close} />}
           {(dialog === 'plan' || plan) && <PlanForm product={product} plan={plan} onClose={close} />}
+          {offered && <OfferForm plan={offered.id} onClose={close} />}
         </PageLayout>
       )}
     </ResourcePage>

@@ -1,6 +1,6 @@
-import { Button, Combobox, SegmentedControl, Select } from '@mantine/core';
+import { Button, SegmentedControl, Select } from '@mantine/core';
 import { notifications } from '@mantine/notifications';
-import { useQuery } from '@tanstack/react-query';
+import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { type ReactNode, useState } from 'react';
 import {
@@ -18,10 +18,12 @@ import {
   type Versions,
   type WhatIf,
 } from '../api/analytics';
+import { api, body } from '../api/client';
 import { type License, queries } from '../api/queries';
 import type { UsageFilters } from '../filters';
 import { quantity } from '../format/refusal';
 import { dateText, dateTimeText, durationText } from '../format/time';
+import { LicenseSelect } from '../forms/LicenseSelect';
 import { CurvePlot } from '../plots/CurvePlot';
 import { HeatPlot } from '../plots/HeatPlot';
 import { PeaksPlot } from '../plots/PeaksPlot';
@@ -39,18 +41,30 @@ const RANGES = [
   { value: '90', label: '90 days' },
 ];
 
+/** The license with this id, or else the one with the most seats in use. */
+async function readLicense(id?: string): Promise<License | null> {
+  if (id) return body(api.GET('/api/v1/licenses/{id}', { params: { path: { id } } }));
+  const query = { sort: 'in_use', order: 'desc', limit: 1 } as const;
+  return (await body(api.GET('/api/v1/licenses', { params: { query } }))).items[0] ?? null;
+}
+
 export function Page() {
-  const licenses = useQuery(queries.allLicenses);
+  const { license: id } = useSearch({ from: '/usage' });
+  const query = useQuery({
+    queryKey: ['licenses', 'for usage', id],
+    queryFn: () => readLicense(id),
+    placeholderData: keepPreviousData,
+  });
   return (
     <PageLayout title="Usage" about="Exact figures, calculated from every seat that was taken and released">
-      <QueryResult query={licenses}>
-        {({ items }) =>
-          items.length === 0 ? (
+      <QueryResult query={query}>
+        {(license) =>
+          license === null ? (
             <Panel>
               <EmptyState title="No licenses yet">Usage is recorded from the first license on.</EmptyState>
             </Panel>
           ) : (
-            <OfLicense licenses={items} />
+            <OfLicense license={license} />
           )
         }
       </QueryResult>
@@ -58,14 +72,10 @@ export function Page() {
   );
 }
 
-function OfLicense({ licenses }: { licenses: License[] }) {
-  const { license: wanted, days = 30 } = useSearch({ from: '/usage' });
+function OfLicense({ license }: { license: License }) {
+  const { id } = license;
+  const { days = 30 } = useSearch({ from: '/usage' });
   const navigate = useNavigate();
-  const busiest = licenses.reduce((one, other) => (other.seats.in_use > one.seats.in_use ? other : one));
-  const { id, key_hint } = licenses.find(({ id }) => id === wanted) ?? busiest;
-  const hints = new Map(licenses.map(({ id, key_hint }) => [id, key_hint]));
-  const matches = ({ value, label }: { value: string; label: string }, search: string) =>
-    `${label} …${hints.get(value)}`.toLowerCase().includes(search.trim().toLowerCase());
   const go = (change: UsageFilters) =>
     navigate({ to: '/usage', search: { license: id, days, ...change }, replace: true });
   const asked = { from: startOfPeriod(days) };
@@ -73,35 +83,7 @@ function OfLicense({ licenses }: { licenses: License[] }) {
   return (
     <>
       <Panel
-        title={
-          <Select
-            size="xs"
-            className="license-choice"
-            searchable
-            allowDeselect={false}
-            aria-label="License"
-            data={licenses.map(({ id, customer, product, plan }) => ({
-              value: id,
-              label: `${customer.name}: ${product.name} ${plan.name}`,
-            }))}
-            // The end of the key distinguishes licenses with the same name.
-            rightSection={
-              <span className="key-hint chosen-key">
-                …{key_hint} <Combobox.Chevron size="xs" />
-              </span>
-            }
-            rightSectionWidth={88}
-            rightSectionPointerEvents="none"
-            filter={({ options, search }) => options.filter((option) => 'value' in option && matches(option, search))}
-            renderOption={({ option }) => (
-              <div>
-                {option.label} <span className="key-hint">…{hints.get(option.value)}</span>
-              </div>
-            )}
-            value={id}
-            onChange={(id) => id && go({ license: id })}
-          />
-        }
+        title={<LicenseSelect value={license} onChange={(id) => go({ license: id })} />}
         actions={
           <SegmentedControl
             size="xs"
@@ -170,10 +152,14 @@ function Further({ license, asked }: { license: string; asked: FigureParameters 
 
 /** A figure's title with its download buttons. */
 function Head(props: { title: string; about?: ReactNode; license: string; figure: Figure; asked: FigureParameters }) {
+  const client = useQueryClient();
   const download = (format: 'csv' | 'json') =>
-    downloadFigure(props.license, props.figure, props.asked, format).catch((error: Error) =>
-      notifications.show({ color: 'red', title: 'The download failed', message: error.message }),
-    );
+    client
+      .fetchQuery(queries.license(props.license))
+      .then((license) => downloadFigure(license, props.figure, props.asked, format))
+      .catch((error: Error) =>
+        notifications.show({ color: 'red', title: 'The download failed', message: error.message }),
+      );
   return (
     <div className="figure-head">
       <div>

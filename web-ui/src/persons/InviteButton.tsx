@@ -17,7 +17,7 @@ export function InviteButton({ customer, variant }: { customer?: string; variant
         Invite people
       </Button>
       {dialog === 'invite' && <InviteForm customer={customer} onClose={close} onInvited={setInvited} />}
-      <InvitationLinks invited={invited} onClose={() => setInvited([])} />
+      <InvitationLinks invited={dialog === 'invite' ? [] : invited} onClose={() => setInvited([])} />
     </>
   );
 }

@@ -54,18 +54,14 @@ export function InviteForm(props: { customer?: string; onClose: () => void; onIn
       return api.POST('/api/v1/people', { params: { header }, body });
     });
     const invited = outcomes.filter(({ error }) => !error).map(({ data }) => data as Invited);
-    const failed = outcomes.filter(({ error }) => error);
+    // An address that failed earlier may have been corrected or removed.
+    const failed = outcomes.filter(({ item, error }) => error && addresses.includes(item));
     setFailed(failed);
+    // Links that were created are shown even if others failed, however the dialog is closed.
+    props.onInvited(invited);
     if (failed.length > 0) return;
     discardDraft();
     props.onClose();
-    props.onInvited(invited);
-  };
-  const finish = () => {
-    props.onClose();
-    // Links that were created are shown even if others failed.
-    const invited = bulk.outcomes.filter(({ error }) => !error).map(({ data }) => data as Invited);
-    if (invited.length > 0) props.onInvited(invited);
   };
   return (
     <FormDialog
@@ -75,7 +71,7 @@ export function InviteForm(props: { customer?: string; onClose: () => void; onIn
       error={error}
       note={isMany && failed.length > 0 ? <Failed outcomes={failed} count={addresses.length} /> : undefined}
       onSubmit={form.onSubmit(submit)}
-      onClose={finish}
+      onClose={props.onClose}
     >
       <AddressInput
         label="E-mail"

@@ -2,6 +2,7 @@
 import { Tooltip } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
 import type { UsageHour } from '../api/queries';
+import { quantity } from '../format/refusal';
 import { dateTimeText } from '../format/time';
 import { room } from './scale';
 
@@ -110,7 +111,7 @@ export function PeakChart({ hours, count, capacity }: { hours: UsageHour[]; coun
           );
         })}
         <text className="capacity-label" x={LEFT + 4} y={y(capacity) - 5}>
-          {capacity.toLocaleString('en')} seats
+          {quantity(capacity, 'seat')} now
         </text>
         <line className="capacity" x1={LEFT} x2={wide} y1={y(capacity)} y2={y(capacity)} />
       </svg>

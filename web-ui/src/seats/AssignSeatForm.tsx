@@ -5,6 +5,7 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, Problem } from '../api/client';
 import { type License, queries } from '../api/queries';
+import { useDraftValue } from '../drafts';
 import { addressesIn } from '../format/addresses';
 import { quantity } from '../format/refusal';
 import { pasteInOneLine } from '../forms/AddressInput';
@@ -18,7 +19,7 @@ export function AssignSeatForm(props: {
   onClose: () => void;
 }) {
   const { license, onClose } = props;
-  const [text, setText] = useState(props.email ?? '');
+  const [text, setText] = useDraftValue(props.email ?? '');
   const [isMissing, setMissing] = useState(false);
   const [problem, setProblem] = useState<Problem | null>(null);
   const [asked] = useDebouncedValue(text, 200);
@@ -71,7 +72,11 @@ export function AssignSeatForm(props: {
           </div>
         )}
         value={text}
-        error={at.email ?? (isMissing && items.length === 0 ? 'Enter an e-mail address.' : null)}
+        error={
+          at.email
+            ? 'Enter an address such as ann@example.com.'
+            : isMissing && items.length === 0 && 'Enter an e-mail address.'
+        }
         onChange={setText}
         onPaste={(event) => pasteInOneLine(event, setText)}
       />

@@ -12,6 +12,7 @@ export function EndSeatButton({ sessions }: { sessions: Session[] }) {
   const { dialog, open, close } = useDialog<`end:${string}`>();
   const [session] = sessions;
   if (!session) return null;
+  if (sessions.some(({ borrowed_until }) => borrowed_until)) return 'borrowed';
   const name = session.user?.email ?? hostName(session);
   return (
     <>

@@ -37,7 +37,7 @@ export function LiveSeatTable(props: {
   const key = JSON.stringify(props.filter);
   // biome-ignore lint/correctness/useExhaustiveDependencies: new rows for a new filter
   const rows = useMemo(() => new LiveRows(most), [key, most]);
-  const { columns, dialog } = useSessionColumns(props.of);
+  const { columns, dialog } = useSessionColumns(props.of, rows);
   const [isLost, setIsLost] = useState(false);
   const list = useQuery({
     queryKey: ['sessions', 'live', props.filter, most],

@@ -2,13 +2,15 @@
 import { Button, Text } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useId, useState } from 'react';
-import { api } from '../api/client';
+import { api, body } from '../api/client';
 import { type Assignment, type License, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useAccount, usePermissions } from '../auth/login';
 import { quantity } from '../format/refusal';
 import { ShortId } from '../ui/CopyIcon';
+import { ExportButton } from '../ui/ExportButton';
 import { FormDialog } from '../ui/FormDialog';
+import { licenseExport } from '../ui/licenseColumns';
 import { Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
 import { SearchBox } from '../ui/SearchBox';
@@ -79,6 +81,17 @@ export function NamedSeats({ license }: { license: License }) {
         <>
           <SearchBox label="E-mail or name" value={search} onChange={setSearch} />
           {license.seats.assigned > 0 && assign}
+          {license.seats.assigned > 0 && (
+            <ExportButton<License & { email: string }>
+              name="named-seats"
+              read={async (cursor) => {
+                const params = { path: { id: license.id }, query: { limit: 200, cursor, search: search || undefined } };
+                const page = await body(api.GET('/api/v1/licenses/{id}/assignments', { params }));
+                return { ...page, items: page.items.map(({ email }) => ({ ...license, email })) };
+              }}
+              columns={[['User', ({ email }) => email], ...licenseExport]}
+            />
+          )}
         </>
       }
     >

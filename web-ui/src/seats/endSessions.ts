@@ -20,6 +20,9 @@ export async function endSessions(sessions: Pick<Session, 'session'>[], reason: 
 export const readSessionsOf = (license: string) =>
   readAll((cursor) => body(api.GET('/api/v1/sessions', { params: { query: { license, limit: 200, cursor } } })));
 
-/** Ends all live sessions of a license. */
+/** Ends all live sessions of a license, except borrowed ones. */
 export const endSessionsOf = async (license: string, reason: string) =>
-  endSessions((await readSessionsOf(license)).items, reason);
+  endSessions(
+    (await readSessionsOf(license)).items.filter(({ borrowed_until }) => !borrowed_until),
+    reason,
+  );

@@ -4,13 +4,13 @@ import type { Columns } from '../format/csv';
 import { appName, hostName } from './sessionTable';
 
 export const sessionColumns: Columns<Session> = [
-  ['Computer', hostName],
+  ['Host', hostName],
   ['Customer', ({ customer }) => customer.name],
   ['Product', ({ product }) => product.name],
   ['Plan', ({ plan }) => plan.name],
   ['Application', appName],
   ['Since', ({ granted_at }) => granted_at],
-  ['Last seen', ({ beat_at }) => beat_at],
+  ['Last beat', ({ beat_at }) => beat_at],
   ['Offline', ({ offline }) => offline],
   ['Session', ({ session }) => session],
   ['License', ({ license }) => license],

@@ -19,34 +19,37 @@ export const hostName = ({ client, holder }: Session) => client?.hostname || hol
 
 function Host({ session }: { session: Session }) {
   return (
-    <span className="id quiet-copy" title={session.session}>
-      <b>{hostName(session)}</b>
-      {session.user && <span className="dim">&nbsp;{session.user.email ?? session.user.subject}</span>}
-      <CopyIcon value={session.session} what="session id" />
-    </span>
+    <div>
+      <span className="id quiet-copy" title={session.session}>
+        <b>{hostName(session)}</b>
+        <CopyIcon value={session.session} what="session id" />
+      </span>
+      {session.user && <div className="dim small">{session.user.email ?? session.user.subject}</div>}
+    </div>
   );
 }
 
 /** Whether a heartbeat is overdue, with a margin for network delays. */
-export function isSilent({ beat_at, heartbeat_seconds }: Session, now = Date.now()): boolean {
-  const silent = beat_at ? (now - Date.parse(beat_at)) / 1000 : 0;
+export function isSilent({ beat_at, heartbeat_seconds, borrowed_until }: Session, now = Date.now()): boolean {
+  const silent = beat_at && !borrowed_until ? (now - Date.parse(beat_at)) / 1000 : 0;
   return silent > heartbeat_seconds * 1.2 + 2;
 }
 
 /** A silent session keeps its seat until its time to live has passed. */
 function SessionState({ session }: { session: Session }) {
+  if (session.borrowed_until) return <Status tone="quiet">borrowed</Status>;
   const { expires_in_seconds } = session;
   const left = expires_in_seconds == null ? '' : `, ${durationText(expires_in_seconds)} left`;
   return isSilent(session) ? <Status tone="warn">silent{left}</Status> : <Status tone="good">running</Status>;
 }
 
 /** What happens if the client goes offline, and how long it may keep running. */
-function offlineText({ offline, grace_until }: Session) {
-  if (offline === 'strict' || !grace_until) return offline;
+function offlineText({ offline, grace_until, borrowed_until }: Session) {
+  if ((offline === 'strict' && !borrowed_until) || !grace_until) return 'stops';
   const left = Math.max(0, (Date.parse(grace_until) - Date.now()) / 1000);
   return (
     <span title={`Can run offline until ${dateTimeText(grace_until)}`}>
-      {offline}, {durationText(left >= 7200 ? Math.round(left / 3600) * 3600 : left)}
+      runs {durationText(left >= 7200 ? Math.round(left / 3600) * 3600 : left)}
     </span>
   );
 }
@@ -54,20 +57,30 @@ function offlineText({ offline, grace_until }: Session) {
 export const appName = ({ client }: Session) =>
   [client?.app, client?.version].filter(Boolean).join(' ') || client?.sdk || null;
 
+/** A link that is not rendered again with each heartbeat of its row. */
+const RowLink = memo(({ to, id, text }: { to: '/licenses/$id' | '/customers/$id'; id: string; text: string }) => (
+  <Link to={to} params={{ id }}>
+    {text}
+  </Link>
+));
+
 const HOST: Column<Session> = { label: 'Computer', wrap: true, cell: (session) => <Host session={session} /> };
 const PRODUCT: Column<Session> = {
   label: 'Product',
   wrap: true,
   cell: ({ product, plan }) => `${product.name} ${plan.name}`,
 };
+const LICENSE: Column<Session> = {
+  label: 'License',
+  wrap: true,
+  cell: ({ license, product, plan }) => (
+    <RowLink to="/licenses/$id" id={license} text={`${product.name} ${plan.name}`} />
+  ),
+};
 const CUSTOMER: Column<Session> = {
   label: 'Customer',
   wrap: true,
-  cell: ({ customer, license }) => (
-    <Link to="/licenses/$id" params={{ id: license }}>
-      {customer.name}
-    </Link>
-  ),
+  cell: ({ customer }) => <RowLink to="/customers/$id" id={customer.id} text={customer.name} />,
 };
 const REST: Column<Session>[] = [
   { label: 'Application', wrap: true, cell: appName },
@@ -78,30 +91,34 @@ const REST: Column<Session>[] = [
 ];
 
 /** The columns of live seats: of all customers, of one customer, or of one license. */
-export function useSessionColumns(of: 'all' | 'customer' | 'license'): {
+export function useSessionColumns(
+  of: 'all' | 'customer' | 'license',
+  rows: LiveRows,
+): {
   columns: Column<Session>[];
   dialog: React.ReactNode;
 } {
-  const { dialog, open, close } = useDialog<'end'>();
+  const { dialog, open, close } = useDialog<`end:${string}`>();
+  // The dialog keeps its session, whose row may leave the list at any time.
   const [ending, setEnding] = useState<Session | null>(null);
+  const asked = useRow(rows, dialog?.replace(/^end:/, '') ?? '');
+  if (asked && asked.session !== ending?.session) setEnding(asked);
   const mayEnd = usePermissions().support;
   const account = useAccount();
   const isVendor = account?.customer === undefined;
   const person = account?.kind === 'token' ? undefined : account?.id;
   const columns = useMemo(() => {
-    const named = { all: [HOST, CUSTOMER, PRODUCT], customer: [HOST, PRODUCT], license: [HOST] }[of];
+    const named = { all: [HOST, CUSTOMER, LICENSE], customer: [HOST, PRODUCT], license: [HOST] }[of];
     const end: Column<Session> = {
       label: '',
       align: 'right',
       cell: (session) =>
+        !session.borrowed_until &&
         (mayEnd || isOwnSession(person, session)) && (
           <Button
             variant="default"
             size="compact-xs"
-            onClick={() => {
-              setEnding(session);
-              open('end');
-            }}
+            onClick={() => open(`end:${session.session}`)}
             aria-label={`${isVendor ? 'End the session' : 'Free the seat'} of ${hostName(session)}`}
           >
             {isVendor ? 'End' : 'Free the seat'}
@@ -110,7 +127,7 @@ export function useSessionColumns(of: 'all' | 'customer' | 'license'): {
     };
     return [...named, ...REST, ...(mayEnd || person ? [end] : [])];
   }, [of, mayEnd, isVendor, person, open]);
-  const isOpen = dialog === 'end' && ending;
+  const isOpen = ending && dialog === `end:${ending.session}`;
   return { columns, dialog: isOpen && <EndSession session={ending} asOwn={!mayEnd} onClose={close} /> };
 }
 

@@ -1,7 +1,8 @@
 import { ActionIcon, Menu } from '@mantine/core';
-import { IconLogout, IconUserCircle, IconUserCog } from '@tabler/icons-react';
+import { IconBook, IconLogout, IconUserCircle, IconUserCog } from '@tabler/icons-react';
 import { useNavigate } from '@tanstack/react-router';
 import { type Account, signOut } from '../auth/login';
+import { BASE_PATH } from '../basePath';
 import { ROLES } from '../format/person';
 
 export function AccountMenu({ account }: { account: Account }) {
@@ -30,6 +31,10 @@ export function AccountMenu({ account }: { account: Account }) {
         )}
         <Menu.Item data-autofocus leftSection={<IconLogout size={15} />} onClick={signOut}>
           Sign out
+        </Menu.Item>
+        <Menu.Divider />
+        <Menu.Item component="a" href={`${BASE_PATH}/docs/`} target="_blank" leftSection={<IconBook size={15} />}>
+          Documentation
         </Menu.Item>
       </Menu.Dropdown>
     </Menu>

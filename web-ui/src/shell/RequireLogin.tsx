@@ -1,9 +1,9 @@
 // Shows the sign-in page until a person is signed in, then the requested page.
-import { Navigate, Outlet, useLocation } from '@tanstack/react-router';
+import { Navigate, Outlet, useLocation, useMatches } from '@tanstack/react-router';
 import { lazy, Suspense } from 'react';
 import { useLogin } from '../auth/login';
 import { Loading } from '../ui/QueryResult';
-import { isAccountPage, isPortalPage } from './navigation';
+import { hasOwnFrame, isAccountPage, isPortalPage, isPublicPage } from './navigation';
 import { Shell } from './Shell';
 
 const SignIn = lazy(() => import('./SignIn').then((module) => ({ default: module.SignIn })));
@@ -11,8 +11,10 @@ const SignIn = lazy(() => import('./SignIn').then((module) => ({ default: module
 export function RequireLogin() {
   const login = useLogin();
   const { pathname } = useLocation();
+  // The previous page stays in its frame until the next one has loaded.
+  const shown = useMatches({ select: (matches) => matches.at(-1)?.routeId ?? '' });
   if (login.state === 'asking') return <Loading />;
-  if (pathname === '/setup' || pathname === '/refused') return <Outlet />;
+  if (isPublicPage(shown)) return <Outlet />;
   if (login.state === 'out') {
     return (
       <Suspense fallback={<Loading />}>
@@ -20,9 +22,10 @@ export function RequireLogin() {
       </Suspense>
     );
   }
+  if (hasOwnFrame(shown)) return <Outlet />;
   // Customers see only the portal, the vendor's people only the console. Account pages are for both.
   const isMember = login.account.customer !== undefined;
-  if (!isAccountPage(pathname) && isMember !== isPortalPage(pathname)) {
+  if (!isAccountPage(pathname) && !hasOwnFrame(pathname) && isMember !== isPortalPage(pathname)) {
     return <Navigate to={isMember ? '/portal' : '/'} replace />;
   }
   return <Shell account={login.account} />;

@@ -24,6 +24,9 @@ import { CONSOLE_PAGES } from './navigation';
 // Spotlight closes itself through its store: on Escape, on a click outside, and after a selection.
 const [store, spotlight] = createSpotlight();
 
+const NOT_FOUND = 'Nothing found. Keys can be found by their last 5 characters.';
+const FAILED = 'The search failed, because the server is not available. Try again.';
+
 interface Hit {
   key: string;
   name: string;
@@ -179,9 +182,7 @@ export function Search({ open, onClose }: { open: boolean; onClose: () => void }
           />
         ))}
         {all.length === 0 && (
-          <Spotlight.Empty>
-            {isSearching ? 'Searching …' : 'Nothing found. Keys can be found by their last 5 characters.'}
-          </Spotlight.Empty>
+          <Spotlight.Empty>{isSearching ? 'Searching …' : found.isError ? FAILED : NOT_FOUND}</Spotlight.Empty>
         )}
       </Spotlight.ActionsList>
     </Spotlight.Root>

@@ -14,10 +14,12 @@ import { IconMoon, IconSearch, IconSun } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Outlet, useLocation, useNavigate } from '@tanstack/react-router';
 import { lazy, Suspense, useCallback, useEffect, useRef, useState } from 'react';
-import { Problem } from '../api/client';
+import { billing } from '../api/billing';
+import { Problem, UNREACHABLE } from '../api/client';
 import { queries } from '../api/queries';
 import type { Account } from '../auth/login';
 import { clusterHealth, isImpaired } from '../format/cluster';
+import { GrantWarning } from '../sites/GrantWarning';
 import { Callout } from '../ui/Callout';
 import { Status } from '../ui/Status';
 import { supportLink, useBranding } from './branding';
@@ -30,7 +32,7 @@ const Search = lazy(() => import('./Search').then((module) => ({ default: module
 
 export function Shell({ account }: { account: Account }) {
   const portal = account.customer !== undefined;
-  const places = portal ? PORTAL_PAGES : CONSOLE_PAGES;
+  const places = usePages(account);
   const [open, { toggle, close }] = useDisclosure(false);
   const { pathname } = useLocation();
   useEffect(() => {
@@ -103,6 +105,8 @@ export function Shell({ account }: { account: Account }) {
       </AppShell.Navbar>
       <AppShell.Main id="main" tabIndex={-1}>
         {!portal && pathname !== '/cluster' && <ClusterWarning />}
+        {!portal && pathname !== '/cluster' && pathname !== '/sites' && <GrantWarning />}
+        {!portal && <OtherNodes path={pathname} />}
         <Outlet />
       </AppShell.Main>
       <Suspense>
@@ -115,6 +119,17 @@ export function Shell({ account }: { account: Account }) {
       )}
     </AppShell>
   );
+}
+
+const WITHOUT_BILLING = PORTAL_PAGES.filter(({ to }) => to !== '/portal/billing');
+
+/** Team admins see Billing if they can buy something, or have done so. */
+function usePages({ customer, role }: Account): readonly NavigationItem[] {
+  const isAdmin = role === 'member-admin';
+  const offers = useQuery({ ...billing.offers, enabled: isAdmin }).data?.items.length;
+  const bought = useQuery({ ...billing.allSubscriptions, enabled: isAdmin && offers === 0 }).data?.items.length;
+  if (customer === undefined) return CONSOLE_PAGES;
+  return isAdmin && (offers || bought) ? PORTAL_PAGES : WITHOUT_BILLING;
 }
 
 /** The vendor's name and logo, shown to customers. */
@@ -134,7 +149,10 @@ function Support() {
     <Text size="xs" c="dimmed" component="div">
       {support && (
         <>
-          Help: <a href={supportLink(support)}>{support}</a>
+          Help:{' '}
+          <Text component="a" href={supportLink(support)} inherit c="dimmed" td="underline">
+            {support}
+          </Text>
         </>
       )}
     </Text>
@@ -151,6 +169,28 @@ function Health() {
       {health && <Status tone={health.tone}>{health.sentence}</Status>}
       {data && <div className="version">usher {data.version}</div>}
     </Text>
+  );
+}
+
+/** Offers the same page on the other nodes when this one stops responding. */
+function OtherNodes({ path }: { path: string }) {
+  const { data, error } = useQuery(queries.cluster);
+  const own = data?.nodes.find(({ id }) => id === data.node);
+  const others = data?.nodes.filter(({ api_url, role }) => role !== 'admitted' && api_url !== own?.api_url) ?? [];
+  if (error !== UNREACHABLE || others.length === 0) return null;
+  return (
+    <Box mb="md">
+      <Callout tone="warn" title={`${own?.name ?? 'This node'} does not respond`}>
+        <div className="row">
+          Open this page on another node:
+          {others.map(({ id, name, api_url }) => (
+            <a key={id} href={api_url.replace(/\/$/, '') + path}>
+              {name}
+            </a>
+          ))}
+        </div>
+      </Callout>
+    </Box>
   );
 }
 

@@ -3,12 +3,14 @@ import { useState } from 'react';
 import { signInByPassword, signInByToken } from '../auth/login';
 import { Callout } from '../ui/Callout';
 import { ErrorMessage } from '../ui/ErrorMessage';
-import { supportLink, useBranding } from './branding';
+import { ForgottenPassword } from './ForgottenPassword';
 import { SignedOutLayout, useSignedOutForm } from './SignedOutLayout';
 import { SignInErrorNote, SignInProviders } from './SignInProviders';
+import { TeamChoice } from './TeamChoice';
 
 export function SignIn({ notice }: { notice?: string }) {
   const [byToken, setByToken] = useState(false);
+  if (new URLSearchParams(location.search).get('sign_in_error') === 'address_in_team') return <TeamChoice />;
   return (
     <SignedOutLayout title={(vendor) => `Sign in to ${vendor}`}>
       {notice && (
@@ -72,34 +74,7 @@ function ByToken() {
   );
 }
 
-/** Says who can create a new password link. The server sends no e-mail. */
-function ForgottenPassword() {
-  const [isOpen, setOpen] = useState(false);
-  const { support } = useBranding();
-  return (
-    <div>
-      <Anchor component="button" type="button" size="sm" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        Forgot your password?
-      </Anchor>
-      {isOpen && (
-        <Text size="sm" mt={4}>
-          Ask your team admin
-          {support ? (
-            <>
-              {' '}
-              or <a href={supportLink(support)}>{support}</a>
-            </>
-          ) : (
-            ' or the owner of this server'
-          )}{' '}
-          for a link to choose a new password.
-        </Text>
-      )}
-    </div>
-  );
-}
-
-function ByPassword() {
+export function ByPassword() {
   const [email, setEmail] = useState('');
   const [password, setPassword] = useState('');
   const [code, setCode] = useState('');
@@ -127,7 +102,7 @@ function ByPassword() {
           value={password}
           onChange={(event) => setPassword(event.currentTarget.value)}
         />
-        <ForgottenPassword />
+        <ForgottenPassword email={email.trim()} />
         <TextInput
           label="One-time code"
           description="Only if two-factor authentication is on."

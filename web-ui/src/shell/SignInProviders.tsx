@@ -4,6 +4,7 @@ import { IconBrandGithub, IconBrandGoogle, IconLogin2 } from '@tabler/icons-reac
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { api, body, type Schemas } from '../api/client';
+import { BASE_PATH } from '../basePath';
 import { signInError } from '../format/signInError';
 import { Callout } from '../ui/Callout';
 
@@ -13,41 +14,60 @@ const ICONS: { [Kind in Schemas['IdentityProviderKind']]: typeof IconLogin2 } = 
   oidc: IconLogin2,
 };
 
+export const signInProviders = {
+  queryKey: ['sign-in-providers'],
+  queryFn: () => body(api.GET('/api/v1/sign-in/providers')),
+};
+
 export function SignInProviders() {
-  const { data } = useQuery({
-    queryKey: ['sign-in-providers'],
-    queryFn: () => body(api.GET('/api/v1/sign-in/providers')),
-  });
+  const { data } = useQuery(signInProviders);
   if (!data?.items.length) return null;
   return (
     <>
       <Divider label="or" my="md" />
-      <Stack gap="xs">
-        {data.items.map(({ id, name, kind }) => {
-          const Icon = ICONS[kind];
-          return (
-            <Button
-              key={id}
-              component="a"
-              href={`/api/v1/sign-in/start?${new URLSearchParams({ provider: id, return_to: here() })}`}
-              variant="default"
-              size="sm"
-              fullWidth
-              leftSection={<Icon size={16} aria-hidden />}
-            >
-              Continue with {name}
-            </Button>
-          );
-        })}
-      </Stack>
+      <ProviderButtons providers={data.items} />
     </>
   );
 }
 
+export function ProviderButtons({
+  providers,
+  action = 'Continue',
+  returnTo = here(),
+}: {
+  providers: Pick<Schemas['IdentityProvider'], 'id' | 'name' | 'kind'>[];
+  action?: string;
+  returnTo?: string;
+}) {
+  return (
+    <Stack gap="xs">
+      {providers.map(({ id, name, kind }) => {
+        const Icon = ICONS[kind];
+        return (
+          <Button
+            key={id}
+            component="a"
+            href={`${BASE_PATH}/api/v1/sign-in/start?${new URLSearchParams({ provider: id, return_to: returnTo })}`}
+            variant="default"
+            size="sm"
+            fullWidth
+            leftSection={<Icon size={16} aria-hidden />}
+          >
+            {action} with {name}
+          </Button>
+        );
+      })}
+    </Stack>
+  );
+}
+
 /** The page to return to after signing in. */
-function here(): string {
-  const { pathname, search } = withoutError();
-  return pathname + search;
+export function here(): string {
+  const url = withoutError();
+  // Only the buttons of TeamChoice may make this choice, not a link from a stranger.
+  url.searchParams.delete('join_team');
+  url.searchParams.delete('leave_team');
+  return (url.pathname.slice(BASE_PATH.length) || '/') + url.search;
 }
 
 function withoutError(): URL {

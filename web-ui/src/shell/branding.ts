@@ -4,6 +4,9 @@ import { useEffect } from 'react';
 import { queries } from '../api/queries';
 import { brandVariables } from '../format/branding';
 
+/** How many mounted components show the colour. */
+let users = 0;
+
 /** Reads the branding, and applies its colour to the page while the component is mounted. */
 export function useBranding() {
   const { data } = useQuery({ ...queries.branding, retry: false });
@@ -14,7 +17,10 @@ export function useBranding() {
     if (variables.length === 0) return;
     for (const [name, value] of variables) root.style.setProperty(name, value);
     root.dataset.branded = '';
+    users += 1;
     return () => {
+      users -= 1;
+      if (users > 0) return;
       for (const [name] of variables) root.style.removeProperty(name);
       delete root.dataset.branded;
     };

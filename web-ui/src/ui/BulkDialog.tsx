@@ -2,6 +2,7 @@
 import { notifications } from '@mantine/notifications';
 import { type ReactNode, useState } from 'react';
 import { type Outcome, useBulk } from '../api/useBulk';
+import { discardDraft, draftKey } from '../drafts';
 import { Callout } from './Callout';
 import { ErrorMessage } from './ErrorMessage';
 import { FormDialog } from './FormDialog';
@@ -31,11 +32,13 @@ export function BulkDialog<Item>(props: {
   const [hasFailed, setFailed] = useState(false);
   const submit = async () => {
     if (props.validate && !props.validate()) return;
+    const draft = draftKey();
     const outcomes = (await bulk.run(items, props.send)).filter(({ item }) => items.includes(item));
     const failed = outcomes.filter(({ error }) => error);
     props.onFailed?.(failed);
     setFailed(failed.length > 0);
     if (failed.length > 0) return;
+    discardDraft(draft);
     notifications.show({ message: props.successMessage });
     props.onDone();
   };

@@ -11,7 +11,6 @@ export function ErrorMessage({ error, again }: { error: Error; again?: () => voi
       title={problem ? titleOf(problem) : 'This page has an error'}
       alert
     >
-      <div>{(problem && DETAILS[problem.code]) ?? error.message}</div>
       {problem?.fields.length ? (
         <ul>
           {problem.fields.map(({ field, problem }) => (
@@ -20,7 +19,9 @@ export function ErrorMessage({ error, again }: { error: Error; again?: () => voi
             </li>
           ))}
         </ul>
-      ) : null}
+      ) : (
+        <div>{(problem && DETAILS[problem.code]) ?? error.message}</div>
+      )}
       <div className="row">
         {problem && <span className="mono">{problem.code}</span>}
         {problem?.requestId && <ShortId value={problem.requestId} what="request id" />}
@@ -46,6 +47,7 @@ const TITLES: { [code: string]: string } = {
   OVERLOADED: 'The server is overloaded',
   OUTCOME_UNKNOWN: 'The result is unknown',
   FORBIDDEN: 'Your role does not allow this',
+  STRIPE_REFUSED: 'Stripe did not accept this',
   INTERNAL: 'Server error',
   NOT_FOUND: 'Not found',
   SIGN_IN_REFUSED: 'Sign-in failed',

@@ -4,8 +4,8 @@ import { notifications } from '@mantine/notifications';
 import { IconDownload } from '@tabler/icons-react';
 import { useState } from 'react';
 import { type Page, readAll } from '../api/queries';
-import { type Columns, csv } from '../format/csv';
-import { download } from './download';
+import type { Columns } from '../format/csv';
+import { downloadCsv } from './download';
 
 /** The most rows in one file; for more, use the API. */
 const ROWS_MAX = 20_000;
@@ -21,9 +21,7 @@ export function ExportButton<T>(props: {
     setBusy(true);
     try {
       const { items, complete } = await readAll(props.read, ROWS_MAX);
-      // Without this mark Excel takes UTF-8 for a Windows code page.
-      const text = `\u{feff}${csv(items, props.columns)}`;
-      download(`${props.name}-${new Date().toISOString().slice(0, 10)}.csv`, new Blob([text], { type: 'text/csv' }));
+      downloadCsv(props.name, items, props.columns);
       const more = complete ? '' : '. The list has more; use the API to read all of it';
       notifications.show({ message: `${items.length.toLocaleString('en')} rows were saved${more}.` });
     } catch (error) {

@@ -1,13 +1,15 @@
 // Dialogs with a form, and dialogs that ask for a reason.
 import { Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core';
 import { type ReactNode, useState } from 'react';
-import { discardDraft } from '../drafts';
+import { discardDraft, useDraftValue } from '../drafts';
 import { ErrorMessage } from './ErrorMessage';
 import { useReturnFocus } from './returnFocus';
 
 export function FormDialog(props: {
   title: string;
   submit: string;
+  /** Replaces "Cancel" where that would be ambiguous. */
+  dismiss?: string;
   danger?: boolean;
   busy: boolean;
   /** Disables the submit button until the data for the decision has loaded. */
@@ -40,7 +42,7 @@ export function FormDialog(props: {
           <Group justify="flex-end" mt="xs">
             {props.extra}
             <Button variant="default" onClick={cancel}>
-              Cancel
+              {props.dismiss ?? 'Cancel'}
             </Button>
             <Button
               type="submit"
@@ -62,11 +64,14 @@ export function FormDialog(props: {
 export function ReasonDialog(props: {
   title: string;
   submit: string;
+  /** Who reads the reason, if not the affected users. */
+  readers?: string;
   save: { mutate: (reason: string) => void; isPending: boolean; error: Error | null };
   onClose: () => void;
   children: ReactNode;
 }) {
-  const [reason, setReason] = useState('');
+  const [reason, setReason] = useDraftValue('');
+  const readers = props.readers ?? 'The affected users see it.';
   const [missing, setMissing] = useState(false);
   return (
     <FormDialog
@@ -81,11 +86,11 @@ export function ReasonDialog(props: {
       <Text size="sm">{props.children}</Text>
       <TextInput
         label="Reason"
-        description="The affected users see it."
+        description={readers}
         placeholder="Moved to another machine"
         maxLength={200}
         value={reason}
-        error={missing && !reason.trim() ? 'Enter a reason. The affected users see it.' : null}
+        error={missing && !reason.trim() ? `Enter a reason. ${readers}` : null}
         onChange={(event) => setReason(event.currentTarget.value)}
         data-autofocus
       />

@@ -6,15 +6,17 @@ import { useState } from 'react';
 import { api, body } from '../api/client';
 import { queries } from '../api/queries';
 import { useAccount } from '../auth/login';
+import { SERVER_URL } from '../basePath';
 import { keyUsages, ROOT_FILE } from '../format/keyUsage';
 import { download } from './download';
 import { ErrorMessage } from './ErrorMessage';
 
-export function KeyUsageGuide({ license, onCopied }: { license: string; onCopied: () => void }) {
+export function KeyUsageGuide(props: { license: string; first?: string; onCopied?: () => void }) {
+  const { license, first = 'Python', onCopied } = props;
   const isVendor = useAccount()?.customer === undefined;
   const nodes = useQuery({ ...queries.cluster, enabled: isVendor, refetchInterval: false }).data?.nodes;
-  const usages = keyUsages(license, nodes?.map(({ api_url }) => api_url) ?? [location.origin]);
-  const [name, setName] = useState('Python');
+  const usages = keyUsages(license, [...new Set(nodes?.map(({ api_url }) => api_url) ?? [SERVER_URL])]);
+  const [name, setName] = useState(first);
   const usage = usages.find((usage) => usage.name === name);
   return (
     <Stack gap="xs" component="section" aria-label="How to use this key">
@@ -48,7 +50,7 @@ export function KeyUsageGuide({ license, onCopied }: { license: string; onCopied
                   leftSection={copied ? <IconCheck size={14} /> : <IconCopy size={14} />}
                   onClick={() => {
                     copy();
-                    onCopied();
+                    onCopied?.();
                   }}
                 >
                   {copied ? 'Copied' : 'Copy example'}

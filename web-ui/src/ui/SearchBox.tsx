@@ -2,10 +2,19 @@ import { TextInput } from '@mantine/core';
 import { useDebouncedCallback } from '@mantine/hooks';
 import { IconSearch } from '@tabler/icons-react';
 import { useEffect, useRef, useState } from 'react';
+import { withoutKey } from '../api/find';
+
+interface Props {
+  label: string;
+  value: string | undefined;
+  onChange: (text: string) => void;
+  /** What to report in place of a whole license key, if the list can be searched by key. */
+  keyAs?: 'id' | 'key_hint';
+}
 
 /** A search box for a text that is kept elsewhere, such as in the address. It reports changes shortly after the last key. */
-export function SearchBox(props: { label: string; value: string | undefined; onChange: (text: string) => void }) {
-  const { label, value = '', onChange } = props;
+export function SearchBox(props: Props) {
+  const { label, value = '', onChange, keyAs } = props;
   const [text, setText] = useState(value);
   const reported = useRef(value);
   useEffect(() => {
@@ -13,9 +22,22 @@ export function SearchBox(props: { label: string; value: string | undefined; onC
     if (value !== reported.current) setText(value);
     reported.current = value;
   }, [value]);
-  const report = useDebouncedCallback((text: string) => {
-    reported.current = text.trim();
-    onChange(text.trim());
+  const [error, setError] = useState<string>();
+  const latest = useRef({ text, onChange });
+  useEffect(() => {
+    latest.current = { text, onChange };
+  });
+  const report = useDebouncedCallback(async (text: string) => {
+    const page = location.pathname;
+    setError(undefined);
+    try {
+      const search = keyAs ? await withoutKey(text.trim(), keyAs) : text.trim();
+      if (keyAs && (latest.current.text !== text || location.pathname !== page)) return;
+      reported.current = search;
+      latest.current.onChange(search);
+    } catch {
+      setError('The search failed. Try again.');
+    }
   }, 200);
   return (
     <TextInput
@@ -25,6 +47,9 @@ export function SearchBox(props: { label: string; value: string | undefined; onC
       aria-label={label}
       leftSection={<IconSearch size={14} aria-hidden />}
       value={text}
+      error={error}
+      // A late report would lead back to the list from a link that was followed meanwhile.
+      onBlur={() => report.flush()}
       onChange={(event) => {
         setText(event.currentTarget.value);
         report(event.currentTarget.value);

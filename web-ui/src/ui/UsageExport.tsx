@@ -3,8 +3,9 @@ import { Button, Menu } from '@mantine/core';
 import { notifications } from '@mantine/notifications';
 import { IconDownload } from '@tabler/icons-react';
 import { useState } from 'react';
-import { api, body } from '../api/client';
-import { type Customer, readAll } from '../api/queries';
+import type { Peaks } from '../api/analytics';
+import { api, body, Problem } from '../api/client';
+import { type Customer, type License, readAll } from '../api/queries';
 import { codeFor } from '../format/code';
 import { csv } from '../format/csv';
 import {
@@ -20,6 +21,21 @@ import { download } from './download';
 
 const MONTHS = 12;
 
+/** The most seats that a license had at the end of any hour of a period, if its history says. */
+async function mostSeats({ id, created_at }: License, query: { from: string; to: string }) {
+  if (created_at >= query.to) return 0;
+  try {
+    const peaks = (await body(
+      api.GET('/api/v1/licenses/{id}/analytics/peaks', { params: { path: { id }, query } }),
+    )) as Peaks;
+    return peaks.complete ? Math.max(0, ...peaks.items.map(({ capacity }) => capacity)) : undefined;
+  } catch (error) {
+    // The license has too many records since then.
+    if (error instanceof Problem && error.fields.some(({ field }) => field === 'from')) return undefined;
+    throw error;
+  }
+}
+
 async function usageOf(customer: Customer, month: string) {
   const period = monthBounds(month);
   const deletedUntil = new Set<string>();
@@ -34,7 +50,7 @@ async function usageOf(customer: Customer, month: string) {
       if (page.kept_from && page.kept_from > period.from) deletedUntil.add(page.kept_from);
       return page;
     });
-    usage.push({ license, hours: hours.items });
+    usage.push({ license, hours: hours.items, seats: await mostSeats(license, period) });
   }
   return { usage, missingUntil: [...deletedUntil].sort().at(-1) };
 }
@@ -47,6 +63,10 @@ export function UsageExport({ customer }: { customer: Customer }) {
       const { usage, missingUntil } = await usageOf(customer, month);
       const text = csv(invoiceRows(usage), invoiceColumns(customer, month));
       download(`usage-${codeFor(customer.name) || 'customer'}-${month}.csv`, new Blob([text], { type: 'text/csv' }));
+      if (usage.some(({ seats }) => seats === undefined)) {
+        const message = 'The number of seats in that month is not known for every license. Those cells are empty.';
+        notifications.show({ color: 'orange', message });
+      }
       if (missingUntil) {
         const message = `Usage before ${dateText(missingUntil)} was deleted and is missing in the file.`;
         notifications.show({ color: 'orange', message });

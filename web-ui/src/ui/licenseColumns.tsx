@@ -27,20 +27,14 @@ const customer: LicenseColumn = {
   label: 'Customer',
   wrap: true,
   sort: 'customer',
-  cell: ({ id, customer }) => (
-    <Link to="/licenses/$id" params={{ id }}>
+  cell: ({ customer }) => (
+    <Link to="/customers/$id" params={{ id: customer.id }}>
       {customer.name}
     </Link>
   ),
 };
-const product: LicenseColumn = {
-  label: 'Product',
-  wrap: true,
-  sort: 'product',
-  cell: ({ product, plan }) => `${product.name} ${plan.name}`,
-};
 const productLink: LicenseColumn = {
-  label: 'Product',
+  label: 'License',
   wrap: true,
   cell: ({ id, product, plan }) => (
     <Link to="/licenses/$id" params={{ id }}>
@@ -64,21 +58,34 @@ const rest: LicenseColumn[] = [
   { label: 'Key', cell: ({ key_hint }) => <span className="mono">…{key_hint}</span> },
 ];
 
-export const licenseColumns = [customer, product, ...rest];
-export const customerLicenseColumns = [productLink, ...rest];
+export const licenseColumns: LicenseColumn[] = [{ ...productLink, sort: 'product' }, customer, ...rest];
+export const customerLicenseColumns: LicenseColumn[] = [
+  productLink,
+  ...rest,
+  {
+    label: 'Figures',
+    cell: ({ id }) => (
+      <Link to="/usage" search={{ license: id }}>
+        Usage
+      </Link>
+    ),
+  },
+];
 
-/** The columns of the CSV file of licenses. */
+/** The columns of the CSV file of licenses. The import and users' scripts read it: add columns only at the end. */
 export const licenseExport: Columns<License> = [
   ['Customer', ({ customer }) => customer.name],
-  ['Reference', ({ customer }) => customer.reference],
+  ['Reference', ({ customer }) => customer.reference ?? customer.id],
   ['Product', ({ product }) => product.name],
   ['Plan', ({ plan }) => plan.name],
   ['Status', ({ status }) => status],
   ['Seats in use', ({ seats }) => seats.in_use],
   ['Seats', ({ seats }) => seats.limit],
-  ['Offline, still running', ({ seats }) => seats.ghosts],
-  ['Starts', ({ starts_at }) => starts_at],
+  ['Ghosts', ({ seats }) => seats.ghosts],
+  ['From', ({ starts_at }) => starts_at],
   ['Ends', ({ expires_at }) => expires_at],
   ['Key ends with', ({ key_hint }) => key_hint],
   ['Id', ({ id }) => id],
+  ['Own seats', ({ seats }) => seats.own ?? 'plan'],
+  ['Entitlements', ({ entitlements }) => JSON.stringify(entitlements)],
 ];

@@ -34,3 +34,9 @@ export const refusalColumns: Column<Refusal>[] = [
   },
   { label: 'Attempts', align: 'right', cell: ({ tries }) => tries.toLocaleString('en') },
 ];
+
+/** For one license in the customer portal, which has no page for a refusal. */
+export const portalRefusalColumns: Column<Refusal>[] = [
+  { label: 'Why', cell: (refusal) => <Status tone="bad">{refusalReason(refusal)}</Status> },
+  ...refusalColumns.filter(({ label }) => label !== 'Why' && label !== 'License'),
+];

@@ -1,4 +1,4 @@
-import { useState } from 'react';
+import { useDialogSubject } from '../drafts';
 
 /** The rows of a list that were ticked. They stay selected while other pages of the list load. */
 export interface Selection<Row> {
@@ -12,9 +12,10 @@ export interface Selection<Row> {
 }
 
 export function useSelection<Row>(id: (row: Row) => string, name: (row: Row) => string): Selection<Row> {
-  const [selected, setSelected] = useState<ReadonlyMap<string, Row>>(new Map());
+  const [rows, setRows] = useDialogSubject<Row[]>([]);
+  const selected = new Map(rows.map((row) => [id(row), row]));
   return {
-    rows: [...selected.values()],
+    rows,
     has: (id) => selected.has(id),
     toggle: (rows, isSelected) => {
       const next = new Map(selected);
@@ -22,9 +23,9 @@ export function useSelection<Row>(id: (row: Row) => string, name: (row: Row) => 
         if (isSelected) next.set(id(row), row);
         else next.delete(id(row));
       }
-      setSelected(next);
+      setRows([...next.values()]);
     },
-    clear: () => setSelected(new Map()),
+    clear: () => setRows([]),
     id,
     name,
   };

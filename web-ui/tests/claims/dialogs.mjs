@@ -1,6 +1,6 @@
 // Dialogs have addresses, and keep what was typed.
 import assert from 'node:assert/strict';
-import { clean, signIn } from '../page.mjs';
+import { clean, signIn, takesFocus } from '../page.mjs';
 
 export default {
   async back_closes_a_dialog_and_a_reload_keeps_what_was_typed({ page, demo }) {
@@ -60,15 +60,45 @@ export default {
     await page.getByRole('link', { name: 'Keeper Ltd' }).click();
     await page.getByRole('button', { name: 'New license' }).click();
     const dialog = page.getByRole('dialog');
+    await takesFocus(dialog);
     await dialog.getByRole('combobox', { name: 'Plan' }).fill('team');
     await page.getByRole('group', { name: 'Keeper' }).getByRole('option', { name: 'Team' }).click();
     await dialog.getByRole('button', { name: 'Create license' }).click();
     const key = page.getByTestId('secret');
     await key.waitFor();
+    // The console moves in the history too: back to close the form, and forward to undo a Back that it has blocked.
+    const atCustomer = () => page.waitForFunction(() => /\/customers\/\w+$/.test(location.href));
+    await atCustomer();
     await page.goBack();
     await page.getByText('You have not copied the key').waitFor();
     assert.match(await key.textContent(), /^KEEPER-/);
+    await atCustomer();
     await page.goBack();
     await page.getByRole('heading', { name: 'Customers' }).waitFor();
+  },
+
+  async a_reload_keeps_dialogs_about_selected_licenses_and_about_a_session({ page, demo }) {
+    const own = await demo.sell({ product: 'Reload', customer: 'Reload Ltd', seats: 1 });
+    const extend = (expires_at) => demo.call('POST', `/licenses/${own.id}/extend`, { expires_at });
+    await extend('2090-01-31');
+    await demo.acquire(own.license_key, 'reload-desk');
+    await signIn(page, demo.url, demo.token, '/seats?search=reload-desk');
+    const dialog = page.getByRole('dialog');
+    await page.getByRole('button', { name: 'End the session of reload-desk' }).click();
+    await dialog.getByLabel('Reason').fill('Half typed');
+    await page.reload();
+    await dialog.locator('input[value="Half typed"]').waitFor();
+
+    await page.goto(`${demo.url}/licenses?search=reload`);
+    await page.getByLabel('Select all').check();
+    await page.getByRole('button', { name: 'Extend' }).click();
+    await dialog.getByLabel('One month later').check();
+    await page.reload();
+    await dialog.getByRole('radio', { name: 'One month later', checked: true }).waitFor();
+    // An old selection does not take back what a colleague has sold since.
+    await extend('2095-01-31');
+    await dialog.getByRole('button', { name: 'Extend 1 license' }).click();
+    await dialog.getByText('Its end was changed to 31 Jan 2095').waitFor();
+    assert.match((await demo.call('GET', `/licenses/${own.id}`)).expires_at, /^2095/);
   },
 };

@@ -3,13 +3,16 @@ import assert from 'node:assert/strict';
 import { clean, signIn } from '../page.mjs';
 
 export default {
-  async the_console_keeps_working_when_the_leader_dies({ page, demo }) {
+  async the_console_keeps_working_when_the_leader_dies({ page, demo, another }) {
     // The page comes from a follower; the leader is killed.
     const { leader } = await demo.call('GET', '/cluster');
     const dying = demo.nodes.find(({ node_id }) => node_id === leader);
     const other = demo.nodes.find(({ node_id }) => node_id !== leader);
     await signIn(page, other.api, demo.token, '/customers');
     await page.getByRole('heading', { name: 'Customers' }).waitFor();
+    const stranded = await another();
+    await signIn(stranded, dying.api, demo.token, '/products');
+    await stranded.getByText('Healthy').waitFor();
     process.kill(dying.pid, 'SIGKILL');
     await page.getByRole('button', { name: 'New customer' }).click();
     await page.getByRole('dialog').getByLabel('Name').fill('After the fall');
@@ -34,5 +37,7 @@ export default {
     await warning.getByRole('link', { name: 'Show nodes' }).waitFor();
     assert.ok((await warning.boundingBox()).y < 200);
     await clean(page);
+    // A page of the dead node offers the others.
+    await stranded.locator(`a[href="${other.api}/products"]`).waitFor();
   },
 };

@@ -2,17 +2,19 @@
 import assert from 'node:assert/strict';
 
 export default {
-  async the_first_load_is_fast({ another, demo }) {
+  async the_first_load_is_fast({ page: first, another, demo }) {
     // The aim is one second. Other processes slow this down, so the best of several tries counts, and only a time that a busy
     // machine cannot explain is a failure.
     let best = Number.POSITIVE_INFINITY;
     for (let tries = 0; tries < 4 && best >= 1000; tries++) {
-      const page = await another();
+      const page = tries === 0 ? first : await another();
       const begun = performance.now();
       await page.goto(demo.url);
       await page.getByRole('heading', { name: 'Sign in' }).waitFor();
       const usable = performance.now() - begun;
-      const painted = await page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0].startTime);
+      // The heading is in the document before it is painted.
+      const entry = await page.waitForFunction(() => performance.getEntriesByName('first-contentful-paint')[0]);
+      const painted = await entry.evaluate(({ startTime }) => startTime);
       console.log(`     first load: painted after ${painted.toFixed(0)} ms, to be used after ${usable.toFixed(0)} ms`);
       best = Math.min(best, painted);
     }

@@ -16,7 +16,7 @@ async function start({ demo, after }) {
 }
 
 /** A provider that is already configured, as Example ID. */
-async function startKnown(world) {
+export async function startKnown(world) {
   const provider = await start(world);
   await world.demo.call('POST', '/identity-providers', {
     name: 'Example ID',
@@ -30,8 +30,8 @@ async function startKnown(world) {
   return provider;
 }
 
-async function logIn(page, address, user, by = 'Example ID') {
-  await page.goto(address);
+export async function logIn(page, address, user, by = 'Example ID') {
+  if (page.url() !== address) await page.goto(address);
   await page.getByRole('link', { name: `Continue with ${by}` }).click();
   await page.getByPlaceholder('Enter any login').fill(user);
   await page.getByPlaceholder('and password').fill('any');
@@ -132,7 +132,7 @@ export default {
     await startKnown(world);
     await logIn(page, `${demo.url}/licenses`, 'nobody');
     await page.getByRole('alert').getByText('No account here has this e-mail address').waitFor();
-    assert.equal(page.url(), `${demo.url}/`);
+    await page.waitForURL(`${demo.url}/`);
     await clean(page);
   },
 
@@ -142,7 +142,10 @@ export default {
     await logIn(page, demo.url, 'unverified');
     await page.getByRole('alert').getByText('Verify it there').waitFor();
   },
+};
 
+/** Needs no page, and mostly waits. */
+export const providerKeys = {
   async seats_by_user_survive_a_key_change_of_the_provider(world) {
     const { demo } = world;
     const provider = await startKnown(world);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { focused, tabTo, walk } from '../keyboard.mjs';
-import { settled, signInByPassword } from '../page.mjs';
+import { settled, signInByPassword, takesFocus } from '../page.mjs';
 
 const PASSWORD = 'a sentence that is long';
 
@@ -12,7 +12,7 @@ const allow = (port) => `/allow?port=${port}&state=${'0'.repeat(32)}&challenge=$
 
 async function walkAt(page, address) {
   // A new fragment alone does not reload the page.
-  await page.goto('about:blank');
+  if (page.url().split('#')[0] === address.split('#')[0]) await page.goto('about:blank');
   await page.goto(address);
   await page.getByRole('heading', { level: 1 }).waitFor();
   await settled(page);
@@ -120,7 +120,7 @@ export default {
     await press(page.getByRole('link', { name: 'Keyring Team' }));
     const newKey = page.getByRole('button', { name: 'New key' });
     await press(newKey);
-    await dialog.waitFor();
+    await takesFocus(dialog);
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
     await atButton('New key');

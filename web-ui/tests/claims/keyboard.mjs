@@ -1,7 +1,7 @@
 // Keyboard-only use.
 import assert from 'node:assert/strict';
 import { focused, tabTo, walk } from '../keyboard.mjs';
-import { clean, settled, signIn } from '../page.mjs';
+import { clean, settled, signIn, takesFocus } from '../page.mjs';
 
 export default {
   async the_keyboard_finds_and_opens_a_license({ page, demo }) {
@@ -51,7 +51,7 @@ export default {
       '/settings',
       '/account',
     ]) {
-      await page.goto(demo.url + path);
+      if (path !== '/') await page.goto(demo.url + path);
       await page.getByRole('heading', { level: 1 }).waitFor();
       await settled(page);
       const names = await walk(page).catch((error) => {
@@ -68,7 +68,7 @@ export default {
     await opener.waitFor();
     await tabTo(page, opener);
     await page.keyboard.press('Enter');
-    await dialog.waitFor();
+    await takesFocus(dialog);
     // The focus stays within a dialog.
     const met = new Set();
     for (let stop = 0; stop < 12; stop++) {
@@ -83,7 +83,7 @@ export default {
 
     // Submitting closes the dialog.
     await page.keyboard.press('Enter');
-    await dialog.waitFor();
+    await takesFocus(dialog);
     await page.keyboard.type('Keys & Sons');
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Keys & Sons' }).waitFor();
@@ -108,17 +108,17 @@ export default {
     const name = await more.getAttribute('aria-label');
     await tabTo(page, more);
     await page.keyboard.press('Enter');
-    await page.getByRole('menu').waitFor();
+    await takesFocus(page.getByRole('menu'));
     await clean(page);
     await page.keyboard.press('Escape');
     await page.getByRole('menu').waitFor({ state: 'detached' });
     assert.equal(await focused(page), name);
     await page.keyboard.press('Enter');
-    await page.getByRole('menu').waitFor();
+    await takesFocus(page.getByRole('menu'));
     await page.keyboard.press('ArrowUp');
     await page.waitForFunction(() => document.activeElement?.textContent?.startsWith('Remove'));
     await page.keyboard.press('Enter');
-    await dialog.waitFor();
+    await takesFocus(dialog);
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
     await page.waitForFunction((name) => document.activeElement?.getAttribute('aria-label') === name, name);
@@ -147,7 +147,7 @@ export default {
     await make.waitFor();
     await tabTo(page, make);
     await page.keyboard.press('Enter');
-    await dialog.waitFor();
+    await takesFocus(dialog);
     await page.keyboard.type('By keys');
     const scope = dialog.getByRole('combobox', { name: 'Scope' });
     await tabTo(page, scope);

@@ -1,6 +1,6 @@
 // Products, plans, customers and licenses, as a vendor works with them.
 import assert from 'node:assert/strict';
-import { clean, pick, signIn } from '../page.mjs';
+import { clean, pick, signIn, takesFocus } from '../page.mjs';
 
 export default {
   async a_new_license_is_used_and_its_session_ended({ page, demo }) {
@@ -20,6 +20,7 @@ export default {
     await page.getByRole('heading', { name: 'Atlas 3D' }).waitFor();
 
     await page.getByRole('button', { name: 'New plan' }).first().click();
+    await takesFocus(dialog);
     // Everything else has a default.
     assert.deepEqual(await dialog.locator('label').allInnerTexts(), ['Name', 'Code', 'Seats']);
     await dialog.getByLabel('Name').fill('Team');
@@ -32,6 +33,7 @@ export default {
     await page.getByRole('table', { name: 'Plans of Atlas 3D' }).getByText('gpu, projects = 20').waitFor();
 
     await page.getByRole('button', { name: 'Edit Team' }).click();
+    await takesFocus(dialog);
     await dialog.getByLabel('Seats', { exact: true }).fill('1');
     await dialog.getByRole('button', { name: 'Review changes' }).click();
     await dialog.getByText('0 licenses with 0 live sessions').waitFor();
@@ -93,8 +95,11 @@ export default {
   async a_license_is_suspended_reinstated_extended_edited_rekeyed_and_revoked({ page, demo, another }) {
     await demo.sell({ product: 'Ledger Pro', customer: 'Lovelace Ltd', seats: 1 });
     await signIn(page, demo.url, demo.token, '/licenses');
+    // A link that is followed right after typing wins over the search, even if its page loads slowly.
+    await page.route(/assets\/LicenseDetail-/, (route) => void setTimeout(() => route.fallback(), 400));
+    const link = await page.getByRole('link', { name: 'Ledger Pro Team' }).elementHandle();
     await page.getByLabel('Customer, e-mail or key').fill('lovelace');
-    await page.getByRole('link', { name: 'Lovelace Ltd' }).click();
+    await link.press('Enter');
     const dialog = page.getByRole('dialog');
     const status = page.getByText('Status', { exact: true }).locator('xpath=following-sibling::dd');
 
@@ -122,6 +127,7 @@ export default {
     assert.equal(await berlin.getByLabel('Last day').inputValue(), '2031-04-30');
 
     await page.getByRole('button', { name: 'Plan and seats' }).click();
+    await takesFocus(dialog);
     // The arrow starts from the plan's number.
     await dialog.getByLabel('Seats').press('ArrowUp');
     assert.equal(await dialog.getByLabel('Seats').inputValue(), '2');
@@ -129,6 +135,16 @@ export default {
     await clean(page);
     await dialog.getByRole('button', { name: 'Save' }).click();
     await page.getByText('0 of 9').waitFor();
+    await page.getByRole('list').getByText("the plan's number").waitFor();
+    await page.getByRole('link', { name: 'All activity' }).click();
+    await page
+      .getByRole('row', { name: /License changed/ })
+      .getByRole('button', { name: 'Undo' })
+      .click();
+    await dialog.getByRole('button', { name: 'Undo' }).click();
+    await dialog.waitFor({ state: 'detached' });
+    await page.goBack();
+    await page.getByText('0 of 1', { exact: true }).waitFor();
 
     await page.getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'New key' }).click();
@@ -142,6 +158,7 @@ export default {
     await dialog.getByRole('button', { name: 'Revoke license' }).click();
     await status.getByText('revoked').waitFor();
     await page.getByRole('list').getByText('License revoked').waitFor();
+    await page.getByRole('list').getByText('License key replaced').waitFor();
     await clean(page);
   },
 

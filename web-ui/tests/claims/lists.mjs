@@ -39,6 +39,9 @@ export default {
     await page.getByLabel('Customer, e-mail or key').fill('filter');
     await page.getByRole('combobox', { name: 'Product' }).click();
     await page.getByRole('option', { name: 'Filter' }).click();
+    await page.getByRole('combobox', { name: 'Plan' }).click();
+    await page.getByRole('option', { name: 'Filter Team' }).click();
+    await page.waitForURL(/plan=pln_/);
     await table.getByRole('button', { name: 'Customer' }).click();
     await page.waitForURL(/search=filter.*order=desc/);
     await rows.nth(1).getByText('Filter Two').waitFor();
@@ -48,7 +51,7 @@ export default {
       await rows.nth(2).getByText('Filter One').waitFor();
       await rows.nth(3).waitFor({ state: 'detached' });
       assert.equal(await page.getByLabel('Customer, e-mail or key').inputValue(), 'filter');
-      await page.getByRole('link', { name: 'Filter Two' }).click();
+      await rows.nth(1).getByRole('link', { name: 'Filter Team' }).click();
       await page.getByRole('heading', { level: 1, name: /Filter/ }).waitFor();
     };
     await isKept();

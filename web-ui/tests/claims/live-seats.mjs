@@ -30,8 +30,11 @@ export default {
 
   async two_hundred_updates_a_second_keep_the_page_fluid({ page, demo, after }) {
     const { license_key } = await demo.sell({ product: 'Farm', customer: 'Farmers Ltd', seats: 200 });
-    const sessions = [];
-    for (let place = 0; place < 200; place++) sessions.push(await demo.acquire(license_key, `farm-${place}`));
+    const acquire = (place) => demo.acquire(license_key, `farm-${place}`);
+    const sessions = [
+      await acquire(0),
+      ...(await Promise.all(Array.from({ length: 199 }, (_, place) => acquire(place + 1)))),
+    ];
     const session_ids = sessions.map(({ session_id }) => session_id);
     await signIn(page, demo.url, demo.token, '/seats');
     await page.getByText('Live', { exact: true }).waitFor();
@@ -70,7 +73,7 @@ export default {
     clearInterval(beating);
     assert.equal(missed, null);
     assert.ok(p95 <= 32, `p95 of a frame is ${p95} ms`);
-    for (const session_id of session_ids) await demo.call('POST', '/licenses/release', { session_id });
+    await Promise.all(session_ids.map((session_id) => demo.call('POST', '/licenses/release', { session_id })));
     await page.getByRole('row', { name: /farm-/ }).first().waitFor({ state: 'detached' });
   },
 };

@@ -12,8 +12,9 @@ export default {
     const more = { plan: 'herd:team', customer };
     const soon = [first];
     for (let count = 0; count < 2; count++) soon.push(await demo.call('POST', '/licenses', more));
+    const ends = [5, 6, 7].map(inDays);
     for (const [place, { id }] of soon.entries())
-      await demo.call('POST', `/licenses/${id}/extend`, { expires_at: inDays(5 + place) });
+      await demo.call('POST', `/licenses/${id}/extend`, { expires_at: ends[place] });
     const late = await demo.call('POST', '/licenses', { ...more, expires_at: inDays(45) });
     await demo.acquire(first.license_key, 'herd-desk');
     await signIn(page, demo.url, demo.token, '/');
@@ -24,8 +25,11 @@ export default {
     };
 
     // The numbers on the overview lead to their lists.
+    await page.getByRole('row', { name: /^Herd/ }).getByRole('link', { name: '4', exact: true }).click();
+    await page.getByText('4 licenses', { exact: true }).waitFor();
+    await page.goBack();
     await click(page.getByRole('link', { name: /in 30 days/ }));
-    const table = page.getByRole('table', { name: 'Licenses' });
+    const table = page.getByRole('table', { name: 'Licenses', exact: true });
     await table.getByText('Herd & Co').first().waitFor();
     assert.equal(await table.getByText(late.key_hint).count(), 0);
     assert.match(page.url(), /ends=30/);
@@ -44,7 +48,7 @@ export default {
     assert.ok(clicks <= 6, `${clicks} clicks`);
     for (const [place, { id }] of soon.entries()) {
       const { expires_at } = await demo.call('GET', `/licenses/${id}`);
-      const before = new Date(inDays(5 + place));
+      const before = new Date(ends[place]);
       assert.equal(expires_at.slice(0, 4), `${before.getUTCFullYear() + 1}`);
       assert.match(expires_at, /T23:59:59\.999/);
     }
@@ -99,6 +103,10 @@ export default {
     await signIn(page, demo.url, demo.token, `/customers/${id}`);
     await page.getByRole('button', { name: 'Invite people' }).click();
     const dialog = page.getByRole('dialog');
+    await demo.call('POST', '/people', { email: 'known@crowd.example', name: 'Known', role: 'member', customer: id });
+    await dialog.getByLabel('E-mail').fill('kim.lee@crowd.example, known@crowd.example');
+    await dialog.getByRole('button', { name: 'Create 2 invitation links' }).click();
+    await dialog.getByText('1 of 2 were invited').waitFor();
     await dialog.getByLabel('E-mail').fill('Kim Lee <kim.lee@crowd.example>; lou@crowd.example');
     await clean(page);
     await dialog.getByRole('button', { name: 'Create 2 invitation links' }).click();

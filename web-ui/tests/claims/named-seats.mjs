@@ -29,6 +29,7 @@ export default {
     await signInByPassword(page, demo.url, boss, `/portal/licenses/${own.id}`);
     await page.getByRole('heading', { name: 'Named seats · 0 of 2 assigned' }).waitFor();
     await page.getByText('Only people with an assigned seat').waitFor();
+    await page.getByRole('table', { name: 'Who was refused' }).getByText('nora@named.example').waitFor();
     await clean(page);
     await page.getByRole('button', { name: 'Assign a seat' }).click();
     const dialog = page.getByRole('dialog');
@@ -36,7 +37,7 @@ export default {
     await dialog.getByText('Enter an e-mail address.').waitFor();
     await dialog.getByLabel('E-mail').fill('nobody');
     await dialog.getByRole('button', { name: 'Assign', exact: true }).click();
-    await dialog.getByText('give one address such as').waitFor();
+    await dialog.getByText('Enter an address such as').waitFor();
     // Team members are suggested by name.
     await dialog.getByLabel('E-mail').fill('nora n');
     await page.getByRole('option', { name: /Nora Named/ }).click();
@@ -72,7 +73,7 @@ export default {
     await signIn(page, demo.url, demo.token, `/licenses/${own.id}`);
     // Seats can be assigned before the plan uses named seats.
     await page.getByRole('button', { name: 'More', exact: true }).click();
-    await page.getByRole('menuitem', { name: 'Assign a seat' }).click();
+    await page.getByRole('menuitem', { name: 'Prepare named seats' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('E-mail').fill('Somebody@Elsewhere.example');
     await dialog.getByRole('button', { name: 'Assign', exact: true }).click();

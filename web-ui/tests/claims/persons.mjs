@@ -5,17 +5,14 @@ import { choosePassword, clean, pick, signIn } from '../page.mjs';
 export default {
   async the_first_owner_sets_up_the_server_and_signs_in_again({ page, demo }) {
     await page.goto(demo.setUpLink);
-    await page.getByRole('heading', { name: /^Welcome to/ }).waitFor();
-    await clean(page);
-    await choosePassword(page, 'too short');
-    await page.getByRole('alert').getByText('INVALID_REQUEST', { exact: true }).waitFor();
-    await choosePassword(page);
     await page.getByText('You are the first owner of this server.').waitFor();
-    assert.equal(await page.getByRole('alert').count(), 0);
-    await clean(page);
     await page.getByLabel('E-mail').fill('ada@example.com');
     await page.getByLabel('Your name').fill('Ada');
-    await page.getByRole('button', { name: 'Create account and sign in' }).click();
+    await choosePassword(page, 'too short');
+    await page.getByText(/^Expected 12 to 128 characters/).waitFor();
+    assert.equal(await page.getByRole('alert').count(), 0);
+    await clean(page);
+    await choosePassword(page);
     await page.getByRole('heading', { name: 'Overview' }).waitFor();
     await page.reload();
     await page.getByRole('heading', { name: 'Overview' }).waitFor();
@@ -32,7 +29,6 @@ export default {
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     await page.getByRole('heading', { name: 'Overview' }).waitFor();
     await page.goto(demo.setUpLink);
-    await choosePassword(page);
     await page.getByRole('alert').getByText('INVITATION_INVALID', { exact: true }).waitFor();
   },
 
@@ -40,13 +36,17 @@ export default {
     const bob = { email: 'bob@example.com', name: 'Bob', role: 'auditor' };
     const { link } = await demo.call('POST', '/people', bob);
     await page.goto(link);
-    await page.getByLabel('Password', { exact: true }).waitFor();
+    await page.getByText('Choose a password for bob@example.com.').waitFor();
     // The link is for one person. A wrong address would block it for ten minutes.
     assert.equal(await page.getByLabel('E-mail').count(), 0);
     await choosePassword(page);
     await page.getByRole('link', { name: 'Licenses' }).click();
     await page.getByRole('heading', { name: 'Licenses' }).waitFor();
     assert.equal(await page.getByRole('button', { name: 'New license' }).count(), 0, 'an auditor changes nothing');
+    await page.goto(`${demo.url}/account?dialog=name`);
+    await page.getByRole('dialog').getByLabel('Name').fill('Robert');
+    await page.keyboard.press('Enter');
+    await page.getByRole('main').getByText('Robert').waitFor();
   },
 
   async people_are_invited_edited_signed_out_and_removed({ page, demo, another }) {

@@ -17,6 +17,7 @@ export default {
       'My licenses',
       'Live seats',
       'Team',
+      'Messages',
       'Help with errors',
     ]);
     await clean(page);

@@ -12,6 +12,7 @@ export default {
 
     const row = page.getByRole('row', { name: /Sounding Ltd/ });
     await row.getByText('1 of 1').waitFor();
+    await row.getByText('ping-desk').waitFor();
     await clean(page);
     await row.getByRole('link', { name: 'Every seat was in use' }).click();
     await page.getByRole('heading', { name: 'Every seat was in use' }).waitFor();
@@ -24,8 +25,18 @@ export default {
     await page.getByRole('table', { name: 'Peak usage per hour' }).waitFor();
     const file = page.waitForEvent('download');
     await page.getByRole('button', { name: 'Peak usage per hour as CSV' }).click();
-    assert.equal((await file).suggestedFilename(), 'peaks.csv');
+    assert.match((await file).suggestedFilename(), /^peaks_sounding-ltd-sonar-solo_\w{5}_[\d-]{10}_[\d-]{10}\.csv$/);
     await clean(page);
+    // What is typed after a click replaces the name of the license, and finds references.
+    await demo.call('POST', '/customers', { name: 'Depth Ltd', reference: 'CRM-DEEP' });
+    const other = await demo.call('POST', '/licenses', { plan: 'sonar:solo', customer: 'CRM-DEEP' });
+    await page.getByRole('combobox', { name: 'License' }).click();
+    await page.keyboard.type('crm-deep');
+    await page.getByRole('option', { name: 'Depth Ltd' }).waitFor();
+    await page.getByRole('option', { name: 'Sounding Ltd' }).waitFor({ state: 'detached' });
+    await page.getByRole('option', { name: 'Depth Ltd' }).click();
+    await page.locator('.chosen-key').getByText(other.key_hint).waitFor();
+    assert.equal(await page.getByRole('combobox', { name: 'License' }).inputValue(), 'Depth Ltd: Sonar Solo');
 
     const theirs = await another();
     // Any node can explain it.

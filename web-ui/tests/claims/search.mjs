@@ -1,17 +1,21 @@
 // The search finds whatever was pasted.
-import { clean, signIn } from '../page.mjs';
+import { clean, settled, signIn } from '../page.mjs';
 
 export default {
   async the_search_finds_any_pasted_text_and_enter_opens_the_first_hit({ page, demo }) {
-    const own = await demo.sell({ product: 'Finder', customer: 'Findable Ltd', seats: 1 });
+    let own = await demo.sell({ product: 'Finder', customer: 'Findable Ltd', seats: 1 });
+    // Without a digit, the last groups of a key are taken for a name.
+    while (!/\d/.test(own.license_key.slice(-11))) own = await demo.call('POST', `/licenses/${own.id}/rotate-key`, {});
     const { id } = own.customer;
     await demo.call('PATCH', `/customers/${id}`, { email: 'orders@findable.example', reference: 'CRM-F1' });
     await demo.person('finn@findable.example', 'Finn Finder', 'member', id);
     await demo.acquire(own.license_key, 'find-laptop');
-    const { explanation_url } = await demo.acquire(own.license_key, 'late', {}, 'SEAT_LIMIT_REACHED');
+    const { explanation_url } = await demo.acquire(own.license_key, 'later-pc001', {}, 'SEAT_LIMIT_REACHED');
     await demo.call('POST', `/licenses/${own.id}/assign`, { email: 'guest@elsewhere.example' });
     const [refusal] = (await demo.call('GET', `/refusals?license=${own.id}`)).items;
     await signIn(page, demo.url, demo.token, '/cluster');
+    // The shortcuts are registered after the navigation appears.
+    await settled(page);
 
     const license = `/licenses/${own.id}`;
     const key = own.license_key;
@@ -22,12 +26,16 @@ export default {
       [key.slice(-11), license],
       [own.key_hint, license],
       [own.id, license],
+      ['Finn Finder <finn@findable.example>', `/customers/${id}`],
+      [`My key is ${key}.`, license],
       [`Refusal ${refusal.id}, please help`, `/refusals/${refusal.id}`],
       [explanation_url, `/refusals/${refusal.id}`],
       ['orders@findable.example', `/customers/${id}`],
       ['crm-f1', `/customers/${id}`],
       ['finn@findable.example', `/customers/${id}`],
       ['guest@elsewhere.example', license],
+      ['later-pc001', `/refusals/${refusal.id}`],
+      [own.plan.id, `/products/${own.product.id}`],
       ['find-laptop', '/seats'],
     ]) {
       await page.keyboard.press('Control+k');
@@ -45,5 +53,8 @@ export default {
     await clean(page);
     await page.getByRole('textbox', { name: 'Search' }).fill('no such thing');
     await page.getByText('Nothing found. Keys can be found by their last 5 characters.').waitFor();
+    await page.route(/api\/v1\/licenses/, (route) => route.abort());
+    await page.getByRole('textbox', { name: 'Search' }).fill('findable');
+    await page.getByText('The search failed').waitFor();
   },
 };

@@ -12,6 +12,9 @@ export default {
     await page.getByLabel('Name').fill('Hopper Software');
     await page.getByRole('textbox', { name: 'Colour' }).fill('#5b4bc4');
     await page.getByLabel('Support').fill('help@hopper.example');
+    // What was typed survives a reload.
+    await page.reload();
+    await page.getByText('Sign in to Hopper Software').waitFor();
     await clean(page);
     await page.getByRole('button', { name: 'Save', exact: true }).click();
     await page.getByText('The branding was saved.').waitFor();

@@ -11,7 +11,7 @@ export default {
     await clean(page);
   },
 
-  async a_token_is_not_stored_without_consent({ page, demo }) {
+  async a_token_is_stored_only_with_consent({ page, demo }) {
     await knock(page, demo.url);
     await page.getByLabel('API token', { exact: true }).fill(demo.token);
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
@@ -23,7 +23,13 @@ export default {
       false,
     );
     await page.reload();
-    await page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
+    await page.getByRole('button', { name: 'Sign in with an API token' }).click();
+    await page.getByLabel('API token', { exact: true }).fill(demo.token);
+    await page.getByLabel('Stay signed in in this tab').check();
+    await page.getByRole('button', { name: 'Sign in', exact: true }).click();
+    await page.getByRole('heading', { name: 'Overview' }).waitFor();
+    await page.reload();
+    await page.getByRole('heading', { name: 'Overview' }).waitFor();
   },
 
   async a_token_is_created_shown_once_and_revoked({ page, demo }) {

@@ -49,6 +49,7 @@ export default async function dialogs({ page, url, made, shoot }) {
   await page.goto(`${url}/licenses/${made.license}`);
   for (const [button, name] of [
     ['Plan and seats', 'state-license-change'],
+    ['Extra seats', 'state-license-extra-seats'],
     ['Extend', 'state-license-extend'],
   ]) {
     await page.getByRole('button', { name: button }).click();
@@ -57,6 +58,9 @@ export default async function dialogs({ page, url, made, shoot }) {
     await page.keyboard.press('Escape');
     await page.getByRole('dialog').waitFor({ state: 'detached' });
   }
+  await page.goto(`${url}/licenses/${made.own}?dialog=key`);
+  await page.getByLabel('Works until a date').check();
+  await shoot('state-license-key');
   await page.goto(`${url}/cluster`);
   await page.getByRole('button', { name: 'Add a node' }).click();
   await page.getByRole('dialog').waitFor();

@@ -17,12 +17,12 @@ export default async function signedOut({ page, url, made, shoot }) {
   await page.getByLabel('API token', { exact: true }).waitFor();
   await shoot('state-sign-in-token');
 
-  await page.goto(`${url}/setup#${'0'.repeat(43)}`);
+  await page.goto(made.invitation);
   await page.getByLabel('Password', { exact: true }).fill('a sentence that is long');
   await page.getByLabel('Repeat password').fill('a sentence that differs');
   await shoot('setup');
-  await page.getByLabel('Repeat password').fill('a sentence that is long');
-  await page.getByRole('button', { name: 'Set password and sign in' }).click();
+  await page.goto('about:blank');
+  await page.goto(`${url}/setup#${'0'.repeat(43)}`);
   await page.getByRole('alert').waitFor();
   await shoot('state-setup-refused');
   // A new fragment alone does not reload the page.

@@ -26,12 +26,12 @@ const REFUSALS: { code: string; title: string; text: string }[] = [
   {
     code: 'SEAT_NOT_ASSIGNED',
     title: 'No seat is assigned to you',
-    text: 'This license has named seats. A team admin assigns them on the page of the license, by the e-mail address that you sign in with. If you already have a seat, the application may know you by another or an unverified address: verify your address with your sign-in provider, or run usher login.',
+    text: 'This license has named seats. A team admin assigns them on the page of the license, by the e-mail address that you sign in with. If you already have a seat, the application may know you by another or an unverified address: verify your address with your sign-in provider, or create a user token on your account page and pass it to the application.',
   },
   {
     code: 'USER_REQUIRED',
     title: 'You are not signed in to the application',
-    text: 'This license counts users. Sign in to the application. If it has no sign-in, run usher login, or create a user token on your account page and pass it to the application.',
+    text: 'This license counts users. Sign in to the application. If it has no sign-in, create a user token on your account page and pass it to the application.',
   },
   {
     code: 'TOKEN_INVALID',

@@ -1,24 +1,31 @@
 // One of the customer's licenses: seats, users, usage, and a new key.
 import { Button, SegmentedControl, Text } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import { useState } from 'react';
 import { type License, queries } from '../../api/queries';
+import { refusals } from '../../api/refusals';
 import { usePermissions } from '../../auth/login';
-import { attemptCount } from '../../format/refusal';
+import { SubscriptionPanel } from '../../billing/SubscriptionPanel';
+import { attemptCount, quantity } from '../../format/refusal';
 import { dateText } from '../../format/time';
 import { LicenseKeyDialog } from '../../forms/LicenseKeyDialog';
 import { RotateKeyForm } from '../../forms/RotateKeyForm';
 import { PeakChart, refusedAttempts } from '../../plots/PeakChart';
+import { BorrowedSeats, hasLoans } from '../../seats/BorrowedSeats';
 import { LiveSeatTable } from '../../seats/LiveSeatTable';
 import { hasNamedSeats, NamedSeats } from '../../seats/NamedSeats';
+import { OfflineApps } from '../../seats/OfflineApps';
+import { TemporaryTerms } from '../../seats/TemporaryTerms';
 import { Callout } from '../../ui/Callout';
 import { ShortId } from '../../ui/CopyIcon';
 import { FactList } from '../../ui/FactList';
 import { LicenseStatus } from '../../ui/licenseColumns';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult, ResourcePage } from '../../ui/QueryResult';
+import { portalRefusalColumns } from '../../ui/refusalColumns';
 import { SeatUsage } from '../../ui/SeatUsage';
+import { PagedTable } from '../../ui/Table';
 import { EndDate } from '../../ui/Time';
 import { useDialog } from '../../ui/useDialog';
 
@@ -44,7 +51,8 @@ const WHY: { [status in License['status']]?: string } = {
 function Shown({ license }: { license: License }) {
   const { dialog, open, close } = useDialog<'key'>();
   const [key, setKey] = useState<string | null>(null);
-  const mayRotate = usePermissions().support && license.status !== 'revoked';
+  const isAdmin = usePermissions().support;
+  const mayRotate = isAdmin && license.status !== 'revoked';
   const why = WHY[license.status];
   return (
     <PageLayout
@@ -81,12 +89,14 @@ function Shown({ license }: { license: License }) {
             ),
           }}
         />
+        <TemporaryTerms license={license} />
         {!mayRotate && license.status !== 'revoked' && (
           <Text size="xs" c="dimmed" mt="sm">
             Did you lose the key? A team admin can create a new one.
           </Text>
         )}
       </Panel>
+      {isAdmin && <SubscriptionPanel license={license} isBrief />}
       {hasNamedSeats(license) && <NamedSeats license={license} />}
       <Panel title="Live seats" flush>
         <LiveSeatTable
@@ -98,10 +108,28 @@ function Shown({ license }: { license: License }) {
           }
         />
       </Panel>
+      {hasLoans(license) && <BorrowedSeats license={license} />}
+      {license.seats.ghosts > 0 && <OfflineApps license={license} />}
       <Usage license={license} />
+      {isAdmin && <Refused license={license} />}
       {dialog === 'key' && <RotateKeyForm license={license} onClose={close} onDone={setKey} />}
       <LicenseKeyDialog license={key} onClose={() => setKey(null)} />
     </PageLayout>
+  );
+}
+
+function Refused({ license }: { license: License }) {
+  const query = useInfiniteQuery(refusals.list({ license: license.id }));
+  return (
+    <Panel title="Who was refused" flush>
+      <PagedTable
+        label="Who was refused"
+        query={query}
+        id={({ id }) => id}
+        columns={portalRefusalColumns}
+        empty={<EmptyState title="No refusals" />}
+      />
+    </Panel>
   );
 }
 
@@ -135,7 +163,7 @@ function Usage({ license }: { license: License }) {
             <>
               <PeakChart hours={items} count={hours} capacity={license.seats.limit} />
               <Text size="xs" c="dimmed" mt={6}>
-                The peak was {peak} of {license.seats.limit} seats.{' '}
+                The peak was {quantity(peak, 'seat')}.{' '}
                 {refused === 0 ? 'Nobody was refused.' : `${attemptCount(refused)} refused.`}
               </Text>
             </>

@@ -2,6 +2,7 @@
 import { Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
+import { billing } from '../../api/billing';
 import { type License, queries } from '../../api/queries';
 import { useAccount } from '../../auth/login';
 import { LicenseStatus } from '../../ui/licenseColumns';
@@ -18,7 +19,7 @@ export function Page() {
         {({ items }) =>
           items.length === 0 ? (
             <Panel>
-              <EmptyState title="No licenses yet">Your licenses appear here when your vendor creates them.</EmptyState>
+              <NoLicenses />
             </Panel>
           ) : (
             <div className="cards licenses">
@@ -30,6 +31,15 @@ export function Page() {
         }
       </QueryResult>
     </PageLayout>
+  );
+}
+
+function NoLicenses() {
+  const isSelling = Boolean(useQuery(billing.offers).data?.items.length);
+  return (
+    <EmptyState title="No licenses yet">
+      {isSelling ? <Link to="/buy">Choose a plan</Link> : 'Your licenses appear here when your vendor creates them.'}
+    </EmptyState>
   );
 }
 

@@ -6,6 +6,7 @@ import { api, body } from '../../api/client';
 import { queries, type Branding as Stored } from '../../api/queries';
 import { useSave } from '../../api/useSave';
 import { usePermissions } from '../../auth/login';
+import { usePageDraft } from '../../drafts';
 import { brandVariables } from '../../format/branding';
 import { useConflict } from '../../forms/useConflict';
 import { Logo } from '../../shell/Logo';
@@ -50,6 +51,7 @@ function BrandingForm({ branding }: { branding: Stored }) {
     form,
     audit: { command: 'set_branding' },
   });
+  usePageDraft('branding', form);
   const save = useSave({
     send: ({ name, colour, support }: typeof form.values, header) =>
       api.PUT('/api/v1/branding', {

@@ -6,6 +6,7 @@ import { api, body } from '../../api/client';
 import { queries, type Retention as Stored } from '../../api/queries';
 import { useSave } from '../../api/useSave';
 import { usePermissions } from '../../auth/login';
+import { usePageDraft } from '../../drafts';
 import { retentionEffect } from '../../format/retention';
 import { dateTimeText } from '../../format/time';
 import { useConflict } from '../../forms/useConflict';
@@ -35,7 +36,7 @@ const KINDS = [
     kept: 'sessions_from',
     label: 'Sessions, refusals and sign-ins',
     about:
-      'Who used a seat and when, who was refused, and who signed in from where. Contains names of users. Usage charts need this data. A session is deleted this long after its end.',
+      'Who used a seat and when, who was refused, and who signed in from where. Contains names of users and computers. Usage charts need this data. A session is deleted this long after its end.',
     least: 7,
     usual: 365,
   },
@@ -74,6 +75,7 @@ function RetentionForm({ retention }: { retention: Stored }) {
     form,
     audit: { command: 'set_retention' },
   });
+  usePageDraft('retention', form);
   const save = useSave({
     send: (values: Values, header) =>
       api.PUT('/api/v1/retention', {

@@ -1,0 +1,69 @@
+// The queries about offers, subscriptions and Stripe.
+import { queryOptions } from '@tanstack/react-query';
+import { api, body, type Schemas } from './client';
+import { PAGE_SIZE, pages, readAll } from './queries';
+
+export type Offer = Schemas['Offer'];
+export type Price = Schemas['Price'];
+export type Subscription = Schemas['Subscription'];
+export type SubscriptionState = Subscription['state'];
+export type LicenseBilling = Schemas['LicenseBilling'];
+export type BillingSettings = Schemas['BillingSettings'];
+
+const readSubscriptions = (cursor?: string, state?: SubscriptionState) =>
+  body(api.GET('/api/v1/billing/subscriptions', { params: { query: { limit: PAGE_SIZE, cursor, state } } }));
+
+/** For queries that make the server call Stripe, which limits reads. */
+const RARELY = { staleTime: 60_000, refetchOnWindowFocus: false };
+
+export const billing = {
+  offers: queryOptions({ queryKey: ['offers'], queryFn: () => body(api.GET('/api/v1/offers')), staleTime: 60_000 }),
+  offer: (id: string) =>
+    queryOptions({
+      queryKey: ['offers', id],
+      queryFn: () => body(api.GET('/api/v1/plans/{id}/offer', { params: { path: { id } } })),
+      gcTime: 0,
+    }),
+  signUp: queryOptions({ queryKey: ['sign-up'], queryFn: () => body(api.GET('/api/v1/sign-up')) }),
+  settings: queryOptions({ queryKey: ['billing'], queryFn: () => body(api.GET('/api/v1/billing/settings')) }),
+  prices: queryOptions({ queryKey: ['prices'], queryFn: () => body(api.GET('/api/v1/billing/prices')), ...RARELY }),
+  figures: queryOptions({
+    queryKey: ['billing', 'figures'],
+    queryFn: () => body(api.GET('/api/v1/billing/figures')),
+    refetchInterval: 10_000,
+  }),
+  subscriptions: (state?: SubscriptionState) =>
+    pages(['subscriptions', { state }], (cursor) => readSubscriptions(cursor, state)),
+  allSubscriptions: queryOptions({ queryKey: ['subscriptions', 'all'], queryFn: () => readAll(readSubscriptions) }),
+  ofLicense: (id: string) =>
+    queryOptions({
+      queryKey: ['billing', id],
+      queryFn: () => body(api.GET('/api/v1/licenses/{id}/billing', { params: { path: { id } } })),
+      refetchInterval: ({ state }) => state.data?.source !== 'manual' && 3000,
+    }),
+  /** Read again when `changedAt` of the subscription changes. */
+  invoices: (id: string, changedAt: string) =>
+    queryOptions({
+      queryKey: ['invoices', id, changedAt],
+      queryFn: () => body(api.GET('/api/v1/licenses/{id}/billing/invoices', { params: { path: { id } } })),
+      ...RARELY,
+    }),
+  preview: (id: string, change: { seats: number; price?: string }) =>
+    queryOptions({
+      queryKey: ['preview', id, change],
+      queryFn: () =>
+        body(api.POST('/api/v1/licenses/{id}/billing/preview', { params: { path: { id } }, body: change })),
+      ...RARELY,
+      gcTime: 0,
+      // A preview is valid for an hour.
+      refetchInterval: 30 * 60_000,
+    }),
+  /** Each call is recorded in the audit log. */
+  key: (id: string) =>
+    queryOptions({
+      queryKey: ['key', id],
+      queryFn: () => body(api.POST('/api/v1/licenses/{id}/show-key', { params: { path: { id } } })),
+      staleTime: 'static',
+      gcTime: 0,
+    }),
+};

@@ -1,0 +1,112 @@
+// What a customer's admin, or an operator, can do with a sold license.
+import { Button, Group, Text } from '@mantine/core';
+import { useNavigate } from '@tanstack/react-router';
+import type { LicenseBilling, Subscription } from '../api/billing';
+import { api } from '../api/client';
+import type { License } from '../api/queries';
+import { useSave } from '../api/useSave';
+import { useAccount, usePermissions } from '../auth/login';
+import { money, periodOf } from '../format/price';
+import { dateText } from '../format/time';
+import { ErrorMessage } from '../ui/ErrorMessage';
+import { FormDialog } from '../ui/FormDialog';
+import { useDialog } from '../ui/useDialog';
+import { ChangeForm } from './ChangeForm';
+import { ShowKeyDialog } from './LicenseKey';
+import { StripePortalButton } from './StripePortalButton';
+
+function useAction(id: string, onDone?: () => void) {
+  return useSave({
+    send: (action: 'cancel' | 'resume' | 'pay', header) =>
+      api.POST(`/api/v1/licenses/{id}/billing/${action}`, { params: { path: { id }, header } }),
+    onDone,
+  });
+}
+
+export function BillingActions({ license, sold }: { license: License; sold: LicenseBilling }) {
+  const { id } = license;
+  const { subscription } = sold;
+  const { dialog, open, close } = useDialog<`${'seats' | 'cancel' | 'show'}:${string}`>();
+  const may = usePermissions();
+  const isBuyer = useAccount()?.role === 'member-admin';
+  const action = useAction(id);
+  const canResume = may.pay && subscription?.cancel_at && subscription.status !== 'canceled';
+  const state = may.pay ? subscription?.state : undefined;
+  const sum =
+    subscription?.price && subscription.amount_due > 0 && money(subscription.amount_due, subscription.price.currency);
+  return (
+    <>
+      <Group gap="xs">
+        {(state === 'payment_failed' || state === 'unpaid') && !subscription?.by_invoice && (
+          <Button variant="filled" loading={action.isPending} onClick={() => action.mutate('pay')}>
+            {sum ? `Retry payment of ${sum}` : 'Retry payment'}
+          </Button>
+        )}
+        {canResume && (
+          <Button variant="filled" loading={action.isPending} onClick={() => action.mutate('resume')}>
+            Keep subscription
+          </Button>
+        )}
+        {isBuyer && sold.can_buy && <BuyButton license={license} subscription={subscription} />}
+        {may.pay && sold.can_change && (
+          <Button variant="default" onClick={() => open(`seats:${id}`)}>
+            Change seats or plan
+          </Button>
+        )}
+        {isBuyer && subscription && <StripePortalButton>Card and address</StripePortalButton>}
+        {may.support && sold.can_show_key && (
+          <Button variant="default" onClick={() => open(`show:${id}`)}>
+            Show key
+          </Button>
+        )}
+        {may.pay && sold.can_cancel && (
+          <Button variant="default" onClick={() => open(`cancel:${id}`)}>
+            Cancel subscription
+          </Button>
+        )}
+      </Group>
+      {action.error && <ErrorMessage error={action.error} />}
+      {dialog === `show:${id}` && <ShowKeyDialog id={id} onClose={close} />}
+      {dialog === `seats:${id}` && subscription && (
+        <ChangeForm license={license} subscription={subscription} onClose={close} />
+      )}
+      {dialog === `cancel:${id}` && subscription && <CancelForm id={id} subscription={subscription} onClose={close} />}
+    </>
+  );
+}
+
+function BuyButton({ license, subscription }: { license: License; subscription?: Subscription | null }) {
+  const navigate = useNavigate();
+  const { price, seats } = subscription ?? {};
+  const asBefore = price && { plan: license.plan.code, seats, interval: periodOf(price), currency: price.currency };
+  const search = { product: license.product.code, license: license.id, ...asBefore };
+  return (
+    <Button variant="filled" onClick={() => navigate({ to: '/buy', search })}>
+      {subscription ? 'Buy again' : 'Upgrade'}
+    </Button>
+  );
+}
+
+function CancelForm({ id, subscription, onClose }: { id: string; subscription: Subscription; onClose: () => void }) {
+  const action = useAction(id, onClose);
+  const { status, period_end } = subscription;
+  return (
+    <FormDialog
+      title="Cancel the subscription?"
+      submit="Cancel subscription"
+      dismiss="Go back"
+      danger
+      busy={action.isPending}
+      error={action.error}
+      onSubmit={() => action.mutate('cancel')}
+      onClose={onClose}
+    >
+      <Text size="sm">
+        {period_end && (status === 'active' || status === 'trialing')
+          ? `The subscription ends on ${dateText(period_end)} and is not renewed. Until then, you can undo this.`
+          : 'The subscription ends now. The license works only for the time that is already paid.'}{' '}
+        If you buy again later, you keep the same key.
+      </Text>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,151 @@
+// Changes the seats or the plan of a subscription, after showing what Stripe will charge.
+import { NativeSelect, NumberInput, Text } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
+import { useQuery } from '@tanstack/react-query';
+import { billing, type Offer, type Price, type Subscription } from '../api/billing';
+import { api, type Problem, type Schemas } from '../api/client';
+import type { License } from '../api/queries';
+import { useSave } from '../api/useSave';
+import { useDraftValue } from '../drafts';
+import { money, perPeriod, priceText } from '../format/price';
+import { quantity } from '../format/refusal';
+import { Callout } from '../ui/Callout';
+import { FormDialog } from '../ui/FormDialog';
+import { QueryResult } from '../ui/QueryResult';
+import { AmountList } from './AmountList';
+
+type Preview = Schemas['ChangePreview'];
+
+interface Props {
+  license: License;
+  subscription: Subscription;
+  onClose: () => void;
+}
+
+/** The current price, which may no longer be on offer, and those that can replace it. */
+function choicesOf(offers: Offer[], { license, subscription: { price: current, by_invoice } }: Props) {
+  const choice = (plan: string, price: Price, offer?: Offer) => ({
+    value: price.id,
+    label: `${plan}: ${priceText(price)} for each seat`,
+    offer,
+  });
+  const fits = (price: Price) => price.currency === current?.currency && price.id !== current.id;
+  const others = offers
+    .filter(({ product_id, kind }) => product_id === license.product.id && (!by_invoice || kind === 'invoice'))
+    .flatMap((offer) => offer.prices.filter(fits).map((price) => choice(offer.plan_name, price, offer)));
+  const own = offers.find(({ plan_id }) => plan_id === license.plan.id);
+  return current ? [choice(license.plan.name, current, own), ...others] : [];
+}
+
+export function ChangeForm(props: Props) {
+  const { license, subscription, onClose } = props;
+  const choices = choicesOf(useQuery(billing.offers).data?.items ?? [], props);
+  const [values, setValues] = useDraftValue({ seats: subscription.seats, price: subscription.price?.id });
+  const [settled] = useDebouncedValue(values, 300);
+  const chosen = choices.find(({ value }) => value === values.price)?.offer;
+  // The vendor may have approved more seats than the offer has.
+  const approved = chosen?.plan_id === subscription.plan_id ? subscription.seats : 0;
+  const [seats_min, seats_max] = chosen ? [chosen.seats_min, Math.max(chosen.seats_max, approved)] : [1, 999_999];
+  const isValid = values.seats >= seats_min && values.seats <= seats_max;
+  const change = { seats: values.seats, price: values.price === subscription.price?.id ? undefined : values.price };
+  const isChange = isValid && (change.seats !== subscription.seats || change.price !== undefined);
+  const preview = useQuery({ ...billing.preview(license.id, change), enabled: isChange && settled === values });
+  const shown = isChange ? preview.data : undefined;
+  const save = useSave({
+    send: (body: typeof change & { proration_date: number }, header) =>
+      api.POST('/api/v1/licenses/{id}/billing/change', { params: { path: { id: license.id }, header }, body }),
+    onDone: ({ applied }) => applied && onClose(),
+  });
+  // A refusal can mean that the preview is out of date.
+  const onError = ({ isTemporary }: Problem) => isTemporary || preview.refetch();
+  return (
+    <FormDialog
+      title="Change seats or plan"
+      submit={shown?.amount_due ? `Confirm and pay ${money(shown.amount_due, shown.currency)}` : 'Confirm change'}
+      busy={save.isPending}
+      waits={!shown}
+      error={save.error}
+      note={save.data?.applied === false ? <NotPaid url={save.data.payment_url} /> : undefined}
+      onSubmit={() => shown && save.mutate({ ...change, proration_date: shown.proration_date }, { onError })}
+      onClose={onClose}
+    >
+      <NumberInput
+        label="Seats"
+        description={`Now ${subscription.seats}, with ${license.seats.in_use} in use.`}
+        allowDecimal={false}
+        allowNegative={false}
+        error={!isValid && `Enter ${seats_min} to ${quantity(seats_max, 'seat')}.`}
+        value={values.seats || ''}
+        onChange={(seats) => setValues({ ...values, seats: Number(seats) })}
+        data-autofocus
+      />
+      <NativeSelect
+        label="Plan"
+        data={choices.map(({ value, label }) => ({ value, label }))}
+        value={values.price}
+        onChange={(event) => setValues({ ...values, price: event.currentTarget.value })}
+      />
+      {isChange ? (
+        <QueryResult query={preview}>{(preview) => <Cost preview={preview} />}</QueryResult>
+      ) : (
+        <Text size="sm" c="dimmed">
+          You see the exact price before you confirm. The license key stays the same.
+        </Text>
+      )}
+    </FormDialog>
+  );
+}
+
+function Cost({ preview }: { preview: Preview }) {
+  const { currency, lines, total, amount_due } = preview;
+  const adjustment = total - lines.reduce((sum, { amount }) => sum + amount, 0);
+  const line = (name: string, amount: number) => [name, money(amount, currency)] as const;
+  return (
+    <>
+      <AmountList
+        lines={[
+          ...lines.map(({ description, amount }) => line(description, amount)),
+          ...(adjustment ? [line('Taxes and discounts', adjustment)] : []),
+          ...(total > 0 && amount_due !== total ? [line('Account balance', amount_due - total)] : []),
+          total < 0 && !amount_due ? line('Credit for your next invoices', -total) : line('Due now', amount_due),
+        ]}
+      />
+      <Text size="sm" c="dimmed">
+        The change applies at once. Renewals cost {money(preview.recurring_amount, currency)} {perPeriod(preview.price)}
+        , before taxes and discounts.
+      </Text>
+      <Losses {...preview.losses} seats={preview.seats} />
+    </>
+  );
+}
+
+function Losses(losses: Preview['losses'] & { seats: number }) {
+  const { seats, seats_in_use, seats_over, holders, assigned_over, entitlements } = losses;
+  if (seats_over + assigned_over + entitlements.length === 0) return null;
+  return (
+    <Callout tone="warn" title="What your team loses">
+      <ul>
+        {seats_over > 0 && (
+          <li>
+            {seats_in_use} seats are in use{holders.length > 0 && `: ${holders.join(', ')}`}. Nobody is stopped, but
+            nobody new gets in until {seats_over + 1} of them are released.
+          </li>
+        )}
+        {assigned_over > 0 && (
+          <li>
+            {seats + assigned_over} people have a named seat. They keep it, but only {seats} can work at the same time.
+          </li>
+        )}
+        {entitlements.length > 0 && <li>Features that are removed or reduced: {entitlements.join(', ')}.</li>}
+      </ul>
+    </Callout>
+  );
+}
+
+function NotPaid({ url }: { url?: string | null }) {
+  return (
+    <Callout tone="bad" title="The payment did not go through" alert>
+      <div>Your seats and plan stay as they are until it is paid. {url && <a href={url}>Pay at Stripe</a>}</div>
+    </Callout>
+  );
+}

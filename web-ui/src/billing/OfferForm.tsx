@@ -1,0 +1,161 @@
+// How a plan is sold, with the prices that Stripe has.
+import { Anchor, Checkbox, NumberInput, Radio, SimpleGrid, Stack, Text, Textarea, TextInput } from '@mantine/core';
+import { useForm } from '@mantine/form';
+import { useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import { billing, type Offer } from '../api/billing';
+import { api } from '../api/client';
+import { useSave } from '../api/useSave';
+import { useDraft } from '../drafts';
+import { isPaid, priceText } from '../format/price';
+import { useFieldErrors } from '../forms/useFieldErrors';
+import { Callout } from '../ui/Callout';
+import { FormDialog } from '../ui/FormDialog';
+import { QueryResult } from '../ui/QueryResult';
+import { StripeLink } from './StripeLink';
+import { OFFER_KINDS } from './states';
+
+/** The default maximum for an offer by invoice, as in the API. */
+const SEATS_ON_CREDIT = 10;
+
+const toValues = (offer: Offer) => ({
+  kind: offer.kind,
+  prices: offer.prices.map(({ id }) => id),
+  trial_days: offer.trial_days ?? 14,
+  days_until_due: offer.days_until_due ?? 30,
+  seats_min: offer.seats_min,
+  seats_max: offer.seats_max,
+  description: offer.description ?? '',
+  features: offer.features.join('\n'),
+  position: offer.position,
+});
+
+type Values = ReturnType<typeof toValues>;
+
+const toBody = ({ kind, prices, ...values }: Values) => ({
+  kind,
+  ...(isPaid({ kind }) && { prices, seats_min: Number(values.seats_min), seats_max: Number(values.seats_max) }),
+  ...(kind === 'trial' && { trial_days: Number(values.trial_days) }),
+  ...(kind === 'invoice' && { days_until_due: Number(values.days_until_due) }),
+  description: values.description.trim() || undefined,
+  features: values.features.split('\n').flatMap((line) => line.trim() || []),
+  position: Number(values.position),
+});
+
+export function OfferForm({ plan, onClose }: { plan: string; onClose: () => void }) {
+  const offer = useQuery(billing.offer(plan));
+  return <QueryResult query={offer}>{(offer) => <Form offer={offer} onClose={onClose} />}</QueryResult>;
+}
+
+function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
+  const form = useForm({
+    initialValues: toValues(offer),
+    validate: { prices: (prices, values) => (isPaid(values) && !prices.length ? 'Choose at least one price.' : null) },
+  });
+  useDraft(form);
+  const save = useSave({
+    send: (values: Values, header) =>
+      api.PUT('/api/v1/plans/{id}/offer', { params: { path: { id: offer.plan_id }, header }, body: toBody(values) }),
+    successMessage: () => 'The offer was saved.',
+    onDone: onClose,
+  });
+  const error = useFieldErrors(
+    form,
+    save.error,
+    Object.fromEntries(Object.keys(form.values).map((name) => [name, {}])),
+  );
+  const { kind } = form.values;
+  const chooseKind = (chosen: string) => {
+    form.getInputProps('kind').onChange(chosen);
+    if (offer.kind !== 'invoice' && [kind, chosen].includes('invoice')) {
+      const onCredit = Math.max(SEATS_ON_CREDIT, Number(form.values.seats_min));
+      form.setFieldValue('seats_max', chosen === 'invoice' ? onCredit : offer.seats_max);
+    }
+  };
+  const number = (name: keyof Values, label: string) => (
+    <NumberInput label={label} allowDecimal={false} allowNegative={false} {...form.getInputProps(name)} />
+  );
+  return (
+    <FormDialog
+      title={`Sell ${offer.product_name} ${offer.plan_name}`}
+      submit="Save offer"
+      busy={save.isPending}
+      error={error}
+      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      onClose={onClose}
+    >
+      <Radio.Group label="How customers get this plan" {...form.getInputProps('kind')} onChange={chooseKind}>
+        <Stack gap="xs" my="xs">
+          {Object.entries(OFFER_KINDS).map(([value, { name, about }]) => (
+            <Radio key={value} value={value} label={name} description={about} />
+          ))}
+        </Stack>
+      </Radio.Group>
+      {isPaid(form.values) && (
+        <Checkbox.Group label="Prices of one seat" {...form.getInputProps('prices')}>
+          <Stack gap="xs" my="xs">
+            <Prices offer={offer} />
+          </Stack>
+        </Checkbox.Group>
+      )}
+      {kind !== 'not_for_sale' && (
+        <>
+          <SimpleGrid cols={{ base: 2, xs: 3 }}>
+            {isPaid(form.values) && number('seats_min', 'Minimum seats')}
+            {isPaid(form.values) && number('seats_max', 'Maximum seats')}
+            {kind === 'trial' && number('trial_days', 'Days of the trial')}
+            {kind === 'invoice' && number('days_until_due', 'Days to pay')}
+            {number('position', 'Position on the page')}
+          </SimpleGrid>
+          <TextInput label="Description" description="Who the plan is for." {...form.getInputProps('description')} />
+          <Textarea label="Highlights" description="One on each line." rows={3} {...form.getInputProps('features')} />
+        </>
+      )}
+    </FormDialog>
+  );
+}
+
+function Prices({ offer }: { offer: Offer }) {
+  const connected = useQuery(billing.settings).data?.connected;
+  const prices = useQuery({ ...billing.prices, enabled: connected === true });
+  if (connected === false) {
+    return (
+      <Callout tone="warn">
+        <div>
+          Prices come from Stripe. <Link to="/sales/stripe">Connect Stripe</Link> first.
+        </div>
+      </Callout>
+    );
+  }
+  return (
+    <QueryResult query={prices}>
+      {({ items }) => (
+        <>
+          {items
+            .filter(({ plan_id }) => !plan_id || plan_id === offer.plan_id)
+            .map(({ price, product_name, nickname }) => (
+              <Checkbox
+                key={price.id}
+                value={price.id}
+                label={`${product_name}: ${priceText(price)}`}
+                description={nickname ?? price.id}
+              />
+            ))}
+          {offer.prices
+            .filter(({ id }) => !items.some(({ price }) => price.id === id))
+            .map((price) => (
+              <Checkbox key={price.id} value={price.id} label={priceText(price)} description="Not active at Stripe" />
+            ))}
+          <Text size="xs" c="dimmed">
+            Prices of other plans are not listed. <StripeLink to="products">Add a recurring price at Stripe</StripeLink>
+            , then{' '}
+            <Anchor component="button" type="button" inherit td="underline" onClick={() => prices.refetch()}>
+              read the prices again
+            </Anchor>
+            .
+          </Text>
+        </>
+      )}
+    </QueryResult>
+  );
+}

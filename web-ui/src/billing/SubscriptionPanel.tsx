@@ -1,0 +1,74 @@
+// For a customer's admin: a sold license with its subscription and invoices.
+import { Stack } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { billing, type Subscription } from '../api/billing';
+import type { License } from '../api/queries';
+import { priceText } from '../format/price';
+import { dateText } from '../format/time';
+import { Callout } from '../ui/Callout';
+import { FactList } from '../ui/FactList';
+import { Panel } from '../ui/PageLayout';
+import { SeatUsage } from '../ui/SeatUsage';
+import { EndDate } from '../ui/Time';
+import { BillingActions } from './BillingActions';
+import { Invoices } from './Invoices';
+import { SubscriptionStatus } from './states';
+
+/** `isBrief` is for the page of the license, which shows most facts already. */
+export function SubscriptionPanel({ license, isBrief }: { license: License; isBrief?: boolean }) {
+  const sold = useQuery(billing.ofLicense(license.id)).data;
+  if (!sold || sold.source === 'manual') return null;
+  const { subscription } = sold;
+  const advice = subscription && adviceOn(subscription, license);
+  const free = sold.source === 'trial' ? 'Free trial' : 'Free';
+  return (
+    <Panel
+      title={isBrief ? 'Billing' : `${license.product.name} ${license.plan.name}`}
+      flush
+      actions={subscription && <SubscriptionStatus state={subscription.state} />}
+    >
+      <Stack className="inside">
+        {advice && <Callout tone="warn">{advice}</Callout>}
+        {!isBrief && (
+          <FactList
+            facts={{
+              'List price': subscription?.price ? priceText(subscription.price, subscription.seats) : free,
+              'Seats in use': <SeatUsage inUse={license.seats.in_use} limit={license.seats.limit} />,
+              ...(subscription?.state === 'active'
+                ? { Renews: <EndDate time={subscription.period_end} /> }
+                : { 'License ends': <EndDate time={license.expires_at} /> }),
+              'Key ends with': <span className="mono">{license.key_hint}</span>,
+            }}
+          />
+        )}
+        <BillingActions license={license} sold={sold} />
+      </Stack>
+      {subscription && !isBrief && <Invoices license={license.id} changedAt={subscription.changed_at} />}
+    </Panel>
+  );
+}
+
+function adviceOn({ state, by_invoice }: Subscription, { status, expires_at }: License): string | undefined {
+  const until = expires_at ? `until ${dateText(expires_at)}` : 'as before';
+  const works = status === 'active' ? `The license works ${until}.` : 'The license cannot be used now.';
+  switch (state) {
+    case 'payment_failed':
+    case 'unpaid':
+      return by_invoice
+        ? `An invoice is overdue. ${works} Open the invoice to pay it.`
+        : `The last payment failed. ${works} Update your card, then retry the payment of all open invoices.`;
+    case 'invoice_open':
+      return `An invoice is open. ${works} It is extended when the invoice is paid.`;
+    case 'canceling':
+      return `The subscription is cancelled and will not be renewed. ${works}`;
+    case 'paused':
+      return `The subscription is paused. ${works}`;
+    case 'disputed':
+      return `A payment was disputed at your bank. ${works}`;
+    case 'ended':
+    case 'refunded':
+      return `The subscription has ended. ${works}`;
+    default:
+      return status === 'active' ? undefined : `${works} Ask your vendor for details.`;
+  }
+}

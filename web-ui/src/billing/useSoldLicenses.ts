@@ -1,0 +1,21 @@
+import { useQueries, useQuery } from '@tanstack/react-query';
+import { billing } from '../api/billing';
+import { queries } from '../api/queries';
+
+/** The licenses that the signed-in customer bought or signed up for, each with its billing. The full list stays up to date. */
+export function useSoldLicenses(product?: string) {
+  const list = useQuery({ ...queries.allLicenses, refetchInterval: product ? false : 3000 });
+  const licenses = list.data?.items.filter((license) => !product || license.product.id === product) ?? [];
+  const answers = useQueries({ queries: licenses.map(({ id }) => ({ ...billing.ofLicense(id), refetchInterval: 0 })) });
+  const found = licenses.flatMap((license, place) => {
+    const sold = answers[place]?.data;
+    return sold && sold.source !== 'manual' ? [{ license, sold }] : [];
+  });
+  const all = [list, ...answers];
+  const failed = all.filter(({ error }) => error);
+  return {
+    data: all.every(({ data }) => data) ? found : undefined,
+    error: failed[0]?.error ?? null,
+    refetch: () => Promise.all(failed.map(({ refetch }) => refetch())),
+  };
+}

@@ -1,0 +1,28 @@
+// The kinds and states of mails as text.
+import type { Schemas } from '../api/client';
+import type { Tone } from '../format/tone';
+
+export const KINDS: { [kind in Schemas['MailKind']]: string } = {
+  key: 'License key',
+  trial_ending: 'Trial ends soon',
+  renewal: 'Renewal',
+  payment_failed: 'Failed payment',
+  cancelled: 'Cancellation',
+  ended: 'License ended',
+  license_full: 'License often full',
+  invitation: 'Invitation',
+  sign_up: 'Sign-up',
+  account_exists: 'Sign-up with an account',
+  address_in_use: 'Sign-up of a team member',
+  confirmation: 'Address confirmation',
+  password_reset: 'Forgotten password',
+};
+
+export const TONES: { [state in Schemas['MailState']]: Tone } = {
+  queued: 'quiet',
+  sending: 'quiet',
+  sent: 'good',
+  unconfirmed: 'warn',
+  failed: 'bad',
+  not_sent: 'quiet',
+};

@@ -1,0 +1,59 @@
+// Seats, billing period and currency. They are kept in the address, so that a link can choose them.
+import { Group, NativeSelect, NumberInput, SegmentedControl } from '@mantine/core';
+import { useNavigate, useSearch } from '@tanstack/react-router';
+import { useState } from 'react';
+import type { Offer } from '../../api/billing';
+import type { BuyChoice } from '../../filters';
+import { choosePrice, isPaid, periodName, periodOf, periodsOf } from '../../format/price';
+
+export function Choices({ offers, justify }: { offers: Offer[]; justify: 'center' | 'space-between' }) {
+  const choice = useSearch({ from: '/buy' });
+  const navigate = useNavigate();
+  // A number that is being typed may be out of range.
+  const [typed, setTyped] = useState<string | number>();
+  const paid = offers.filter(isPaid);
+  const prices = paid.flatMap(({ prices }) => prices);
+  const price = choosePrice(prices, choice);
+  if (!price) return null;
+  const choose = (change: BuyChoice) =>
+    navigate({ to: '/buy', search: { ...choice, ...change }, replace: true, resetScroll: false });
+  const periods = periodsOf(prices.filter(({ currency }) => currency === price.currency));
+  const currencies = [...new Set(prices.map(({ currency }) => currency))];
+  const min = Math.min(...paid.map(({ seats_min }) => seats_min));
+  const max = Math.max(...paid.map(({ seats_max }) => seats_max));
+  return (
+    <Group justify={justify} align="flex-end">
+      <NumberInput
+        label="Seats"
+        w={100}
+        min={min}
+        max={max}
+        clampBehavior="none"
+        allowDecimal={false}
+        allowNegative={false}
+        value={typed ?? Math.min(max, Math.max(min, choice.seats ?? min))}
+        onChange={(seats) => {
+          setTyped(seats);
+          void choose({ seats: Number(seats) || undefined });
+        }}
+        onBlur={() => setTyped(undefined)}
+      />
+      {periods.length > 1 && (
+        <SegmentedControl
+          aria-label="Billing period"
+          data={periods.map((value) => ({ value, label: periodName(value) }))}
+          value={periodOf(price)}
+          onChange={(interval) => choose({ interval })}
+        />
+      )}
+      {currencies.length > 1 && (
+        <NativeSelect
+          label="Currency"
+          data={currencies.map((value) => ({ value, label: value.toUpperCase() }))}
+          value={price.currency}
+          onChange={(event) => choose({ currency: event.currentTarget.value })}
+        />
+      )}
+    </Group>
+  );
+}

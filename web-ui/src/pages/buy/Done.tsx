@@ -1,0 +1,104 @@
+// After a purchase: the key, how to use it, and the first seat. Only the buyer's admins get an answer.
+import { Button, Group, Loader, Text } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { Link, Navigate, useSearch } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+import { api, body, Problem } from '../../api/client';
+import { queries } from '../../api/queries';
+import { KeyOfLicense, LicenseKey } from '../../billing/LicenseKey';
+import { quantity } from '../../format/refusal';
+import { LiveSeatTable } from '../../seats/LiveSeatTable';
+import { hasNamedSeats, NamedSeats } from '../../seats/NamedSeats';
+import { Panel } from '../../ui/PageLayout';
+import { EmptyState, QueryResult } from '../../ui/QueryResult';
+import { ShopLayout } from './ShopLayout';
+
+export function Page() {
+  const { session, license, mailed } = useSearch({ from: '/buy/done' });
+  if (session) return <Purchase id={session} />;
+  if (!license) return <Navigate to="/buy" replace />;
+  return (
+    <Ready id={license} mailed={mailed}>
+      <KeyOfLicense id={license} />
+    </Ready>
+  );
+}
+
+function Purchase({ id }: { id: string }) {
+  const purchase = useQuery({
+    queryKey: ['purchase', id],
+    queryFn: () => body(api.POST('/api/v1/billing/purchases/{id}/complete', { params: { path: { id } } })),
+    gcTime: 0,
+    staleTime: ({ state }) => (state.data?.status === 'complete' ? 'static' : 0),
+    refetchInterval: ({ state: { data, error, dataUpdateCount, errorUpdateCount } }) => {
+      const waits = error instanceof Problem ? error.isTemporary : data?.status === 'pending';
+      // A bank debit takes days, and each call counts against Stripe's limits.
+      return waits && Math.min(300_000, 1000 * 1.3 ** (dataUpdateCount + errorUpdateCount));
+    },
+  });
+  const { status, license_id, key, mailed, checkout_url } = purchase.data ?? {};
+  if (status === 'complete' && license_id) {
+    return (
+      <Ready id={license_id} mailed={mailed}>
+        {key ? <LicenseKey value={key} /> : <Text>Keep using the key that you already have.</Text>}
+      </Ready>
+    );
+  }
+  return (
+    <ShopLayout title="Your order" narrow>
+      <QueryResult query={purchase}>
+        {() => (
+          <Panel>
+            {status === 'pending' ? (
+              <EmptyState title="Waiting for the payment to be confirmed" action={<Loader size="sm" />}>
+                A card takes seconds; a bank debit can take days. You can close this page: the key will be under{' '}
+                <Link to="/portal/billing">Billing</Link>.
+              </EmptyState>
+            ) : checkout_url ? (
+              <EmptyState title="This order is not paid yet" action={<a href={checkout_url}>Continue to payment</a>} />
+            ) : (
+              <EmptyState title="This order has expired" action={<Link to="/buy">Back to the plans</Link>} />
+            )}
+          </Panel>
+        )}
+      </QueryResult>
+    </ShopLayout>
+  );
+}
+
+function Ready({ id, mailed, children }: { id: string; mailed?: boolean; children: ReactNode }) {
+  const license = useQuery(queries.license(id)).data;
+  return (
+    <ShopLayout
+      title="Your license is ready"
+      about={license && `${license.product.name} ${license.plan.name} with ${quantity(license.seats.limit, 'seat')}`}
+      narrow
+    >
+      <Panel title="Your license key">
+        <Text size="sm" mb="sm">
+          {mailed && 'It was sent to your e-mail address too. '}Until you replace it, you can see it again under{' '}
+          <Link to="/portal/billing">Billing</Link>.
+        </Text>
+        {children}
+      </Panel>
+      {license && hasNamedSeats(license) && <NamedSeats license={license} />}
+      <Panel title="Live seats" flush>
+        <LiveSeatTable
+          label="Live seats"
+          of="license"
+          filter={{ license: id }}
+          empty={
+            <EmptyState title="Waiting for your first seat">
+              Start the application with your key. Your computer then appears here.
+            </EmptyState>
+          }
+        />
+      </Panel>
+      <Group justify="center">
+        <Button component={Link} to="/portal/team" variant="default" size="sm">
+          Invite your team
+        </Button>
+      </Group>
+    </ShopLayout>
+  );
+}

@@ -1,0 +1,186 @@
+// What the buyer has chosen, and the next step: an account, then the purchase.
+import { Anchor, Button, Checkbox, Stack, Text } from '@mantine/core';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { Link, useLocation, useNavigate, useSearch } from '@tanstack/react-router';
+import { useState } from 'react';
+import { billing, type Offer, type Price } from '../../api/billing';
+import { api } from '../../api/client';
+import { type License, queries } from '../../api/queries';
+import { useSave } from '../../api/useSave';
+import { type Account, signOut, useAccount } from '../../auth/login';
+import { AmountList } from '../../billing/AmountList';
+import { StripePortalButton } from '../../billing/StripePortalButton';
+import { useSoldLicenses } from '../../billing/useSoldLicenses';
+import { choosePrice, isPaid, money, priceText, seatsOf } from '../../format/price';
+import { quantity } from '../../format/refusal';
+import { Callout } from '../../ui/Callout';
+import { ErrorMessage } from '../../ui/ErrorMessage';
+import { Panel } from '../../ui/PageLayout';
+import { QueryResult } from '../../ui/QueryResult';
+import { Choices } from './Choices';
+import { NewAccount } from './NewAccount';
+import { ShopLayout } from './ShopLayout';
+
+interface Chosen {
+  offer: Offer;
+  price?: Price;
+  seats: number;
+}
+
+export function Order({ offer }: { offer: Offer }) {
+  const choice = useSearch({ from: '/buy' });
+  const account = useAccount();
+  const price = isPaid(offer) ? choosePrice(offer.prices, choice) : undefined;
+  const seats = seatsOf(offer, choice.seats);
+  return (
+    <ShopLayout title={`${offer.product_name} ${offer.plan_name}`} about={offer.description} narrow>
+      <div className="split">
+        <Panel
+          title="Your order"
+          actions={
+            <Link to="/buy" search={{ ...choice, product: offer.product_code, plan: undefined }}>
+              Compare plans
+            </Link>
+          }
+        >
+          <Stack>
+            <Choices offers={[offer]} justify="space-between" />
+            <AmountList
+              lines={[
+                [quantity(seats, 'seat'), price ? `${money(price.unit_amount, price.currency)} each` : ''],
+                ['Total', price ? priceText(price, seats) : 'Free'],
+              ]}
+            />
+            <Text size="sm" c="dimmed">
+              {termsOf(offer)}
+            </Text>
+          </Stack>
+        </Panel>
+        {account ? <Buyer account={account} chosen={{ offer, price, seats }} /> : <NewAccount />}
+      </div>
+    </ShopLayout>
+  );
+}
+
+function termsOf({ kind, trial_days, days_until_due }: Offer): string {
+  switch (kind) {
+    case 'subscription':
+      return 'Renews until you cancel. You pay at Stripe, which shows any taxes before you confirm.';
+    case 'invoice':
+      return `Renews until you cancel. You get the key now, and an invoice that is due in ${quantity(days_until_due ?? 0, 'day')}. Taxes may be added.`;
+    case 'trial':
+      return `The trial ends after ${quantity(trial_days ?? 0, 'day')}. No card is needed, and nothing is charged.`;
+    default:
+      return 'No card is needed.';
+  }
+}
+
+function Buyer({ account, chosen }: { account: Account; chosen: Chosen }) {
+  const client = useQueryClient();
+  const team = useQuery({ ...queries.customer(account.customer ?? ''), enabled: Boolean(account.customer) }).data;
+  const leave = () => signOut().then(() => client.removeQueries({ queryKey: ['licenses'] }));
+  return (
+    <Panel title="Your account">
+      <Stack>
+        <Text size="sm">
+          Signed in as <b>{account.email ?? account.name}</b>
+          {team && `, buying for ${team.name}`}.{' '}
+          <Anchor component="button" type="button" inherit td="underline" onClick={leave}>
+            Sign out
+          </Anchor>
+        </Text>
+        {account.role === 'member-admin' ? (
+          <Existing chosen={chosen} />
+        ) : (
+          <Callout>
+            {account.customer
+              ? 'Only team admins can buy. Send yours the address of this page.'
+              : 'This is an account of the vendor. To try a purchase, open this page in a private window.'}
+          </Callout>
+        )}
+      </Stack>
+    </Panel>
+  );
+}
+
+/** Finds a license whose key can be kept, and warns before a second subscription. */
+function Existing({ chosen }: { chosen: Chosen }) {
+  const named = useSearch({ from: '/buy' }).license;
+  const subscriptions = useQuery(billing.allSubscriptions).data?.items;
+  return (
+    <QueryResult query={useSoldLicenses(chosen.offer.product_id)}>
+      {(all) => {
+        const keepable = all.filter(({ sold }) => chosen.price && sold.can_buy).map(({ license }) => license);
+        return (
+          <>
+            {all.some(({ sold }) => sold.subscription && !sold.can_buy) && (
+              <Callout tone="warn" title={`You already subscribe to ${chosen.offer.product_name}`}>
+                <div>
+                  This order is for a separate license. To change seats or plan instead, go to{' '}
+                  <Link to="/portal/billing">Billing</Link>.
+                </div>
+              </Callout>
+            )}
+            {subscriptions?.some(({ state }) => state === 'waiting') && (
+              <Callout tone="warn" title="An earlier payment is still on its way">
+                You get that license when the payment arrives. This order would be charged in addition.
+              </Callout>
+            )}
+            <Confirm {...chosen} old={keepable.find(({ id }) => !named || id === named)} />
+          </>
+        );
+      }}
+    </QueryResult>
+  );
+}
+
+const ACTIONS: { [kind in Offer['kind']]?: string } = {
+  subscription: 'Continue to payment',
+  invoice: 'Order and pay by invoice',
+  trial: 'Start trial',
+  free: 'Get your key',
+};
+
+function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
+  const [keepsKey, setKeepsKey] = useState(true);
+  const navigate = useNavigate();
+  const { searchStr } = useLocation();
+  const order = {
+    plan_id: offer.plan_id,
+    ...(price && { price: price.id, seats, license_id: keepsKey ? old?.id : undefined }),
+  };
+  const purchase = useSave({
+    send: (body: typeof order, header) => api.POST('/api/v1/billing/purchases', { params: { header }, body }),
+    onDone: ({ checkout_url, id, license_id, mailed }) => {
+      if (checkout_url) return location.assign(checkout_url);
+      const search = id ? { session: id } : { license: license_id ?? undefined, mailed: mailed || undefined };
+      void navigate({ to: '/buy/done', search, replace: true });
+    },
+  });
+  return (
+    <>
+      {old && (
+        <Checkbox
+          label={`Keep my key that ends with ${old.key_hint}`}
+          description={`Installed applications need no new key. This order replaces your ${old.plan.name} license, which does not return if you cancel.`}
+          checked={keepsKey}
+          onChange={(event) => setKeepsKey(event.currentTarget.checked)}
+        />
+      )}
+      {purchase.error?.code === 'FORBIDDEN' ? (
+        <Callout tone="warn" alert>
+          <div>{purchase.error.message}</div>
+          <Link to="/confirm-email" search={{ return_to: `/buy${searchStr}` }}>
+            Confirm your e-mail address
+          </Link>
+        </Callout>
+      ) : (
+        purchase.error && <ErrorMessage error={purchase.error} />
+      )}
+      <Button size="md" variant="filled" loading={purchase.isPending} onClick={() => purchase.mutate(order)}>
+        {ACTIONS[offer.kind]}
+      </Button>
+      {offer.kind === 'invoice' && <StripePortalButton>Enter billing address first</StripePortalButton>}
+    </>
+  );
+}

@@ -1,0 +1,40 @@
+// The frame of the public pages for buying, in the vendor's branding.
+import { useDocumentTitle } from '@mantine/hooks';
+import { Link } from '@tanstack/react-router';
+import { type ReactNode, useEffect, useRef } from 'react';
+import { useAccount } from '../../auth/login';
+import { supportLink, useBranding } from '../../shell/branding';
+import { Logo } from '../../shell/Logo';
+import './shop.css';
+
+export function ShopLayout(props: { title: string; about?: ReactNode; narrow?: boolean; children: ReactNode }) {
+  const { name, support } = useBranding();
+  const account = useAccount();
+  useDocumentTitle(`${props.title} · ${name}`);
+  // The button that led to this step is gone, and the focus with it.
+  const main = useRef<HTMLElement>(null);
+  useEffect(() => main.current?.focus({ preventScroll: true }), []);
+  return (
+    <div className="shop">
+      <header>
+        <Link to="/buy" className="brand" aria-label={`${name}, plans`}>
+          <Logo />
+          <span className="vendor">{name}</span>
+        </Link>
+        <Link to="/portal">{!account ? 'Sign in' : account.customer ? 'My licenses' : 'Console'}</Link>
+      </header>
+      <main id="main" ref={main} tabIndex={-1} data-narrow={props.narrow || undefined}>
+        <div className="shop-title">
+          <h1>{props.title}</h1>
+          {props.about && <p className="dim">{props.about}</p>}
+        </div>
+        {props.children}
+      </main>
+      {support && (
+        <footer className="dim">
+          Questions? <a href={supportLink(support)}>{support}</a>
+        </footer>
+      )}
+    </div>
+  );
+}

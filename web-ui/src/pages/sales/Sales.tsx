@@ -1,0 +1,170 @@
+// What was sold, what is at risk, and all subscriptions.
+import { Button, Text } from '@mantine/core';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { Link, useNavigate, useSearch } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+import { billing, type Subscription } from '../../api/billing';
+import type { Schemas } from '../../api/client';
+import { StripeLink } from '../../billing/StripeLink';
+import { STATES, SubscriptionStatus } from '../../billing/states';
+import { money, priceText } from '../../format/price';
+import { quantity } from '../../format/refusal';
+import { Callout } from '../../ui/Callout';
+import { PageLayout, Panel } from '../../ui/PageLayout';
+import { EmptyState, QueryResult } from '../../ui/QueryResult';
+import { type Column, PagedTable, Table } from '../../ui/Table';
+import { EndDate } from '../../ui/Time';
+
+type Figures = Schemas['SalesFigures'];
+
+const columns: Column<Subscription>[] = [
+  {
+    label: 'License of',
+    wrap: true,
+    cell: ({ id, license_id, customer_name, explanation }) =>
+      license_id ? (
+        <Link to="/licenses/$id" params={{ id: license_id }}>
+          {customer_name}
+        </Link>
+      ) : (
+        <div>
+          <StripeLink to={`subscriptions/${id}`}>{customer_name ?? id}</StripeLink>
+          <div className="dim small">{explanation}</div>
+        </div>
+      ),
+  },
+  { label: 'State', cell: ({ state }) => <SubscriptionStatus state={state} /> },
+  { label: 'Seats', align: 'right', cell: ({ seats }) => seats },
+  { label: 'List price', cell: ({ price, seats }) => (price ? priceText(price, seats) : null) },
+  {
+    label: 'License ends',
+    cell: ({ license_ends_at }) => (license_ends_at ? <EndDate time={license_ends_at} /> : null),
+  },
+];
+
+export function Page() {
+  const settings = useQuery(billing.settings).data;
+  return (
+    <PageLayout
+      title="Sales"
+      about={settings?.mode === 'test' ? 'Stripe is in test mode: no real payments' : 'Subscriptions and trials'}
+      actions={
+        <>
+          <Button variant="default" component={Link} to="/buy">
+            Open the buying page
+          </Button>
+          <Button variant="default" component={Link} to="/sales/stripe">
+            Stripe settings
+          </Button>
+        </>
+      }
+    >
+      {settings?.last_error && (
+        <Callout tone="bad" title="Stripe needs attention">
+          {settings.last_error}
+        </Callout>
+      )}
+      <FirstSteps />
+      <QueryResult query={useQuery(billing.figures)}>
+        {(figures) => (
+          <>
+            <Totals {...figures} />
+            {figures.at_risk.length > 0 && (
+              <Panel title="Subscriptions at risk" flush>
+                <Table label="Subscriptions at risk" rows={figures.at_risk} id={({ id }) => id} columns={columns} />
+              </Panel>
+            )}
+            <Subscriptions by_state={figures.by_state} />
+          </>
+        )}
+      </QueryResult>
+    </PageLayout>
+  );
+}
+
+/** Shown until a visitor can sign up and get a license. */
+function FirstSteps() {
+  const offers = useQuery(billing.offers).data?.items;
+  const signUp = useQuery(billing.signUp).data;
+  const connected = useQuery(billing.settings).data?.connected;
+  if (!offers || !signUp || (offers.length > 0 && (signUp.password || signUp.providers.length > 0))) return null;
+  return (
+    <Panel title="Start selling">
+      <ol className="steps">
+        <li>
+          <Link to="/sales/stripe">Connect Stripe</Link>, unless all plans are free. {connected && <b>Done.</b>}
+        </li>
+        <li>
+          <Link to="/products">Open a product</Link> and set the offer of each plan. {offers.length > 0 && <b>Done.</b>}
+        </li>
+        <li>
+          Let visitors sign up: set up <Link to="/mail">mail</Link>, or an <Link to="/settings">identity provider</Link>{' '}
+          that creates accounts.
+        </li>
+      </ol>
+    </Panel>
+  );
+}
+
+function Total({ title, about, children }: { title: string; about: string; children: ReactNode }) {
+  return (
+    <Panel title={title}>
+      <div className="figure">{children}</div>
+      <Text size="xs" c="dimmed" mt={6}>
+        {about}
+      </Text>
+    </Panel>
+  );
+}
+
+function Totals({ monthly_revenue, seats_sold, free_licenses, at_risk_total, trials }: Figures) {
+  return (
+    <div className="cards narrow">
+      <Total title="Monthly revenue" about="List prices, before discounts and taxes.">
+        {monthly_revenue.map(({ amount, currency }) => money(amount, currency)).join(' + ') || '–'}
+      </Total>
+      <Total title="Seats sold" about={`Plus ${quantity(free_licenses, 'free license')}.`}>
+        {seats_sold.toLocaleString('en')}
+      </Total>
+      <Total title="At risk" about="A payment failed, or the subscription ends within 30 days.">
+        {at_risk_total.toLocaleString('en')}
+      </Total>
+      <Total title="Trials converted" about={`${quantity(trials.running, 'trial')} still running.`}>
+        {trials.converted.toLocaleString('en')} <small>of {trials.started.toLocaleString('en')}</small>
+      </Total>
+    </div>
+  );
+}
+
+function Subscriptions({ by_state }: Pick<Figures, 'by_state'>) {
+  const wanted = useSearch({ from: '/sales' }).state;
+  const state = by_state.find(({ state }) => state === wanted)?.state;
+  const navigate = useNavigate();
+  const query = useInfiniteQuery({ ...billing.subscriptions(state), refetchInterval: 10_000 });
+  const filter = (state?: string) => navigate({ to: '/sales', search: { state }, replace: true, resetScroll: false });
+  return (
+    <Panel
+      title="Subscriptions"
+      flush
+      actions={by_state.map((count) => (
+        <Button
+          key={count.state}
+          size="compact-sm"
+          variant={count.state === state ? 'filled' : 'default'}
+          aria-pressed={count.state === state}
+          onClick={() => filter(count.state === state ? undefined : count.state)}
+        >
+          {STATES[count.state].name}: {count.subscriptions.toLocaleString('en')}
+        </Button>
+      ))}
+    >
+      <PagedTable
+        label="Subscriptions"
+        query={query}
+        id={({ id }) => id}
+        columns={columns}
+        empty={<EmptyState title="No subscriptions yet" />}
+      />
+    </Panel>
+  );
+}

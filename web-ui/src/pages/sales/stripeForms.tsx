@@ -1,0 +1,168 @@
+// The dialogs of the Stripe settings.
+import { Checkbox, NativeSelect, NumberInput, PasswordInput, Text, TextInput } from '@mantine/core';
+import { useForm } from '@mantine/form';
+import type { BillingSettings } from '../../api/billing';
+import { api, type Schemas } from '../../api/client';
+import { useSave } from '../../api/useSave';
+import { SERVER_URL } from '../../basePath';
+import { StripeLink } from '../../billing/StripeLink';
+import { useDraft } from '../../drafts';
+import { useFieldErrors } from '../../forms/useFieldErrors';
+import { CopyIcon } from '../../ui/CopyIcon';
+import { FormDialog } from '../../ui/FormDialog';
+
+export const ON_REFUND = { end: 'End the license', revoke: 'Revoke the license' };
+export const ON_DISPUTE = { flag: 'Show it as at risk', suspend: 'Suspend the license' };
+
+interface Props {
+  settings: BillingSettings;
+  onClose: () => void;
+}
+
+const useSaveSettings = (onDone: () => void) =>
+  useSave({
+    send: (body: Schemas['BillingSettingsChange'], header) =>
+      api.PATCH('/api/v1/billing/settings', { params: { header }, body }),
+    successMessage: () => 'The Stripe settings were saved.',
+    onDone,
+  });
+
+export function ConnectForm({ settings, onClose }: Props) {
+  const { connected, webhook_events } = settings;
+  const needed = (text: string) => (connected || text.trim() ? null : 'Paste it from Stripe.');
+  const form = useForm({
+    initialValues: { return_url: settings.return_url ?? SERVER_URL, api_key: '', webhook_secrets: '' },
+    validate: { api_key: needed, webhook_secrets: needed },
+  });
+  useDraft(form, ['api_key', 'webhook_secrets']);
+  const save = useSaveSettings(onClose);
+  const error = useFieldErrors(form, save.error, { return_url: {}, api_key: {}, webhook_secrets: {} });
+  const return_url = form.values.return_url.trim().replace(/\/+$/, '');
+  const webhook = `${return_url}/api/v1/billing/webhook`;
+  const submit = ({ api_key, webhook_secrets }: typeof form.values) =>
+    save.mutate({
+      return_url,
+      api_key: api_key.trim() || undefined,
+      webhook_secrets: webhook_secrets.match(/[^\s,]+/g) ?? undefined,
+    });
+  return (
+    <FormDialog
+      title="Connect Stripe"
+      submit="Save"
+      busy={save.isPending}
+      error={error}
+      onSubmit={form.onSubmit(submit)}
+      onClose={onClose}
+    >
+      <TextInput
+        label="Public address of this server"
+        description="Stripe sends buyers and webhooks here."
+        {...form.getInputProps('return_url')}
+      />
+      <Text size="sm">
+        1. <StripeLink to="apikeys">Create a restricted key</StripeLink> that may write Checkout Sessions, Customers,
+        Customer portal, Invoices and Subscriptions, and read Charges, Disputes, Events, Payment Intents, Prices,
+        Products and Refunds.
+      </Text>
+      <PasswordInput
+        label="API key"
+        placeholder={connected ? 'Unchanged' : 'rk_test_…'}
+        autoComplete="off"
+        data-autofocus
+        {...form.getInputProps('api_key')}
+      />
+      <Text size="sm">
+        2. <StripeLink to="webhooks">Add a webhook endpoint</StripeLink> with this address:
+      </Text>
+      <div className="secret">
+        <span data-testid="webhook-url">{webhook}</span>
+        <CopyIcon value={webhook} what="webhook address" />
+      </div>
+      <details>
+        <Text component="summary" size="sm">
+          The {webhook_events.length} events to select
+        </Text>
+        <div className="secret" data-testid="webhook-events">
+          {webhook_events.join('\n')}
+        </div>
+      </details>
+      <PasswordInput
+        label="Signing secret"
+        description="Separate several with commas. They replace all stored ones."
+        placeholder={connected ? 'Unchanged' : 'whsec_…'}
+        autoComplete="off"
+        {...form.getInputProps('webhook_secrets')}
+      />
+      <Text size="sm">
+        3. <StripeLink to="settings/billing/portal">Save the settings of the customer portal</StripeLink> once, so that
+        buyers can change their card.
+      </Text>
+    </FormDialog>
+  );
+}
+
+const options = (names: { [value: string]: string }) =>
+  Object.entries(names).map(([value, label]) => ({ value, label }));
+
+export function RulesForm({ settings, onClose }: Props) {
+  const { grace_days, on_refund, on_dispute, automatic_tax, promotion_codes } = settings;
+  const form = useForm({ initialValues: { grace_days, on_refund, on_dispute, automatic_tax, promotion_codes } });
+  useDraft(form);
+  const save = useSaveSettings(onClose);
+  const error = useFieldErrors(form, save.error, { grace_days: { message: 'Enter 1 to 90 days.' } });
+  const submit = form.onSubmit((values) => save.mutate(values));
+  return (
+    <FormDialog
+      title="Billing rules"
+      submit="Save"
+      busy={save.isPending}
+      error={error}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <NumberInput
+        label="Days of grace"
+        description="How long a license works after the paid period, while Stripe retries the payment."
+        allowDecimal={false}
+        data-autofocus
+        {...form.getInputProps('grace_days')}
+      />
+      <NativeSelect
+        label="After a full refund or a lost dispute"
+        description="An ended license can be bought again. Revoking is permanent."
+        data={options(ON_REFUND)}
+        {...form.getInputProps('on_refund')}
+      />
+      <NativeSelect label="While a dispute is open" data={options(ON_DISPUTE)} {...form.getInputProps('on_dispute')} />
+      <Checkbox
+        label="Calculate taxes with Stripe Tax"
+        description="Add your tax registrations at Stripe first."
+        {...form.getInputProps('automatic_tax', { type: 'checkbox' })}
+      />
+      <Checkbox label="Accept promotion codes" {...form.getInputProps('promotion_codes', { type: 'checkbox' })} />
+    </FormDialog>
+  );
+}
+
+export function DisconnectForm({ onClose }: Pick<Props, 'onClose'>) {
+  const save = useSave({
+    send: (_: undefined, header) => api.DELETE('/api/v1/billing/settings', { params: { header } }),
+    onDone: onClose,
+  });
+  return (
+    <FormDialog
+      title="Disconnect Stripe?"
+      submit="Disconnect"
+      danger
+      busy={save.isPending}
+      error={save.error}
+      onSubmit={() => save.mutate(undefined)}
+      onClose={onClose}
+    >
+      <Text size="sm">
+        usher deletes the key and the signing secrets. Stripe continues to charge your customers, but their licenses are
+        no longer extended.
+      </Text>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,80 @@
+// Borrows a seat with a computer's request, and downloads its token file.
+import { Text, Textarea, TextInput } from '@mantine/core';
+import { useForm } from '@mantine/form';
+import { useState } from 'react';
+import { api } from '../api/client';
+import type { License } from '../api/queries';
+import { useSave } from '../api/useSave';
+import { useDraft } from '../drafts';
+import { quantity } from '../format/refusal';
+import { dateInputValue, dateTimeText, endOfDay, today } from '../format/time';
+import { useFieldErrors } from '../forms/useFieldErrors';
+import { download } from '../ui/download';
+import { FormDialog } from '../ui/FormDialog';
+
+/** The latest end of a loan that begins now. */
+function latestEnd({ borrow_days, expires_at }: License): string {
+  const end = new Date(Date.now() + (borrow_days ?? 0) * 86_400_000).toISOString();
+  return expires_at && expires_at < end ? expires_at : end;
+}
+
+export function BorrowSeatForm({ license, onClose }: { license: License; onClose: () => void }) {
+  const [latest] = useState(() => latestEnd(license));
+  const lastDay = dateInputValue(latest);
+  const isNamed = license.plan.holder === 'named_user';
+  const form = useForm({
+    initialValues: { request: '', until: lastDay, email: '' },
+    validate: { until: (date) => (date ? null : 'Choose a date.') },
+  });
+  useDraft(form);
+  const save = useSave({
+    send: ({ request, until, email }: typeof form.values, header) =>
+      api.POST('/api/v1/licenses/{id}/borrow', {
+        params: { path: { id: license.id }, header },
+        body: { request, until: until === lastDay ? latest : endOfDay(until), email: email || undefined },
+      }),
+    successMessage: ({ until }) => `The seat is borrowed until ${dateTimeText(until)}.`,
+    onDone: ({ file, host, session }) => {
+      download(`${host ?? session}.loan`, new Blob([file], { type: 'application/octet-stream' }));
+      onClose();
+    },
+  });
+  const error = useFieldErrors(form, save.error, { request: {}, until: {}, email: {} });
+  return (
+    <FormDialog
+      title="Borrow a seat"
+      submit="Borrow and download"
+      busy={save.isPending}
+      error={error}
+      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      onClose={onClose}
+    >
+      <Textarea
+        label="Request of the computer"
+        description={
+          <>
+            Get it from the application, or with <span className="mono">python -m usher_client borrow request</span>
+          </>
+        }
+        placeholder="borrow_…"
+        rows={4}
+        spellCheck={false}
+        data-autofocus
+        {...form.getInputProps('request')}
+      />
+      {isNamed && <TextInput label="E-mail of the seat's user" {...form.getInputProps('email')} />}
+      <TextInput
+        label="Last day"
+        description={`At most ${quantity(license.borrow_days ?? 0, 'day')}, until ${dateTimeText(latest)}.`}
+        type="date"
+        min={today()}
+        max={lastDay}
+        {...form.getInputProps('until')}
+      />
+      <Text size="sm" c="dimmed">
+        Copy the downloaded file to the computer and import it there. Nobody else can use the seat until the loan ends
+        or the computer returns it. To download the file again, enter the same request.
+      </Text>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,129 @@
+// The page of a site: its grant, its pools, and the files for the vendor.
+import { Button } from '@mantine/core';
+import { Link } from '@tanstack/react-router';
+import { useState } from 'react';
+import { api, type Schemas } from '../api/client';
+import type { InstalledGrant } from '../api/sites';
+import { useSave } from '../api/useSave';
+import { usePermissions } from '../auth/login';
+import { dateText } from '../format/time';
+import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
+import { Callout } from '../ui/Callout';
+import { ShortId } from '../ui/CopyIcon';
+import { ErrorMessage } from '../ui/ErrorMessage';
+import { FactList } from '../ui/FactList';
+import { PageLayout, Panel } from '../ui/PageLayout';
+import { EmptyState } from '../ui/QueryResult';
+import { SeatUsage } from '../ui/SeatUsage';
+import { Table } from '../ui/Table';
+import { EndDate } from '../ui/Time';
+import { useDialog } from '../ui/useDialog';
+import { saveFile } from './files';
+import { InstallForm, PoolForm, UsageReport } from './siteForms';
+
+export function OwnGrant({ installed: { grant, pools, warning } }: { installed: InstalledGrant }) {
+  const { dialog, open, close } = useDialog<'install' | 'usage'>();
+  const may = usePermissions();
+  const request = useSave({
+    send: (_: undefined, header) => api.POST('/api/v1/grant/requests', { params: { header } }),
+    successMessage: () => 'The request was saved. Send it to your vendor within 30 days.',
+    onDone: ({ file }) => saveFile('site.request', file),
+  });
+  const actions = (
+    <>
+      {may.sell && grant && (
+        <Button variant="default" onClick={() => open('usage')}>
+          Usage report
+        </Button>
+      )}
+      {may.administer && (
+        <>
+          <Button variant="default" loading={request.isPending} onClick={() => request.mutate(undefined)}>
+            {grant ? 'Request renewal' : 'Request grant'}
+          </Button>
+          <Button onClick={() => open('install')}>Install grant</Button>
+        </>
+      )}
+    </>
+  );
+  return (
+    <PageLayout title="This site" about="What your vendor allows this cluster to hand out" actions={actions}>
+      {warning && <Callout tone="warn">{warning}</Callout>}
+      {request.error && <ErrorMessage error={request.error} />}
+      <Panel>
+        {grant ? (
+          <FactList
+            facts={{
+              'Granted to': grant.customer,
+              Serial: grant.serial,
+              Issued: dateText(grant.issued_at),
+              Expires: <EndDate time={grant.expires_at} />,
+              Site: <ShortId value={grant.site} />,
+            }}
+          />
+        ) : (
+          <EmptyState title="No grant yet">
+            Request a grant, send the file to your vendor, and install the file that you get back.
+          </EmptyState>
+        )}
+      </Panel>
+      {grant?.licenses.map((license) => (
+        <Pools key={license.id} license={license} pools={pools.filter(({ plan }) => plan === license.plan)} />
+      ))}
+      {dialog === 'install' && <InstallForm onClose={close} />}
+      {dialog === 'usage' && grant && <UsageReport grant={grant} onClose={close} />}
+    </PageLayout>
+  );
+}
+
+function Pools({ license, pools }: { license: Schemas['LicenseInGrant']; pools: Schemas['Pool'][] }) {
+  const { dialog, open, close } = useDialog<`pool:${string}`>();
+  const [key, setKey] = useState<string | null>(null);
+  const { seats, overage_max } = license.terms;
+  const free = Math.max(
+    0,
+    pools.reduce((left, pool) => left - pool.seats, seats + overage_max),
+  );
+  const create = usePermissions().sell && (
+    <Button variant="default" size="xs" onClick={() => open(`pool:${license.id}`)}>
+      New pool
+    </Button>
+  );
+  return (
+    <Panel flush title={license.name} actions={create}>
+      <div className="inside">
+        <FactList
+          facts={{
+            Seats: seats,
+            Overage: overage_max,
+            'Not in a pool': free,
+            Ends: <EndDate time={license.expires_at} />,
+          }}
+        />
+      </div>
+      {pools.length === 0 ? (
+        <EmptyState title="No pools yet">Applications need the license key of a pool.</EmptyState>
+      ) : (
+        <Table
+          label={`Pools of ${license.name}`}
+          rows={pools}
+          id={({ id }) => id}
+          columns={[
+            {
+              label: 'Pool',
+              wrap: true,
+              cell: ({ id, name }) => (
+                <Link to="/licenses/$id" params={{ id }}>
+                  {name}
+                </Link>
+              ),
+            },
+            { label: 'Seats in use', cell: (pool) => <SeatUsage inUse={pool.in_use} limit={pool.seats} /> },
+          ]}
+        />
+      )}
+      {dialog === `pool:${license.id}` && <PoolForm license={license} free={free} onKey={setKey} onClose={close} />}
+      <LicenseKeyDialog license={key} onClose={() => setKey(null)} />
+    </Panel>
+  );
+}

@@ -1,0 +1,140 @@
+// The vendor's list of sites, with the renewals that need a decision.
+import { Button, Group } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import { type Site, sitesQuery } from '../api/sites';
+import { usePermissions } from '../auth/login';
+import { quantity } from '../format/refusal';
+import { Callout } from '../ui/Callout';
+import { ShortId } from '../ui/CopyIcon';
+import { ErrorMessage } from '../ui/ErrorMessage';
+import { PageLayout, Panel } from '../ui/PageLayout';
+import { EmptyState, QueryResult } from '../ui/QueryResult';
+import { Status } from '../ui/Status';
+import { type Column, Table } from '../ui/Table';
+import { EndDate, RelativeTime } from '../ui/Time';
+import { useDialog } from '../ui/useDialog';
+import { saveGrant } from './files';
+import { ImportForm, IssueForm, RemoveForm, useIssue } from './vendorForms';
+
+const COLUMNS: Column<Site>[] = [
+  { label: 'Customer', wrap: true, cell: ({ grant }) => <b>{grant.customer}</b> },
+  {
+    label: 'Licenses',
+    wrap: true,
+    cell: ({ grant }) =>
+      grant.licenses.map(({ id, name, terms }) => (
+        <div key={id}>
+          <Link to="/licenses/$id" params={{ id }}>
+            {name}, {quantity(terms.seats, 'seat')}
+          </Link>
+        </div>
+      )),
+  },
+  { label: 'Serial', align: 'right', cell: ({ grant }) => grant.serial },
+  { label: 'Expires', cell: ({ grant }) => <EndDate time={grant.expires_at} /> },
+  { label: 'Last usage report', cell: lastReport },
+  { label: 'Id', wide: true, cell: ({ id }) => <ShortId value={id} /> },
+];
+
+function lastReport({ usage }: Site) {
+  if (!usage) return 'none';
+  const over = usage.licenses.reduce((sum, { seats_over }) => sum + seats_over, 0);
+  return (
+    <>
+      <RelativeTime time={usage.to} /> {over > 0 && <Status tone="warn">{quantity(over, 'seat')} over</Status>}
+    </>
+  );
+}
+
+export function VendorSites({ mayIssue }: { mayIssue: boolean }) {
+  const { dialog, open, close } = useDialog<'issue' | 'import' | `remove:${string}`>();
+  const query = useQuery(sitesQuery);
+  const sites = [...(query.data?.items ?? [])].sort((one, other) =>
+    one.grant.expires_at.localeCompare(other.grant.expires_at),
+  );
+  const removed = sites.find(({ id }) => dialog === `remove:${id}`);
+  const { sell } = usePermissions();
+  const actions = sell && mayIssue && (
+    <>
+      <Button variant="default" onClick={() => open('import')}>
+        Import usage
+      </Button>
+      <Button onClick={() => open('issue')}>Issue grant</Button>
+    </>
+  );
+  const buttons = (site: Site) => (
+    <Group gap={5} justify="flex-end" wrap="nowrap">
+      <Button variant="default" size="compact-xs" onClick={() => saveGrant(site)}>
+        Save grant
+      </Button>
+      {sell && (
+        <Button variant="default" size="compact-xs" onClick={() => open(`remove:${site.id}`)}>
+          Remove
+        </Button>
+      )}
+    </Group>
+  );
+  return (
+    <PageLayout title="Sites" about="Customers who run their own cluster under your grant" actions={actions}>
+      {!mayIssue && (
+        <Callout title="This cluster cannot issue grants yet">
+          Create its certificate with `usher key certify --sites` where the root key is, and install it with `usher key
+          install`.
+        </Callout>
+      )}
+      {sites.map((site) => site.refused && <Decision key={site.id} site={site} refused={site.refused} />)}
+      <Panel flush>
+        <QueryResult query={query}>
+          {() =>
+            sites.length === 0 ? (
+              <EmptyState title="No sites yet">
+                A site sends you a request file, and you answer it with a grant.
+              </EmptyState>
+            ) : (
+              <Table
+                label="Sites"
+                rows={sites}
+                id={({ id }) => id}
+                columns={[...COLUMNS, { label: '', align: 'right', cell: buttons }]}
+              />
+            )
+          }
+        </QueryResult>
+      </Panel>
+      {query.data?.complete === false && <Callout>There are more sites: `usher grant list --all` shows them.</Callout>}
+      {dialog === 'issue' && <IssueForm onClose={close} />}
+      {dialog === 'import' && <ImportForm onClose={close} />}
+      {removed && <RemoveForm site={removed} onClose={close} />}
+    </PageLayout>
+  );
+}
+
+function Decision({ site, refused }: { site: Site; refused: NonNullable<Site['refused']> }) {
+  const allow = useIssue();
+  const { sell } = usePermissions();
+  return (
+    <Callout
+      tone={refused.reason === 'copied' ? 'bad' : 'warn'}
+      title={`A renewal for ${site.grant.customer} was refused`}
+    >
+      <div>
+        {refused.detail} If you allow it, only this copy can renew from now on.
+        {site.allowed > 0 && ` You have allowed this ${quantity(site.allowed, 'time')} before.`}
+      </div>
+      {allow.error && <ErrorMessage error={allow.error} />}
+      {sell && (
+        <Button
+          variant="default"
+          size="xs"
+          mt="xs"
+          w="fit-content"
+          loading={allow.isPending}
+          onClick={() => allow.mutate({ file: refused.file, allow: true })}
+        >
+          Allow and renew
+        </Button>
+      )}
+    </Callout>
+  );
+}

@@ -1,0 +1,35 @@
+// Opens and saves the signed files.
+import { Button, FileButton, Group, Text } from '@mantine/core';
+import { useState } from 'react';
+import type { Site } from '../api/sites';
+import { download } from '../ui/download';
+
+/** No signed file is larger. Of a larger one, the server gets enough to say that it is the wrong file. */
+const BYTES_MAX = 1 << 20;
+
+export const saveFile = (name: string, text: string) =>
+  download(name, new Blob([text], { type: 'application/octet-stream' }));
+
+export const saveGrant = ({ id, grant, file }: Site) => saveFile(`${id}-${grant.serial}.grant`, file);
+
+export function FileChoice({ label, onRead }: { label: string; onRead: (text: string) => void }) {
+  const [name, setName] = useState('No file chosen');
+  const read = async (file: File) => {
+    onRead(await file.slice(0, BYTES_MAX).text());
+    setName(file.name);
+  };
+  return (
+    <Group gap="xs">
+      <FileButton onChange={(file) => file && void read(file)}>
+        {(props) => (
+          <Button {...props} variant="default" data-autofocus>
+            {label}
+          </Button>
+        )}
+      </FileButton>
+      <Text size="sm" c="dimmed">
+        {name}
+      </Text>
+    </Group>
+  );
+}

@@ -1,0 +1,110 @@
+// The dialogs of a site.
+import { NumberInput, Text, TextInput } from '@mantine/core';
+import { useForm } from '@mantine/form';
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { api, body, type Schemas } from '../api/client';
+import { useSave } from '../api/useSave';
+import { useDraft } from '../drafts';
+import { useFieldErrors } from '../forms/useFieldErrors';
+import { FormDialog } from '../ui/FormDialog';
+import { QueryResult } from '../ui/QueryResult';
+import { FileChoice, saveFile } from './files';
+import { UsageTotals } from './UsageTotals';
+
+export function InstallForm({ onClose }: { onClose: () => void }) {
+  const [text, setText] = useState('');
+  const save = useSave({
+    send: (file: string, header) => api.PUT('/api/v1/grant', { params: { header }, body: { file } }),
+    successMessage: ({ grant }) => `Grant ${grant?.serial} was installed.`,
+    onDone: onClose,
+  });
+  return (
+    <FormDialog
+      title="Install a grant"
+      submit="Install"
+      busy={save.isPending}
+      waits={!text}
+      error={save.error}
+      onSubmit={() => save.mutate(text)}
+      onClose={onClose}
+    >
+      <FileChoice label="Choose the grant file" onRead={setText} />
+      <Text size="sm">
+        Licenses that the grant does not cover are suspended. If it has fewer seats than the pools, they shrink in
+        proportion, and the newest sessions beyond it end. This cannot be undone.
+      </Text>
+    </FormDialog>
+  );
+}
+
+export function PoolForm(props: {
+  license: Schemas['LicenseInGrant'];
+  free: number;
+  onKey: (key: string) => void;
+  onClose: () => void;
+}) {
+  const { license, free, onKey, onClose } = props;
+  const form = useForm({
+    initialValues: { name: '', seats: Math.max(0, free - license.terms.overage_max) as number | '' },
+    validate: { name: (name) => (name.trim() ? null : 'Enter a name.') },
+  });
+  useDraft(form);
+  const save = useSave({
+    send: ({ name, seats }: typeof form.values, header) =>
+      api.POST('/api/v1/grant/pools', { params: { header }, body: { name, plan: license.plan, seats: Number(seats) } }),
+    onDone: ({ license_key }) => {
+      onClose();
+      onKey(license_key);
+    },
+  });
+  const error = useFieldErrors(form, save.error, { name: {}, seats: {} });
+  return (
+    <FormDialog
+      title={`New pool of ${license.name}`}
+      submit="Create pool"
+      busy={save.isPending}
+      error={error}
+      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      onClose={onClose}
+    >
+      <TextInput label="Name" placeholder="Engineering" data-autofocus {...form.getInputProps('name')} />
+      <NumberInput
+        label="Seats"
+        description={`At most ${free}, including overage.`}
+        allowDecimal={false}
+        allowNegative={false}
+        {...form.getInputProps('seats')}
+      />
+    </FormDialog>
+  );
+}
+
+export function UsageReport({ grant, onClose }: { grant: Schemas['SiteGrant']; onClose: () => void }) {
+  const report = useQuery({
+    queryKey: ['usage report'],
+    queryFn: () => body(api.POST('/api/v1/grant/usage', { body: {} })),
+    gcTime: 0,
+    staleTime: Number.POSITIVE_INFINITY,
+  });
+  const save = () => {
+    if (report.data) saveFile('site.usage', report.data.file);
+    onClose();
+  };
+  return (
+    <FormDialog
+      title="Usage report"
+      submit="Save file"
+      busy={false}
+      waits={!report.data}
+      onSubmit={save}
+      onClose={onClose}
+    >
+      <QueryResult query={report}>{({ usage }) => <UsageTotals usage={usage} grant={grant} />}</QueryResult>
+      <Text size="sm">
+        The file has the peak and the numbers of sessions and refusals for each hour, and no names of pools, people or
+        machines. <code>usher grant inspect</code> shows all of it. Nothing is sent to the vendor.
+      </Text>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,130 @@
+// The vendor's dialogs for sites.
+import { MultiSelect, Text, TextInput } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { api, type Schemas } from '../api/client';
+import { withoutKey } from '../api/find';
+import { type License, queries } from '../api/queries';
+import type { Site } from '../api/sites';
+import { useSave } from '../api/useSave';
+import { licenseName } from '../format/license';
+import { dateText, endOfDay } from '../format/time';
+import { FormDialog } from '../ui/FormDialog';
+import { FileChoice, saveGrant } from './files';
+import { UsageTotals } from './UsageTotals';
+
+/** Issues a grant and saves its file. */
+export const useIssue = (onDone?: () => void) =>
+  useSave({
+    send: (body: Schemas['NewGrant'], header) => api.POST('/api/v1/sites', { params: { header }, body }),
+    successMessage: ({ grant }) => `Grant ${grant.serial} was saved. Send it to ${grant.customer}.`,
+    onDone: (site) => {
+      saveGrant(site);
+      onDone?.();
+    },
+  });
+
+export function IssueForm({ onClose }: { onClose: () => void }) {
+  const [file, setFile] = useState('');
+  const [chosen, setChosen] = useState<License[]>([]);
+  const [lastDay, setLastDay] = useState('');
+  const save = useIssue(onClose);
+  const licenses = chosen.map(({ id }) => id);
+  const submit = () => save.mutate({ file, licenses, expires_at: lastDay ? endOfDay(lastDay) : null });
+  return (
+    <FormDialog
+      title="Issue a grant"
+      submit="Issue and save"
+      busy={save.isPending}
+      waits={!file}
+      error={save.error}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <FileChoice label="Choose the request file" onRead={setFile} />
+      <LicensesSelect chosen={chosen} onChange={setChosen} />
+      <TextInput
+        label="Last day"
+        description="If empty, a first grant lasts 90 days, and a renewal as long as the one before. A grant cannot be revoked."
+        type="date"
+        value={lastDay}
+        onChange={(event) => setLastDay(event.currentTarget.value)}
+      />
+    </FormDialog>
+  );
+}
+
+function LicensesSelect({ chosen, onChange }: { chosen: License[]; onChange: (licenses: License[]) => void }) {
+  const [typed, setTyped] = useState('');
+  const [asked] = useDebouncedValue(typed.trim(), 200);
+  const search = useQuery({ queryKey: ['without key', asked], queryFn: () => withoutKey(asked, 'id') }).data;
+  const found = useInfiniteQuery({
+    ...queries.licenses({ search, status: 'active', customer: chosen[0]?.customer.id, sort: 'customer' }),
+    enabled: search !== undefined,
+  });
+  const known = new Map([...chosen, ...(found.data?.pages[0]?.items ?? [])].map((license) => [license.id, license]));
+  return (
+    <MultiSelect
+      label="Licenses"
+      description="Their keys stop working on this cluster. If empty, a renewal has the same licenses as before."
+      searchable
+      hidePickedOptions
+      data={[...known].map(([value, license]) => ({ value, label: `${licenseName(license)} …${license.key_hint}` }))}
+      filter={({ options }) => options}
+      searchValue={typed}
+      onSearchChange={setTyped}
+      value={chosen.map(({ id }) => id)}
+      onChange={(ids) => onChange(ids.flatMap((id) => known.get(id) ?? []))}
+    />
+  );
+}
+
+export function ImportForm({ onClose }: { onClose: () => void }) {
+  const [text, setText] = useState('');
+  const save = useSave({
+    send: (file: string, header) => api.POST('/api/v1/sites/usage', { params: { header }, body: { file } }),
+    successMessage: ({ grant }) => `The usage of ${grant.customer} was imported.`,
+  });
+  const site = save.data;
+  return (
+    <FormDialog
+      title="Import a usage report"
+      submit={site ? 'Done' : 'Import'}
+      busy={save.isPending}
+      waits={!text}
+      error={save.error}
+      onSubmit={site ? onClose : () => save.mutate(text)}
+      onClose={onClose}
+    >
+      {site?.usage ? (
+        <UsageTotals usage={site.usage} grant={site.grant} />
+      ) : (
+        <FileChoice label="Choose the usage file" onRead={setText} />
+      )}
+    </FormDialog>
+  );
+}
+
+export function RemoveForm({ site: { id, grant }, onClose }: { site: Site; onClose: () => void }) {
+  const save = useSave({
+    send: (_: undefined, header) => api.DELETE('/api/v1/sites/{id}', { params: { path: { id }, header } }),
+    successMessage: () => 'The site was removed.',
+    onDone: onClose,
+  });
+  return (
+    <FormDialog
+      title={`Remove the site of ${grant.customer}`}
+      submit="Remove"
+      danger
+      busy={save.isPending}
+      error={save.error}
+      onSubmit={() => save.mutate(undefined)}
+      onClose={onClose}
+    >
+      <Text size="sm">
+        Its licenses can then be used here or at another site. Its grant stays valid until {dateText(grant.expires_at)}.
+      </Text>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,107 @@
+// The actions on an endpoint that ask first.
+import { Checkbox, Select, Text } from '@mantine/core';
+import { useState } from 'react';
+import { api, type Schemas } from '../api/client';
+import { useSave } from '../api/useSave';
+import { FormDialog } from '../ui/FormDialog';
+
+interface Props {
+  webhook: Schemas['Webhook'];
+  onClose: () => void;
+}
+
+const HOURS = { 1: '1 hour', 24: '24 hours', 168: '7 days' };
+
+function HoursSelect(props: {
+  label: string;
+  more: { [hours: number]: string };
+  value: number;
+  onChange: (hours: number) => void;
+}) {
+  const data = Object.entries({ ...HOURS, ...props.more }).map(([value, label]) => ({ value, label }));
+  return (
+    <Select
+      label={props.label}
+      allowDeselect={false}
+      data={data}
+      value={`${props.value}`}
+      onChange={(value) => props.onChange(Number(value))}
+    />
+  );
+}
+
+export function Rotate({
+  webhook: { id },
+  onClose,
+  onDone,
+}: Props & { onDone: (webhook: Schemas['Webhook']) => void }) {
+  const [hours, setHours] = useState(24);
+  const save = useSave({
+    send: (body: Schemas['SecretRotation'], header) =>
+      api.POST('/api/v1/webhooks/{id}/rotate-secret', { params: { path: { id }, header }, body }),
+    onDone,
+  });
+  return (
+    <FormDialog
+      title="Rotate the secret"
+      submit="Rotate"
+      busy={save.isPending}
+      error={save.error}
+      onSubmit={() => save.mutate({ overlap_seconds: hours * 3600 })}
+      onClose={onClose}
+    >
+      <Text size="sm">During the overlap, the receiver can verify requests with the old or the new secret.</Text>
+      <HoursSelect label="Overlap" more={{ 0: 'None' }} value={hours} onChange={setHours} />
+    </FormDialog>
+  );
+}
+
+export function Replay({ webhook: { id }, onClose }: Props) {
+  const [hours, setHours] = useState(24);
+  const [all, setAll] = useState(false);
+  const save = useSave({
+    send: (body: Schemas['WebhookReplay'], header) =>
+      api.POST('/api/v1/webhooks/{id}/replay', { params: { path: { id }, header }, body }),
+    successMessage: ({ queued }) => `Deliveries queued: ${queued}`,
+    onDone: onClose,
+  });
+  const submit = () =>
+    save.mutate({ since: new Date(Date.now() - hours * 3_600_000).toISOString(), include_delivered: all });
+  return (
+    <FormDialog
+      title="Replay events"
+      submit="Replay"
+      busy={save.isPending}
+      error={save.error}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <HoursSelect label="Events of the last" more={{ 336: '14 days' }} value={hours} onChange={setHours} />
+      <Checkbox
+        label="Also those that were delivered"
+        checked={all}
+        onChange={(event) => setAll(event.currentTarget.checked)}
+      />
+    </FormDialog>
+  );
+}
+
+export function Remove({ webhook: { id, url }, onClose }: Props) {
+  const save = useSave({
+    send: (_: undefined, header) => api.DELETE('/api/v1/webhooks/{id}', { params: { path: { id }, header } }),
+    onDone: onClose,
+  });
+  return (
+    <FormDialog
+      title="Remove the endpoint"
+      submit="Remove"
+      danger
+      busy={save.isPending}
+      error={save.error}
+      onSubmit={() => save.mutate(undefined)}
+      onClose={onClose}
+    >
+      <Text size="sm">{url} receives no more events. This cannot be undone.</Text>
+    </FormDialog>
+  );
+}

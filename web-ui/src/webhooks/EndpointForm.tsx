@@ -1,0 +1,74 @@
+import { Checkbox, SimpleGrid, TextInput } from '@mantine/core';
+import { useForm } from '@mantine/form';
+import { api, type Schemas } from '../api/client';
+import { useSave } from '../api/useSave';
+import { useDraft } from '../drafts';
+import { useFieldErrors } from '../forms/useFieldErrors';
+import { FormDialog } from '../ui/FormDialog';
+
+const EVENTS: Schemas['WebhookEventType'][] = [
+  'license.created',
+  'license.updated',
+  'license.suspended',
+  'license.reinstated',
+  'license.revoked',
+  'license.expiring_soon',
+  'license.expired',
+  'license.seat_limit_reached',
+  'customer.created',
+  'customer.updated',
+  'subscription.created',
+  'subscription.updated',
+  'subscription.payment_failed',
+  'subscription.cancelled',
+  'subscription.ended',
+];
+
+export function EndpointForm(props: {
+  webhook?: Schemas['Webhook'];
+  onClose: () => void;
+  onDone: (webhook: Schemas['Webhook']) => void;
+}) {
+  const { webhook } = props;
+  const form = useForm({
+    initialValues: { url: webhook?.url ?? '', events: webhook?.events ?? [], enabled: !webhook?.disabled },
+  });
+  useDraft(form);
+  const save = useSave({
+    send: ({ enabled, ...body }: typeof form.values, header) =>
+      webhook
+        ? api.PATCH('/api/v1/webhooks/{id}', {
+            params: { path: { id: webhook.id }, header },
+            body: { ...body, enabled },
+          })
+        : api.POST('/api/v1/webhooks', { params: { header }, body }),
+    onDone: props.onDone,
+  });
+  const error = useFieldErrors(form, save.error, { url: {} });
+  return (
+    <FormDialog
+      title={webhook ? 'Edit endpoint' : 'New endpoint'}
+      submit="Save"
+      busy={save.isPending}
+      error={error}
+      onSubmit={() => save.mutate(form.values)}
+      onClose={props.onClose}
+    >
+      <TextInput
+        label="URL"
+        description="Internal addresses and plain HTTP need the server setting webhooks.allowed_networks."
+        placeholder="https://example.com/webhooks"
+        data-autofocus
+        {...form.getInputProps('url')}
+      />
+      {webhook && <Checkbox label="Enabled" {...form.getInputProps('enabled', { type: 'checkbox' })} />}
+      <Checkbox.Group label="Events" description="Choose none to receive all." {...form.getInputProps('events')}>
+        <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="xs" mt="xs">
+          {EVENTS.map((event) => (
+            <Checkbox key={event} value={event} label={event} />
+          ))}
+        </SimpleGrid>
+      </Checkbox.Group>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,146 @@
+// A vendor and a site exchange files through their consoles. PICTURES names a folder for screenshots.
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { join, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { clean, pick, settled, signIn } from '../page.mjs';
+
+/** A cluster of one node on a separate loopback address. */
+class Single {
+  constructor({ usher, dir }, name, after) {
+    const host = `127.${randomInt(1, 60)}.${randomInt(250)}.1`;
+    this.usher = resolve(usher);
+    this.url = `http://${host}:4600`;
+    this.env = {
+      USHER_URL: this.url,
+      USHER_NODE__DATA_DIR: join(dir, name),
+      USHER_API__TLS: 'off',
+      USHER_API__LISTEN: `${host}:4600`,
+      USHER_PEER__LISTEN: `${host}:4601`,
+      USHER_OPS__LISTEN: `${host}:4602`,
+    };
+    this.options = { cwd: dir, env: this.env };
+    after(() => this.stop());
+  }
+
+  run(line) {
+    const words = ['-o', 'json', ...line.split(' ')];
+    return JSON.parse(execFileSync(this.usher, words, { ...this.options, encoding: 'utf8', stdio: 'pipe' }) || 'null');
+  }
+
+  async start() {
+    this.server = spawn(this.usher, ['server'], { ...this.options, stdio: 'ignore' });
+    this.ended = once(this.server, 'exit');
+    const headers = { authorization: `Bearer ${this.env.USHER_TOKEN}` };
+    const deadline = Date.now() + 60_000;
+    while (!(await fetch(`${this.url}/api/v1/grant`, { headers }).catch(() => null))?.ok) {
+      assert.ok(Date.now() < deadline, 'the node did not start');
+      await setTimeout(100);
+    }
+  }
+
+  async stop() {
+    this.server?.kill('SIGKILL');
+    await this.ended;
+  }
+}
+
+async function clusters(demo, after) {
+  const [vendor, site] = ['vendor', 'site'].map((name) => new Single(demo, name, after));
+  vendor.env.USHER_TOKEN = vendor.run('init').admin_token;
+  vendor.run('key certify --root-key vendor/vendor-root.key.json --data vendor --sites --out vendor/certificate');
+  vendor.run('key install vendor/certificate');
+  site.env.USHER_TOKEN = site.run('init --root vendor/vendor-root.json').admin_token;
+  site.env.USHER_BACKUP__RECOVERY_KEY = site.run('backup key --out site.key').recovery_key;
+  site.env.USHER_BACKUP__DESTINATION = join(demo.dir, 'site-backups');
+  await Promise.all([vendor.start(), site.start()]);
+  vendor.run('product create cad --name CAD');
+  vendor.run('plan create cad pro --name Pro --seats 10 --overage-max 2');
+  vendor.run('customer create Acme --reference acme');
+  vendor.run('license create --plan pro --customer acme --expires 12d');
+  return { vendor, site };
+}
+
+async function restore(site) {
+  // The first call may wait for an earlier, scheduled backup.
+  site.run('backup create');
+  site.run('backup create');
+  await site.stop();
+  site.env.USHER_NODE__DATA_DIR += '-restored';
+  site.run(`backup restore --key-file site.key --now ${new Date().toISOString()}`);
+  await site.start();
+}
+
+const click = (page, name) => page.getByRole('button', { name, exact: true }).click();
+
+/** Clicks a button and returns the file that it saves. */
+async function saved(page, name) {
+  const [download] = await Promise.all([page.waitForEvent('download'), click(page, name)]);
+  return download.path();
+}
+
+const choose = (page, file) => page.getByRole('dialog').locator('input[type=file]').setInputFiles(file);
+
+async function shows(page, text, picture) {
+  await page.getByText(text).first().waitFor();
+  await settled(page);
+  await clean(page);
+  if (process.env.PICTURES) await page.screenshot({ path: join(process.env.PICTURES, `${picture}.png`) });
+}
+
+export default {
+  async a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_after_a_restore(test) {
+    const { vendor, site } = await clusters(test.demo, test.after);
+    const [atSite, atVendor] = [test.page, await test.another()];
+    await signIn(atSite, site.url, site.env.USHER_TOKEN, '/sites');
+    await signIn(atVendor, vendor.url, vendor.env.USHER_TOKEN, '/sites');
+    const request = await saved(atSite, 'Request grant');
+
+    await click(atVendor, 'Issue grant');
+    await choose(atVendor, request);
+    await pick(atVendor, 'Licenses', /Acme/);
+    await atVendor.getByRole('heading', { name: 'Issue a grant' }).click();
+    await shows(atVendor, 'cannot be revoked', 'issue');
+    const grant = await saved(atVendor, 'Issue and save');
+
+    await click(atSite, 'Install grant');
+    await choose(atSite, grant);
+    await click(atSite, 'Install');
+    await click(atSite, 'New pool');
+    const dialog = atSite.getByRole('dialog');
+    await dialog.getByLabel('Name').fill('Engineering');
+    await dialog.getByLabel('Seats').fill('13');
+    await click(atSite, 'Create pool');
+    await dialog.getByText('this pool can have at most 12').waitFor();
+    await dialog.getByLabel('Seats').fill('6');
+    await click(atSite, 'Create pool');
+    await click(atSite, 'I have saved it');
+    await shows(atSite, '0 of 6', 'site');
+
+    await click(atSite, 'Usage report');
+    await shows(atSite, 'Seats over', 'usage');
+    const usage = await saved(atSite, 'Save file');
+    await click(atVendor, 'Import usage');
+    await choose(atVendor, usage);
+    await click(atVendor, 'Import');
+    await click(atVendor, 'Done');
+
+    await restore(site);
+    await atSite.goto(`${site.url}/products`);
+    await atSite.getByText('The grant expires within 14 days').waitFor();
+    await atSite.getByRole('link', { name: 'Sites' }).click();
+    await click(atVendor, 'Issue grant');
+    await choose(atVendor, await saved(atSite, 'Request renewal'));
+    await click(atVendor, 'Issue and save');
+    await atVendor.getByRole('dialog').getByText('The site was restored').waitFor();
+    await click(atVendor, 'Cancel');
+    await shows(atVendor, 'A renewal for Acme was refused', 'vendor');
+    assert.equal(site.run(`grant install ${await saved(atVendor, 'Allow and renew')}`).grant.serial, 2);
+
+    await click(atVendor, 'Remove');
+    await click(atVendor.getByRole('dialog'), 'Remove');
+    await atVendor.getByText('No sites yet').waitFor();
+  },
+};
