@@ -11,12 +11,20 @@ import jwt
 import uvicorn
 
 from orchestration import settings
+from orchestration.places import private_folder, state_home
 
 from .auth import AUDIENCE, CHANGES, SHORTEST_SECRET
 
 
 def serve(host: str, port: int, workers: int) -> int:
     """Run the API until it is stopped."""
+    try:
+        private_folder(state_home(os.environ) / "servers")
+    except OSError as error:
+        sys.stderr.write(
+            f"{error.filename}: {error.strerror}. Set CODITECT_STATE_DIR to a folder for the server's files.\n"
+        )
+        return 1
     if host not in ("127.0.0.1", "localhost", "::1"):
         sys.stderr.write(f"Listening on {host}: put a proxy with TLS in front, since callers send their tokens.\n")
     uvicorn.run("api.main:app", host=host, port=port, workers=workers)

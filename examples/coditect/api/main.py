@@ -24,6 +24,7 @@ from orchestration.state_manager import StateManager
 from .auth import Caller, caller
 from .models import Arguments, ExecuteRequest, ExecuteResponse, LicenseStatus, Named, Problem
 from .recorder import Recorder
+from .session_lock import WAIT_SECONDS, locked
 from .shared_seat import SharedSeat, end_with_server
 
 
@@ -36,6 +37,8 @@ async def lifespan(app: FastAPI) -> AsyncIterator[None]:
     app.state.library = Library(app.state.project, os.environ)
     app.state.seat = SharedSeat(os.environ)
     app.state.seat.begin()
+    # Otherwise the first request would wait for it, and later ones of its session could overtake it.
+    app.state.library.load()
     yield
     app.state.seat.end()
 
@@ -49,6 +52,11 @@ app = FastAPI(
 _Caller = Annotated[Caller, Depends(caller)]
 _ERRORS: dict[int | str, dict[str, Any]] = {
     404: {"model": Problem, "description": "There is no such command or session."},
+    409: {
+        "model": Problem,
+        "description": f"Another request of this session is still running after {WAIT_SECONDS} seconds.",
+        "headers": {"Retry-After": {"description": "Seconds to wait.", "schema": {"type": "integer"}}},
+    },
     502: {"model": Problem, "description": "The model provider did not answer."},
     503: {"model": Problem, "description": "The server holds no license seat."},
 }
@@ -63,18 +71,24 @@ def execute(asked: ExecuteRequest, by: _Caller, request: Request) -> ExecuteResp
         line = f"/{asked.command.removeprefix('/')} {arguments(command, asked.args)}"
     except UnknownCommand as error:
         raise HTTPException(404, str(error)) from None
+    state = sessions(request.app.state.project, by)
+    with locked(state, asked.session):
+        return _answer(asked, line, by, request, state)
+
+
+def _answer(asked: ExecuteRequest, line: str, by: Caller, request: Request, state: StateManager) -> ExecuteResponse:
     recorder = Recorder(may_change=by.may_change)
     orchestrator = ProjectOrchestrator(
         request.app.state.project,
         surface=recorder,
         seat=request.app.state.seat,
-        library=library,
-        state=sessions(request.app.state.project, by),
+        library=request.app.state.library,
+        state=state,
         model=asked.model,
         reads_only=not by.may_change,
     )
-    if asked.session and orchestrator.resume(asked.session) is None:
-        raise HTTPException(404, f"There is no session {asked.session!r}.")
+    if asked.session:
+        orchestrator.resume(asked.session)
     before = len(orchestrator.journal.session.changes)
     try:
         output = orchestrator.command(line)
@@ -151,13 +165,16 @@ def license_status(by: _Caller, request: Request) -> LicenseStatus:  # noqa: ARG
 
 
 @app.get("/health")
-def health() -> dict[str, str]:
-    """200 while the process runs, with or without a seat. Otherwise the platform would restart it repeatedly."""
+async def health() -> dict[str, str]:
+    """200 while the process runs, with or without a seat. Otherwise the platform would restart it repeatedly.
+
+    Without a thread, as `/ready`: long commands may use all of them.
+    """
     return {"status": "ok"}
 
 
 @app.get("/ready")
-def ready(request: Request, response: Response) -> LicenseStatus:
+async def ready(request: Request, response: Response) -> LicenseStatus:
     """200 with a license seat, 503 without one."""
     licensed, detail = request.app.state.seat.standing()
     response.status_code = 200 if licensed else 503

@@ -18,7 +18,7 @@ from pathlib import Path
 from filelock import FileLock, Timeout
 
 from orchestration.places import private_folder, state_home
-from orchestration.seat_keeper import NoSeat, SeatKeeper
+from orchestration.seat_keeper import NoSeat, Say, SeatKeeper
 from orchestration.tools.writing import replace
 
 TURN_SECONDS = 0.5
@@ -33,6 +33,7 @@ class SharedSeat(SeatKeeper):
         super().__init__(environment)
         folder = private_folder(state_home(environment) / "servers")
         self._lock = FileLock(folder / f"{server()}.lock")
+        self._starting = FileLock(folder / "start.lock")
         self._file = folder / f"{server()}.json"
         self._ended = threading.Event()
         self._turn = threading.Thread(target=self._take_turn, name="shared-seat", daemon=True)
@@ -40,6 +41,7 @@ class SharedSeat(SeatKeeper):
 
     def begin(self) -> None:
         """Look for the lock until the worker ends."""
+        self._forget_killed_server()
         self._turn.start()
 
     def standing(self) -> tuple[bool, str]:
@@ -50,7 +52,7 @@ class SharedSeat(SeatKeeper):
         except (OSError, ValueError, KeyError):
             return False, "Asking for a license seat…"
 
-    def require(self) -> None:
+    def require(self, say: Say = lambda _: None) -> None:  # noqa: ARG002 - this never waits
         """Return if the server holds a seat."""
         licensed, detail = self.standing()
         if not licensed:
@@ -63,6 +65,14 @@ class SharedSeat(SeatKeeper):
         """The worker ends: give the seat back if it is here."""
         self._ended.set()
         self._turn.join()
+
+    def _forget_killed_server(self) -> None:
+        """Remove a state file whose writer was killed. In a container the next server has the same process id.
+
+        The second lock makes a worker that starts at the same time wait until the file is gone.
+        """
+        with self._starting, contextlib.suppress(Timeout), self._lock.acquire(timeout=0):
+            self._file.unlink(missing_ok=True)
 
     def _take_turn(self) -> None:
         while not self._ended.is_set():

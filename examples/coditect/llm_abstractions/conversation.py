@@ -46,13 +46,15 @@ class UserTurn:
 
 @dataclass(frozen=True)
 class ModelTurn:
-    """One finished answer. `raw` is the provider's own form, returned to it unchanged: it contains signatures."""
+    """One answer. `raw` is the provider's own form, returned to it unchanged: it contains signatures."""
 
     text: str
     calls: tuple[ToolCall, ...] = ()
     provider: str = ""
     model: str = ""
     raw: Any = None
+    partial: bool = False
+    """Whether the answer was cut off or stopped. Its text then ends with a note that says so."""
 
 
 Turn = UserTurn | ModelTurn

@@ -182,6 +182,10 @@ class Wire:
         except httpx2.ConnectError:
             raise Unreachable(f"{self.title} cannot be reached at {self.base_url}. {self._advice()}") from None
         except httpx2.TimeoutException:
+            if streaming:
+                raise Unreachable(
+                    f"{self.title} sent nothing for {READ_SECONDS / 60:.0f} minutes during its answer. Ask again."
+                ) from None
             raise Unreachable(f"{self.title} did not answer in time at {self.base_url}. {self._advice()}") from None
         except (httpx2.InvalidURL, httpx2.UnsupportedProtocol):
             raise Unreachable(f"{self.base_url!r} is not an address. It must begin with https:// or http://.") from None

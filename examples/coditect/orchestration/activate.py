@@ -9,6 +9,7 @@ from pathlib import Path
 
 from . import product, settings
 from .seat_keeper import SeatKeeper
+from .terminal.ink import fitted
 
 
 def activate(key: str, url: str, root: str) -> int:
@@ -34,12 +35,16 @@ def activate(key: str, url: str, root: str) -> int:
     seat = SeatKeeper(os.environ)
     seat.begin()
     seat.wait(60)
-    sys.stdout.write(f"{seat.sentence()}\n")
+    sys.stdout.write(f"{fitted(seat.sentence())}\n")
     works = seat.entitled or (seat.error is not None and seat.error.retryable)
     if works:
-        sys.stdout.write(f"Stored in {settings.keep(os.environ, values)}\n")
+        try:
+            sys.stdout.write(f"Stored in {settings.keep(os.environ, values)}\n")
+        except OSError as error:
+            sys.stderr.write(f"Not stored: {error.filename}: {error.strerror}. Set {', '.join(values)} yourself.\n")
+            works = False
     seat.release()
-    return 0 if seat.error is None else 1
+    return 0 if works and seat.error is None else 1
 
 
 def _asked(question: str) -> str:

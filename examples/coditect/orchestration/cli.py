@@ -133,10 +133,11 @@ def _work(given: argparse.Namespace, seat: SeatKeeper) -> int:
         orchestrator.resume()
     if given.command == "doctor":
         from .doctor import report
+        from .terminal.ink import fitted
 
         seat.wait(60)
         for line in report(os.environ, orchestrator.library, seat):
-            sys.stdout.write(f"{line}\n")
+            sys.stdout.write(f"{fitted(line)}\n")
         orchestrator.close()
         return 0 if seat.error is None else 1
     if given.print is not None:

@@ -25,7 +25,8 @@ def report(environment: Mapping[str, str], library: Library, seat: SeatKeeper) -
     yield f"Log: {log.log_file(environment)}"
     yield ""
     yield from license_report(seat)
-    yield from _license_check()
+    if seat.set_up:
+        yield from _license_check(environment)
     yield ""
     yield from _providers(environment)
     yield ""
@@ -35,7 +36,7 @@ def report(environment: Mapping[str, str], library: Library, seat: SeatKeeper) -
 def license_report(seat: SeatKeeper) -> Iterator[str]:
     """The seat with its dates and entitlements."""
     yield seat.sentence()
-    if seat.error is not None:
+    if seat.error is not None and seat.set_up:
         request = f", request {seat.error.request_id}" if seat.error.request_id else ""
         yield f"  For the support: {seat.error.code}{request}"
     held = seat.seat
@@ -47,13 +48,15 @@ def license_report(seat: SeatKeeper) -> Iterator[str]:
     if held.offline_until is not None and held.offline_until > datetime.now(UTC):
         yield f"  Without a network it works until {held.offline_until.astimezone():%d %B, %H:%M}."
     if held.entitlements:
-        yield f"  Included: {', '.join(f'{name} = {value}' for name, value in held.entitlements.items())}"
+        named = (name if value is True else f"{name} = {value}" for name, value in held.entitlements.items())
+        yield f"  Included: {', '.join(named)}"
     yield f"  Session {held.session} on machine {held.hardware_id[:12]}…"
 
 
-def _license_check() -> Iterator[str]:
+def _license_check(environment: Mapping[str, str]) -> Iterator[str]:
     """The SDK's own check of key, address, certificate and clock."""
-    command = [sys.executable, "-m", "usher_client", "doctor"]
+    url = product.license_url(environment)
+    command = [sys.executable, "-m", "usher_client", "doctor", *(["--url", url] if url else [])]
     try:
         done = subprocess.run(command, capture_output=True, timeout=30, env=os.environ)  # noqa: S603
     except (OSError, subprocess.SubprocessError) as error:

@@ -15,14 +15,14 @@ def login(environment: Mapping[str, str], say: Callable[[str], None]) -> str:
     """Get the user's token by the SDK, which stores it for the next seat. Blocks until the user has answered."""
     import usher_client
 
-    named = environment.get("USHER_URL") or environment.get("CODITECT_LICENSE_API_URL")
+    from .seat_words import calm
 
     def show(page: usher_client.LoginPage) -> None:
         say(f"Open this page, and allow the request if it shows {page.code}:\n\n  {page.url}\n")
         say("Ctrl-C cancels. If your browser runs on another device, use `python -m usher_client login` instead.")
 
     try:
-        done = usher_client.login(None if named else product.LICENSE_URL, on_page=show)
+        done = usher_client.login(product.license_url(environment), on_page=show)
     except usher_client.UsherError as error:
-        raise LoginFailed(str(error)) from None
+        raise LoginFailed(calm(error)) from None
     return f"Signed in as {done.email}."

@@ -19,7 +19,7 @@ from llm_abstractions.conversation import (
     Usage,
     UserTurn,
 )
-from llm_abstractions.errors import AnswerCut
+from llm_abstractions.errors import AnswerCut, ProviderError
 from llm_abstractions.provider import Provider
 
 from .executor import Executor, Limits
@@ -52,9 +52,6 @@ class Talk(Protocol):
 
     def used(self, model: str, usage: Usage) -> None:
         """Count an answer."""
-
-    def cut(self, text: str, reason: str) -> None:
-        """Keep a part of an answer."""
 
 
 @dataclass
@@ -108,14 +105,18 @@ class Loop:
                     said += piece
                     if not self.quiet:
                         self.surface.text(piece)
-            except AnswerCut as error:
-                if said or attempt == CUTS:
-                    talk.cut(said, str(error))
+            except ProviderError as error:
+                if said:
+                    talk.turn(self._partial(said, "This answer was cut off."))
+                if said or attempt == CUTS or not isinstance(error, AnswerCut):
                     raise
             except KeyboardInterrupt:
-                talk.turn(ModelTurn(f"{said}\n[The user stopped this answer.]".strip(), model=self.model))
+                talk.turn(self._partial(said, "The user stopped this answer."))
                 raise
         raise AssertionError("the last attempt returns or raises")
+
+    def _partial(self, said: str, why: str) -> ModelTurn:
+        return ModelTurn(f"{said}\n\n[{why}]".strip(), model=self.model, partial=True)
 
     def _call(self, calls: tuple[ToolCall, ...], limits: Limits, talk: Talk) -> tuple[ToolResult, ...]:
         results: list[ToolResult] = []

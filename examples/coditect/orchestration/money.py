@@ -16,6 +16,11 @@ def dollars(amount: float | None) -> str:
     return f"${amount:.2f}" if amount >= 0.1 else f"${amount:.4f}"
 
 
+def exactly(amount: float) -> str:
+    """A limit, or a sum that is compared with one."""
+    return f"${amount:.2f}" if amount == round(amount, 2) else f"${amount:.4f}"
+
+
 def amount(text: str) -> float:
     """Dollars as a user types them; `ValueError` for anything else."""
     found = float(text.removeprefix("$"))

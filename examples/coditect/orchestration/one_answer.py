@@ -40,7 +40,7 @@ def answer(orchestrator: ProjectOrchestrator, surface: PlainSurface, text: str, 
 
 def _seated(seat: SeatKeeper, surface: PlainSurface, wait: float | None) -> bool:
     """Wait for a seat: for the time that the caller gave, or else that the server reports."""
-    begun = time.monotonic()
+    begun, told = time.monotonic(), False
     seat.wait(60)
     while not seat.entitled:
         error = seat.error
@@ -50,7 +50,9 @@ def _seated(seat: SeatKeeper, surface: PlainSurface, wait: float | None) -> bool
         left = begun + limit - time.monotonic()
         if left <= 0:
             return False
-        surface.notice(f"{error.message} Waiting for up to {left:.0f} s.")
+        if not told:
+            surface.notice(f"{error.message} Waiting for up to {left:.0f} s.")
+        told = True
         time.sleep(min(left, POLL_SECONDS))
         seat.ask_again()
     return True

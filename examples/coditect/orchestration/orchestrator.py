@@ -13,6 +13,7 @@ from llm_abstractions.conversation import Json, ToolCall, Usage, UserTurn
 from llm_abstractions.errors import ProviderError
 from llm_abstractions.provider import Provider
 
+from . import money
 from .agent_registry import Agent
 from .executor import Executor, Limits
 from .insertions import insert
@@ -63,7 +64,7 @@ class ProjectOrchestrator:
         self.catalogue = Catalogue(settings_home(self.environment) / "models.toml")
         sessions = state_home(self.environment) / "sessions" / project_name(self.project)
         self.state = state or StateManager(sessions)
-        self.journal = self.state.new(self.project)
+        self.journal = self._reporting(self.state.new(self.project))
         self.budget = budget
         self.wish = model or self.environment.get("CODITECT_MODEL", "")
         self.agent: Agent | None = None
@@ -114,7 +115,7 @@ class ProjectOrchestrator:
         return self._ask(text, agent, self._limits(agent))
 
     def _ask(self, text: str, agent: Agent | None, limits: Limits, model: str = "") -> str:
-        self.seat.require()
+        self._licensed()
         text = self._inserted(text, limits)
         self.journal.turn(UserTurn(text, hint=hint(text, self.library.agents, self.library.skills)))
         return self._loop(agent, model).run(self._talk(), system_prompt(self.project, agent), limits)
@@ -123,7 +124,7 @@ class ProjectOrchestrator:
         """One slash command, such as `/review src/app.py`."""
         name, _, arguments = line.strip().partition(" ")
         command = self.library.commands.find(name)
-        self.seat.require()
+        self._licensed()
         agent = (self.library.agents.get(command.agent) if command.agent else None) or self.agent
         # A project that was only just cloned must not decide what runs without a question.
         allowed = command.allowed if command.origin != "project" else ()
@@ -138,13 +139,13 @@ class ProjectOrchestrator:
 
     def again(self) -> str:
         """Answer the last turn once more, after a cut or a stop."""
-        self.seat.require()
+        self._licensed()
         limits = self._limits(self.agent)
         return self._loop(self.agent, "").run(self._talk(), system_prompt(self.project, self.agent), limits)
 
     def compact(self) -> str:
         """Replace the conversation by its summary."""
-        self.seat.require()
+        self._licensed()
         talk = Aside([*map(briefly, self.journal.session.turns), UserTurn(_SUMMARY)], self._count)
         summary = self._loop(None, "", quiet=True).run(talk, "", Limits(tools=()))
         self.journal.forget()
@@ -175,11 +176,16 @@ class ProjectOrchestrator:
         return "There is no change to undo."
 
     def resume(self, name: str = "") -> Journal | None:
-        """Continue an earlier session."""
+        """Continue an earlier session. Raises `InUse` if another program has it open."""
+        self.journal.close()
         found = self.state.load(name)
         if found is not None:
-            self.journal = found
+            self.journal = self._reporting(found)
         return found
+
+    def _reporting(self, journal: Journal) -> Journal:
+        journal.report = lambda problem: self.surface.notice(problem)
+        return journal
 
     def close(self) -> None:
         """End the session, close the connections and give the seat back."""
@@ -228,7 +234,7 @@ class ProjectOrchestrator:
             chosen = standard  # Loading another model takes a local server minutes.
         if agent is not None and provider.window and len(agent.prompt) / 4 > provider.window / 2:
             self.surface.notice(f"{agent.name} fills more than half of this model's window. Expect it to forget.")
-        return Loop(provider, chosen, self.executor, self.surface, self.seat.require, self._afford, quiet)
+        return Loop(provider, chosen, self.executor, self.surface, self._licensed, self._afford, quiet)
 
     def _limits(self, agent: Agent | None, allowed: Sequence[str] = (), denied: Sequence[str] = ()) -> Limits:
         if agent is None:
@@ -265,7 +271,11 @@ class ProjectOrchestrator:
         self.journal.used(model, usage, dollars)
         self.surface.spent(usage, dollars)
 
+    def _licensed(self) -> None:
+        self.seat.require(self.surface.notice)
+
     def _afford(self) -> None:
         spent = self.journal.session.dollars
         if self.budget is not None and spent >= self.budget:
-            raise OverBudget(f"This session has cost ${spent:.2f}, its limit. /budget changes it.")
+            cost, limit = money.exactly(spent), money.exactly(self.budget)
+            raise OverBudget(f"This session has cost {cost}, and its limit is {limit}. /budget changes it.")

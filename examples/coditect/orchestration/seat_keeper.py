@@ -20,11 +20,13 @@ if TYPE_CHECKING:
 TIMEOUT_SECONDS = 2.0
 ACQUIRE_SECONDS = 5.0
 RELEASE_SECONDS = 2.0
+QUIET_SECONDS = 1.0
 
-NO_KEY = (
-    "No license key is set up. Run `coditect activate` with the key that you received, or set CODITECT_LICENSE_KEY. "
-    "You can still read, search, export and change settings."
-)
+Say = Callable[[str], None]
+"""Shows the user a line."""
+
+_KEY = ("USHER_LICENSE_KEY", "CODITECT_LICENSE_KEY", "USHER_LICENSE_KEY_FILE", "CODITECT_LICENSE_KEY_FILE")
+_ROOT = ("USHER_ROOT", "CODITECT_LICENSE_ROOT")
 
 
 class NoSeat(Exception):
@@ -36,7 +38,7 @@ class SeatKeeper:
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         self._environment = environment
-        self._on_change: Callable[[str], None] = lambda _: None
+        self._on_change: Say = lambda _: None
         self._guard = threading.Lock()
         self._first = threading.Lock()
         self._settled = threading.Event()
@@ -69,22 +71,26 @@ class SeatKeeper:
         """The SDK's seat, for its entitlements and dates."""
         return self._seat
 
-    def require(self) -> None:
+    def require(self, say: Say = lambda _: None) -> None:
         """Return if a seat is held, after asking once more if necessary; else raise `NoSeat`."""
-        self.begin()
-        self._settled.wait()
         if not self.entitled:
-            self._ask()
+            self.ask_again(say)
         if not self.entitled:
             raise NoSeat(self.sentence())
 
-    def ask_again(self) -> str:
-        """Try to acquire a seat now, and return the result as a sentence."""
-        self.begin()
-        self._settled.wait()
-        if not self.entitled:
-            self._ask()
-        return self.sentence()
+    def ask_again(self, say: Say = lambda _: None) -> None:
+        """Try to acquire a seat now. `say` gets a line if the license server takes long to answer."""
+        patience = threading.Timer(QUIET_SECONDS, say, ["Waiting for the license server…"])
+        patience.daemon = True
+        patience.start()
+        try:
+            answered = self._settled.is_set()
+            self.begin()
+            self._settled.wait()
+            if answered:
+                self._ask()
+        finally:
+            patience.cancel()
 
     def sentence(self) -> str:
         """The present moment in one sentence."""
@@ -99,7 +105,9 @@ class SeatKeeper:
             return seat_words.offline(seat.offline_until, now)
         if seat is not None and self._error is None:
             return seat_words.lost(seat.reason)
-        return NO_KEY if self._error is None or not self._has_key() else seat_words.refused(self._error)
+        if self._error is None or not self._has(_KEY):
+            return seat_words.NO_KEY
+        return seat_words.refused(self._error) if self._has(_ROOT) else seat_words.NO_ROOT
 
     def badge(self) -> str:
         """The same in two or three words."""
@@ -113,7 +121,7 @@ class SeatKeeper:
         state, until = (State.IDLE, None) if seat is None else (seat.state, seat.offline_until)
         return seat_words.badge(state, until, datetime.now(UTC))
 
-    def report_to(self, on_change: Callable[[str], None]) -> None:
+    def report_to(self, on_change: Say) -> None:
         """Call this when the seat's state changes: with a sentence if the user should know, else with an empty text."""
         self._on_change = on_change
 
@@ -128,8 +136,13 @@ class SeatKeeper:
         if self._seat is not None:
             self._seat.release(RELEASE_SECONDS)
 
-    def _has_key(self) -> bool:
-        return any(self._environment.get(name) for name in ("CODITECT_LICENSE_KEY", "USHER_LICENSE_KEY"))
+    @property
+    def set_up(self) -> bool:
+        """Whether the user has entered what a seat needs."""
+        return self._has(_KEY) and self._has(_ROOT)
+
+    def _has(self, names: tuple[str, ...]) -> bool:
+        return any(self._environment.get(name) for name in names)
 
     def _ask(self) -> None:
         with self._guard:
@@ -150,9 +163,8 @@ class SeatKeeper:
     def _prepare(self) -> Seat:
         import usher_client
 
-        named = self._environment.get("USHER_URL") or self._environment.get("CODITECT_LICENSE_API_URL")
         return usher_client.seat(
-            url=None if named else product.LICENSE_URL,
+            url=product.license_url(self._environment),
             timeout=TIMEOUT_SECONDS,
             acquire_timeout=ACQUIRE_SECONDS,
             app=product.NAME,

@@ -11,6 +11,14 @@ from .product import RENEWAL_URL, WARN_DAYS
 
 _CODES = re.compile(r" \[[A-Z][A-Z_]+(, [^\]]+)?\]")
 STILL_WORKS = "You can still read, search, export and change settings."
+NO_KEY = (
+    "No license key is set up. Run `coditect activate` with the key that you received, or set CODITECT_LICENSE_KEY. "
+    f"{STILL_WORKS}"
+)
+NO_ROOT = (
+    "The vendor's root file is not set up, so the license server cannot be verified. Run `coditect activate` with the "
+    f"file that the vendor publishes, or set CODITECT_LICENSE_ROOT. {STILL_WORKS}"
+)
 
 
 def held(license: LicenseInfo | None, now: datetime) -> str:  # noqa: A002 - the word that the SDK uses

@@ -6,11 +6,12 @@ with "interrupted": no provider accepts a conversation with an unanswered call.
 
 from __future__ import annotations
 
+import contextlib
+import errno
 import json
 import os
 import secrets
-import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
@@ -18,6 +19,7 @@ from typing import Any
 
 from llm_abstractions.conversation import ModelTurn, ToolCall, ToolResult, Turn, Usage, UserTurn
 
+from .in_use import InUse, mark, marked
 from .places import private_folder
 
 INTERRUPTED = "The program was interrupted before this call ended. Check what it did before you repeat it."
@@ -49,15 +51,13 @@ class Session:
     """Whether some answers have no known price, so that `dollars` is only a part."""
     closed: bool = False
     """Whether the program ended normally after the last event."""
-    process: int = 0
-    """The process that wrote last."""
     torn: int = 0
     """Lines that could not be read."""
 
     @property
     def crashed(self) -> bool:
-        """Whether the program ended in the middle of its work. A process that still runs has not."""
-        return not self.closed and not _runs(self.process)
+        """Whether the program ended in the middle of its work. One that still runs has not."""
+        return not self.closed and not marked(self.file)
 
 
 class StateManager:
@@ -78,18 +78,33 @@ class StateManager:
         return sorted(self.folder.glob("*.jsonl"), reverse=True) if self.folder.is_dir() else []
 
     def load(self, name: str = "") -> Journal | None:
-        """A session by the beginning of its name; the latest without one."""
+        """A session by the beginning of its name. Without one, the latest that no other program has open."""
         for file in self.sessions():
-            if file.stem.startswith(name):
-                return Journal(read(file))
+            if file.stem.startswith(name) and (name or not marked(file)):
+                journal = Journal(read(file))
+                journal.hold()
+                return journal
         return None
 
 
 class Journal:
-    """A session that is written to: each event is in its file before the call returns."""
+    """A session that is written to: each event is in its file before the call returns.
+
+    While the disk is full or read-only, the events are kept in memory, and written with the next one that can be.
+    """
 
     def __init__(self, session: Session) -> None:
         self.session = session
+        self.report: Callable[[str], None] = lambda _: None
+        """Called once when the session cannot be saved."""
+        self._unsaved: list[bytes] = []
+        self._mark: int | None = None
+
+    def hold(self) -> None:
+        """Mark the session as open, or raise `InUse`."""
+        if self._mark is None:
+            with contextlib.suppress(OSError):
+                self._mark = mark(self.session.file)
 
     def turn(self, turn: Turn) -> None:
         """Add a turn of the conversation."""
@@ -120,31 +135,44 @@ class Journal:
         self.session.turns.clear()
         self._write({"kind": "cleared"})
 
-    def cut(self, text: str, reason: str) -> None:
-        """Keep a part of an answer that did not arrive whole. It is no turn of the conversation."""
-        self._write({"kind": "cut", "text": text, "reason": reason})
-
     def close(self) -> None:
         """Record that the program ended normally."""
-        if self.session.file.exists() and not self.session.closed:
+        if (self._unsaved or self.session.file.exists()) and not self.session.closed:
             self._write({"kind": "closed"})
             self.session.closed = True
+        if self._mark is not None:
+            os.close(self._mark)
+            self._mark = None
 
     def _write(self, event: dict[str, Any]) -> None:
         self.session.closed = False
+        stamp = {"at": datetime.now(UTC).isoformat(timespec="seconds")}
+        self._unsaved.append(json.dumps({**stamp, **event}, ensure_ascii=True).encode() + b"\n")
+        try:
+            self._save()
+        except OSError as error:
+            if len(self._unsaved) == 1:
+                self.report(f"This session is not saved: {self.session.file}: {error.strerror}.")
+        else:
+            self._unsaved.clear()
+            with contextlib.suppress(InUse):
+                self.hold()
+
+    def _save(self) -> None:
         file = self.session.file
-        first = not file.exists()
-        if first:
-            private_folder(file.parent)
-        stamp = {"at": datetime.now(UTC).isoformat(timespec="seconds"), "process": os.getpid()}
-        line = json.dumps({**stamp, **event}, ensure_ascii=True)
-        head = {"kind": "session", "format": 1, "project": self.session.project}
-        with os.fdopen(os.open(file, os.O_RDWR | os.O_CREAT | os.O_APPEND, 0o600), "r+b") as out:
-            if first:
-                out.write(json.dumps(head).encode() + b"\n")
-            elif out.seek(0, os.SEEK_END) and (out.seek(-1, os.SEEK_END), out.read(1))[1] != b"\n":
-                out.write(b"\n")  # The last line was torn by a crash.
-            out.write(line.encode() + b"\n")
+        private_folder(file.parent)
+        handle = os.open(file, os.O_RDWR | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0), 0o600)
+        with os.fdopen(handle, "r+b", buffering=0) as out:
+            before = b""
+            if not (size := out.seek(0, os.SEEK_END)):
+                head = {"kind": "session", "format": 1, "project": self.session.project}
+                before = json.dumps(head).encode() + b"\n"
+            elif (out.seek(-1, os.SEEK_END), out.read(1))[1] != b"\n":
+                before = b"\n"  # The last line was torn by a crash.
+            text = before + b"".join(self._unsaved)
+            if out.write(text) != len(text):
+                out.truncate(size)
+                raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
 
 def read(file: Path) -> Session:
@@ -175,7 +203,6 @@ def _events(session: Session) -> Iterator[dict[str, Any]]:
 
 def _apply(session: Session, event: dict[str, Any]) -> None:
     session.closed = event["kind"] == "closed"
-    session.process = event.get("process", 0)
     match event["kind"]:
         case "session":
             session.project = event["project"]
@@ -205,18 +232,6 @@ def _answer_open_calls(session: Session) -> None:
     if isinstance(last, ModelTurn) and last.calls:
         results = tuple(ToolResult(call.id, call.name, INTERRUPTED, failed=True) for call in last.calls)
         session.turns.append(UserTurn(results=results))
-
-
-def _runs(process: int) -> bool:
-    if process <= 0 or sys.platform == "win32":  # There, asking would end it.
-        return False
-    try:
-        os.kill(process, 0)
-    except ProcessLookupError:
-        return False
-    except PermissionError:
-        return True
-    return True
 
 
 def _count(session: Session, usage: Usage, dollars: float | None) -> None:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from itertools import pairwise
 
-from llm_abstractions.conversation import Turn, Usage, UserTurn
+from llm_abstractions.conversation import ModelTurn, Turn, Usage, UserTurn
 
 from .state_manager import Journal
 from .tools.tool import shortened
@@ -28,8 +29,9 @@ class Spoken:
 
     @property
     def turns(self) -> list[Turn]:
-        """All turns."""
-        return self.journal.session.turns
+        """All turns, except parts of answers that the model was asked for again: they stay in the session only."""
+        turns = self.journal.session.turns
+        return [turn for turn, after in pairwise([*turns, None]) if turn is not None and not _asked_again(turn, after)]
 
     def turn(self, turn: Turn) -> None:
         """Add a turn."""
@@ -41,10 +43,6 @@ class Spoken:
         if self.window and usage.total_input > self.window * NEARLY_FULL:
             share = usage.total_input / self.window
             self.notice(f"This conversation fills {share:.0%} of the model's window. /compact shortens it.")
-
-    def cut(self, text: str, reason: str) -> None:
-        """Keep a part of an answer."""
-        self.journal.cut(text, reason)
 
 
 @dataclass
@@ -62,8 +60,9 @@ class Aside:
         """Count an answer."""
         self.count(model, usage)
 
-    def cut(self, text: str, reason: str) -> None:
-        """The error that follows says enough."""
+
+def _asked_again(turn: Turn, after: Turn | None) -> bool:
+    return isinstance(turn, ModelTurn) and turn.partial and not isinstance(after, UserTurn)
 
 
 def briefly(turn: Turn) -> Turn:

@@ -33,7 +33,8 @@ class Reply:
     error: str = ""
     """With status 200 the error comes inside the stream, after the text."""
     cut: str = ""
-    """`quietly`: the connection ends as after a whole answer. `broken`: in the middle of a chunk."""
+    """`quietly`: the connection ends as after a whole answer. `broken`: in the middle of a chunk. `silent`: it stays
+    open, and nothing more comes."""
     field: str = ""
     """The field that an error names."""
     input_tokens: int = 1_000

@@ -136,7 +136,9 @@ def _handler(stand_in: StandIn) -> type[BaseHTTPRequestHandler]:
             for piece in pieces:
                 self.wfile.write(b"%x\r\n%s\r\n" % (len(piece), piece))
                 self.wfile.flush()
-            if cut == "broken":
+            if cut == "silent":
+                self.rfile.read(1)  # Until the client closes the connection.
+            if cut in ("broken", "silent"):
                 self.close_connection = True
                 return
             self.wfile.write(b"0\r\n\r\n")

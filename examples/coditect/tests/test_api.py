@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 import socket
 import subprocess
 import sys
+import threading
+import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -16,8 +20,12 @@ from typing import Any
 import httpx2
 import jwt
 import pytest
+from fastapi import HTTPException
 from usher_client.testing import FakeUsher, eventually
 
+from api import session_lock
+from llm_abstractions.conversation import UserTurn
+from orchestration.state_manager import StateManager
 from stand_ins import Call, Reply, StandIn
 
 pytestmark = pytest.mark.xdist_group("api")  # Some tests share one server.
@@ -38,13 +46,22 @@ def token(**claims: Any) -> dict[str, str]:
     return {"Authorization": f"Bearer {jwt.encode(kept, SECRET, 'HS256')}"}
 
 
+def free_port() -> int:
+    """A port below those that the system assigns, so that no other test gets it while the server starts."""
+    for port in range(20_000 + os.getpid() % 10_000, 32_000):
+        with suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            return port
+    raise AssertionError("no port is free")
+
+
 class Server:
     """`uvicorn api.main:app`, as the draft starts it."""
 
     def __init__(self, project: Path, environment: dict[str, str], workers: int) -> None:
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
+        port = free_port()
         self.url = f"http://127.0.0.1:{port}"
+        # One client for all requests: making one takes as long as an answer.
+        self.client = httpx2.Client(trust_env=False, timeout=30, limits=httpx2.Limits(max_connections=None))
         self.process = subprocess.Popen(
             [sys.executable, "-m", "uvicorn", "api.main:app", "--port", str(port), "--workers", str(workers)],
             cwd=Path(__file__).parents[1],
@@ -54,17 +71,15 @@ class Server:
         )
 
     def get(self, path: str, headers: dict[str, str] | None = None) -> httpx2.Response:
-        return httpx2.get(self.url + path, headers=headers, trust_env=False)
+        return self.client.get(self.url + path, headers=headers)
 
     def execute(
         self, command: str, args: object = "", headers: dict[str, str] | None = None, session: str = ""
     ) -> httpx2.Response:
-        return httpx2.post(
+        return self.client.post(
             f"{self.url}/api/v1/commands/execute",
             json={"command": command, "args": args, "session": session},
             headers=token() if headers is None else headers,
-            trust_env=False,
-            timeout=30,
         )
 
     def status(self, path: str) -> int:
@@ -81,6 +96,7 @@ def serving(project: Path, *sources: dict[str, str], workers: int = 1) -> Iterat
         eventually(lambda: server.status("/health") == 200)
         yield server
     finally:
+        server.client.close()
         server.process.terminate()
         server.process.wait(30)
 
@@ -117,6 +133,95 @@ def test_a_caller_continues_only_its_own_sessions(model: StandIn, project: Path)
         assert "the first thing" in str(model.questions[-1]["messages"])
         for known in (session, "2"):
             assert server.execute("/plan", "x", token(sub="another"), known).status_code == 404
+
+
+def wait_until_queued(session: str, requests: list[Future[httpx2.Response]]) -> None:
+    """Wait until each request is answered or in the session's queue. Until then, a later one can overtake it."""
+    eventually(lambda: sum(not one.done() for one in requests) <= len(list(Path.home().rglob(f"{session}.*.place"))))
+
+
+def test_requests_of_a_session_are_answered_in_the_order_in_which_they_came(project: Path) -> None:
+    """Two callers with two sessions each, whose requests arrive in turns at two workers."""
+
+    def slowly(_: dict[str, Any]) -> Reply:
+        time.sleep(0.3)
+        return Reply("Done.")
+
+    with (
+        StandIn(slowly) as model,
+        FakeUsher() as usher,
+        serving(project, model.environment("claude"), usher.environment, workers=2) as server,
+        ThreadPoolExecutor(24) as senders,
+    ):
+        eventually(lambda: server.status("/ready") == 200)
+        talks = [
+            (caller, server.execute("/plan", f"{caller}-{name}-0", token(sub=caller)).json()["session"], name)
+            for caller in ("ada", "ben")
+            for name in ("x", "y")
+        ]
+        sent: dict[str, list[Future[httpx2.Response]]] = {session: [] for _, session, _ in talks}
+        for number in range(1, 6):
+            for caller, session, name in talks:
+                text = f"{caller}-{name}-{number}"
+                wait_until_queued(session, sent[session])
+                sent[session].append(senders.submit(server.execute, "/plan", text, token(sub=caller), session))
+                time.sleep(0.1)
+        assert [one.result().status_code for requests in sent.values() for one in requests] == [200] * 20
+        for caller, _, name in talks:
+            whole = max(
+                (str(asked["messages"]) for asked in model.questions if f"{caller}-{name}-" in str(asked)), key=len
+            )
+            assert re.findall(r"\w+-[xy]-\d", whole) == [f"{caller}-{name}-{number}" for number in range(6)]
+
+
+def test_a_session_that_stays_busy_is_refused_with_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(session_lock, "WAIT_SECONDS", 0.1)
+    state = StateManager(tmp_path)
+    journal = state.new(tmp_path)
+    journal.turn(UserTurn("Hi"))
+    with session_lock.locked(state, journal.session.id):
+        with pytest.raises(HTTPException) as refusal, session_lock.locked(state, journal.session.id):
+            pass
+        assert (refusal.value.status_code, refusal.value.headers) == (409, {"Retry-After": "0.1"})
+        with session_lock.locked(state, ""):
+            """A new session waits for nobody."""
+
+
+def test_health_is_answered_while_commands_use_all_threads(project: Path) -> None:
+    end = threading.Event()
+
+    def slowly(_: dict[str, Any]) -> Reply:
+        end.wait(30)
+        return Reply("Done.")
+
+    with (
+        StandIn(slowly) as model,
+        FakeUsher() as usher,
+        serving(project, model.environment("claude"), usher.environment) as server,
+        ThreadPoolExecutor(45) as callers,
+    ):
+        eventually(lambda: server.status("/ready") == 200)
+        running = [callers.submit(server.execute, "/plan", "x") for _ in range(45)]
+        try:
+            eventually(lambda: len(model.questions) == 40)
+            assert (server.status("/health"), server.status("/ready")) == (200, 200)
+        finally:
+            end.set()
+        assert {one.result().status_code for one in running} == {200}
+
+
+def test_a_new_server_does_not_trust_the_state_of_a_killed_one(model: StandIn, project: Path) -> None:
+    # In a container, both have the same process id.
+    named = {"CODITECT_SERVER": "same"}
+    with FakeUsher() as usher:
+        sources = (model.environment("claude"), usher.environment, named)
+        with serving(project, *sources) as server:
+            eventually(lambda: server.status("/ready") == 200)
+            server.process.kill()
+            server.process.wait()
+        usher.latency_seconds = 3
+        with serving(project, *sources) as server:
+            assert server.status("/ready") == 503
 
 
 @pytest.mark.parametrize(

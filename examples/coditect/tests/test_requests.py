@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterator
+from io import StringIO
 from pathlib import Path
 
 import pytest
 from usher_client.testing import FakeUsher
 
-from llm_abstractions.conversation import UserTurn
-from llm_abstractions.errors import AnswerCut
+from llm_abstractions import wire
+from llm_abstractions.conversation import ModelTurn, UserTurn
+from llm_abstractions.errors import AnswerCut, ProviderError
+from orchestration import export, one_answer
 from orchestration.library import Library
 from orchestration.loop import OverBudget
 from orchestration.orchestrator import ProjectOrchestrator
+from orchestration.plain import PlainSurface
 from orchestration.surface import Consent
 from stand_ins import Call, Reply, StandIn
 
@@ -68,6 +72,16 @@ def test_a_refused_change_is_not_made_and_the_model_hears_it(make: Make, project
     assert '"Hello "' in (project / "src/app.py").read_text()
 
 
+def test_a_file_that_stays_as_it_is_needs_no_consent(make: Make, project: Path) -> None:
+    same = Call("Write", {"file_path": "README.md", "content": (project / "README.md").read_text()})
+    surface = Recorder()
+    with StandIn([Reply(calls=(same,)), Reply("Done.")]) as server:
+        one = make(server, surface)
+        one.ask("Write the README")
+    assert (surface.asked, surface.done) == ([], ["Leave README.md as it is"])
+    assert one.journal.session.changes == []
+
+
 def test_undo_never_overwrites_what_the_user_wrote_since(make: Make, project: Path) -> None:
     with StandIn([Reply(calls=(EDIT,)), Reply("Done.")]) as server:
         one = make(server)
@@ -93,6 +107,24 @@ def test_consent_for_the_session_is_asked_once_and_not_for_other_agents(make: Ma
     assert surface.asked == ["Create 0.txt", "Create 2.txt"]
 
 
+def test_a_script_says_once_that_it_waits_for_a_seat(
+    project: Path, usher: FakeUsher, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(one_answer, "POLL_SECONDS", 0.1)
+    said = StringIO()
+    surface = PlainSurface(err=said)
+    usher.refuse("SEAT_LIMIT_REACHED", "acquire", limit=1, in_use=1)
+    try:
+        one = ProjectOrchestrator(project, surface=surface, environment=usher.environment)
+        for name, value in usher.environment.items():
+            monkeypatch.setenv(name, value)
+        one.seat.begin()
+        assert one_answer.answer(one, surface, "Hi", wait=1) == one_answer.NO_SEAT
+    finally:
+        usher.allow()
+    assert said.getvalue().count("Waiting for up to 1 s") == 1
+
+
 def test_the_same_call_again_and_again_is_stopped(make: Make) -> None:
     surface = Recorder()
     with StandIn([Reply(calls=(Call("LS"),))]) as server:
@@ -114,7 +146,7 @@ def test_a_limit_in_dollars_stops_the_next_question(make: Make) -> None:
     with StandIn([Reply("One")]) as server:
         one = make(server, budget=0.001)
         one.ask("First")
-        with pytest.raises(OverBudget, match=r"\$0.00, its limit"):
+        with pytest.raises(OverBudget, match=r"has cost \$0.00\d\d, and its limit is \$0.0010"):
             one.ask("Second")
         assert len(server.questions) == 1
 
@@ -124,14 +156,37 @@ def test_a_stream_that_breaks_before_its_first_word_is_asked_again(make: Make) -
         assert make(server).ask("Hi") == "Whole."
 
 
-def test_a_cut_answer_is_reported_kept_and_asked_again(make: Make) -> None:
-    with StandIn([Reply("Half of it only", cut="broken"), Reply("Whole.")]) as server:
+@pytest.mark.parametrize(
+    ("reply", "reason"),
+    [
+        (Reply("Half of it only", cut="broken"), "broke during the answer"),
+        (Reply("Half of it only", cut="silent"), "sent nothing for"),
+        (Reply("Half of", error="overloaded"), "cannot answer at the moment"),
+    ],
+)
+def test_a_cut_answer_is_kept_shown_and_asked_again(
+    make: Make, monkeypatch: pytest.MonkeyPatch, reply: Reply, reason: str
+) -> None:
+    monkeypatch.setattr(wire, "READ_SECONDS", 0.5)
+    with StandIn([reply, Reply("Whole.")]) as server:
+        one = make(server)
+        with pytest.raises(ProviderError, match=reason):
+            one.ask("Hi")
+        assert one.resume() is not None
+        assert "Half of\n\n[This answer was cut off.]" in export.markdown(one.journal.session)
+        assert one.again() == "Whole."
+        # The second question does not end with a part of its answer, but the session still shows that part.
+        assert [message["role"] for message in server.questions[1]["messages"]] == ["user"]
+        assert [type(turn) for turn in one.journal.session.turns] == [UserTurn, ModelTurn, ModelTurn]
+
+
+def test_after_a_cut_the_conversation_can_go_on(make: Make) -> None:
+    with StandIn([Reply("Half of it only", cut="broken"), Reply("The rest.")]) as server:
         one = make(server)
         with pytest.raises(AnswerCut):
             one.ask("Hi")
-        assert [type(turn) for turn in one.journal.session.turns] == [UserTurn]
-        assert "Half of" in one.journal.session.file.read_text()
-        assert one.again() == "Whole."
+        assert one.ask("Continue") == "The rest."
+        assert "Half of" in str(server.questions[1]["messages"][1])
 
 
 def test_ctrl_c_leaves_a_conversation_that_can_go_on(make: Make, monkeypatch: pytest.MonkeyPatch) -> None:

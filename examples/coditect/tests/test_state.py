@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import json
 import os
+import resource
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 from llm_abstractions.conversation import ModelTurn, ToolCall, ToolResult, Usage, UserTurn
 from orchestration import export
+from orchestration.in_use import InUse
 from orchestration.state_manager import INTERRUPTED, Journal, StateManager, read
 
 CALL = ToolCall("call_1", "Bash", {"command": "make"})
@@ -49,6 +53,25 @@ def test_a_torn_end_costs_only_itself_and_the_file_goes_on(journal: Journal, tor
     assert len(again.turns) == 3 + (again.turns[2] != UserTurn("Go on"))
 
 
+def test_a_full_disk_is_reported_once_and_nothing_is_lost(journal: Journal) -> None:
+    problems: list[str] = []
+    journal.report = problems.append
+    size = journal.session.file.stat().st_size
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    # The system now writes only a part of the next line. Python ignores the signal that comes with it.
+    resource.setrlimit(resource.RLIMIT_FSIZE, (size + 10, limits[1]))
+    try:
+        journal.turn(UserTurn("One"))
+        journal.turn(UserTurn("Two"))
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+    assert [problem.partition(": ")[0] for problem in problems] == ["This session is not saved"]
+    assert journal.session.file.stat().st_size == size
+    journal.turn(UserTurn("Three"))
+    again = read(journal.session.file)
+    assert (again.turns, again.torn) == (journal.session.turns, 0)
+
+
 def test_nothing_is_written_before_something_is_said(tmp_path: Path) -> None:
     state = StateManager(tmp_path / "sessions")
     state.new(tmp_path).close()
@@ -56,13 +79,36 @@ def test_nothing_is_written_before_something_is_said(tmp_path: Path) -> None:
     assert state.load() is None
 
 
-def test_a_session_of_a_running_process_has_not_crashed(journal: Journal) -> None:
+def test_a_session_that_a_program_has_open_has_not_crashed(journal: Journal) -> None:
     assert not read(journal.session.file).crashed
-    text = journal.session.file.read_text().replace(f'"process": {os.getpid()}', '"process": 999999999')
-    journal.session.file.write_text(text)
-    assert read(journal.session.file).crashed
     journal.close()
     assert not read(journal.session.file).crashed
+
+
+def test_a_crash_is_noticed_though_another_program_has_the_same_process_id(tmp_path: Path) -> None:
+    begin_and_crash = (
+        "import os, sys, pathlib; from orchestration import state_manager as s; from llm_abstractions import"
+        " conversation as c; s.StateManager(pathlib.Path(sys.argv[1])).new(pathlib.Path()).turn(c.UserTurn('Hi'));"
+        " os._exit(0)"
+    )
+    subprocess.run([sys.executable, "-c", begin_and_crash, str(tmp_path)], cwd=Path(__file__).parents[1], check=True)
+    (file,) = StateManager(tmp_path).sessions()
+    with file.open("a") as out:
+        out.write(json.dumps({"kind": "cleared", "process": os.getpid()}) + "\n")
+    assert read(file).crashed
+
+
+def test_two_programs_never_continue_one_session(journal: Journal) -> None:
+    state = StateManager(journal.session.file.parent)
+    assert state.load() is None
+    with pytest.raises(InUse, match="open in another window"):
+        state.load(journal.session.id)
+    journal.close()
+    again = state.load()
+    assert again is not None
+    with pytest.raises(InUse):
+        state.load(journal.session.id)
+    again.close()
 
 
 def test_the_files_are_the_users_alone(journal: Journal) -> None:

@@ -6,7 +6,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Iterator
 from io import StringIO
 from pathlib import Path
@@ -15,7 +14,6 @@ import httpx2
 import pytest
 from usher_client.testing import FakeUsher, eventually
 
-from orchestration.seat_keeper import SeatKeeper
 from orchestration.terminal.ink import Ink, wrapped
 from stand_ins import Call, Reply, StandIn
 
@@ -82,9 +80,30 @@ def test_a_session_continues_after_a_crash_and_gets_its_seat_back(
         user.see(r"ended unexpectedly: 'Say hi'\. /resume continues it")
         user.type("/resume")
         user.see(r"Continuing 'Say hi'\.")
+        user.see("The last request has no answer yet. /retry asks again")
         user.type("Go on")
         user.see(r"Done\.")
+        user.type("/retry")
+        user.see("The last answer is complete")
+        user.type("/quit")
+        assert user.end() == 0
     assert "The program was interrupted" in str(model.questions[-1])
+    with Terminal(project, variables(model, usher), "-m", "orchestration.cli", "-c") as user:
+        user.see(r"Continuing 'Say hi'\.\s+Done\.")
+
+
+def test_a_resumed_session_shows_the_part_of_a_cut_answer(usher: FakeUsher, project: Path) -> None:
+    with StandIn([Reply("Half of it only", cut="broken"), Reply("Whole.")]) as model:
+        with Terminal(project, variables(model, usher)) as user:
+            user.type("Say hi")
+            user.see("broke during the answer")
+            user.type("/quit")
+            user.end()
+        with Terminal(project, variables(model, usher)) as user:
+            user.type("/resume")
+            user.see(r"Half of\s+\[This answer was cut off\.\]\s+/retry asks for the whole answer")
+            user.type("/retry")
+            user.see(r"Whole\.")
 
 
 def test_long_lines_are_wrapped_with_their_indentation(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -181,27 +200,11 @@ def test_an_expired_license_names_the_renewal_and_the_end_is_announced(
 
 
 def test_without_a_key_it_says_how_to_enter_one(model: StandIn, project: Path) -> None:
-    with Terminal(project, model.environment("claude")) as user:
+    with Terminal(project, {"CODITECT_PROVIDERS": "claude"}) as user:
         user.see(r"No license key is set up\. Run `coditect activate`")
+        user.shows("no model · no seat")
         user.type("/help")
         user.see("/commit")
-
-
-def test_a_hanging_license_server_does_not_hold_the_prompt_up(project: Path, usher: FakeUsher) -> None:
-    usher.latency_seconds = 5
-    with pytest.MonkeyPatch.context() as patch:
-        for name, value in usher.environment.items():
-            patch.setenv(name, value)
-        seat = SeatKeeper(os.environ)
-        before = time.monotonic()
-        seat.begin()
-        seat.begin()
-        assert seat.sentence() == "Asking for a license seat…"
-        assert not seat.wait(0.1)
-        # The server needs longer than all of this.
-        assert time.monotonic() - before < 4
-        seat.wait(30)
-        assert "did not answer in time" in seat.sentence()
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
@@ -306,6 +309,25 @@ def test_one_answer_for_a_script(model: StandIn, usher: FakeUsher, project: Path
     assert usher.seats_in_use == 0
 
 
+def test_without_a_folder_for_its_files_it_works_and_says_so(model: StandIn, usher: FakeUsher, project: Path) -> None:
+    unwritable = {
+        **variables(model, usher),
+        "CODITECT_STATE_DIR": "/dev/null/state",
+        "USHER_STATE_DIR": "/dev/null/usher",
+    }
+    done = run(project, unwritable, "-p", "Say hi")
+    assert (done.returncode, done.stdout) == (0, "I will **change** it.\nDone.\n")
+    assert done.stderr.count("This session is not saved: /dev/null/state") == 1
+    assert "Traceback" not in done.stderr
+    with Terminal(project, unwritable) as user:
+        user.see("Licensed")
+        user.type("Say hi")
+        user.see("This session is not saved")
+        user.see(r"Done\.")
+        user.type("/quit")
+        assert user.end() == 0
+
+
 def test_a_script_may_change_files_if_told_to(model: StandIn, usher: FakeUsher, project: Path) -> None:
     assert run(project, variables(model, usher), "--allow-changes", "-p", "Say hi").returncode == 0
     assert '"Hi "' in (project / "src/app.py").read_text()
@@ -344,11 +366,12 @@ def test_a_script_waits_for_a_seat_and_then_ends_with_a_code_of_its_own(
         (("serve", "--port", "70000"), 64, "'70000' is not a number from 0 to 65535"),
         (("token", "ci", "--days", "-1"), 64, "is not a number from 1 to 36500"),
         (("-p", " "), 64, "-p needs a text"),
-        (("-p", "x"), 1, "coditect: /dev/null/state: Not a directory"),
+        (("token", "ci"), 1, "coditect: /dev/null/own: Not a directory"),
+        (("serve",), 1, "/dev/null/own/servers: Not a directory. Set CODITECT_STATE_DIR"),
     ],
 )
 def test_wrong_input_is_explained(project: Path, arguments: tuple[str, ...], code: int, says: str) -> None:
-    broken = {"CODITECT_STATE_DIR": "/dev/null/state"} if code == 1 else {}
+    broken = dict.fromkeys(("CODITECT_CONFIG_DIR", "CODITECT_STATE_DIR"), "/dev/null/own") if code == 1 else {}
     done = run(project, broken, *arguments)
     assert done.returncode == code
     assert says in done.stderr
@@ -361,6 +384,7 @@ def test_commands_about_a_conversation_need_one(model: StandIn, usher: FakeUsher
         for command, says in {
             "/retry": "no conversation",
             "/compact": "no conversation",
+            "/export": "no conversation",
             "/agents qqq": "Nothing",
         }.items():
             user.type(command)
@@ -404,6 +428,9 @@ def test_activation_checks_the_key_and_keeps_it_for_the_next_start(
     given = ("activate", usher.license_key, "--url", usher.url, "--root", str(root))
     done = run(project, {}, *given)
     assert (done.returncode, done.stderr) == (0, "")
+    unwritable = run(project, {"CODITECT_CONFIG_DIR": "/dev/null/own"}, *given)
+    assert unwritable.returncode == 1
+    assert "Not stored: /dev/null/own: Not a directory. Set CODITECT_LICENSE_KEY, " in unwritable.stderr
     root.unlink()
     assert run(project, model.environment("claude"), "-p", "Say hi").returncode == 0
     wrong = run(

@@ -9,8 +9,10 @@ from typing import TYPE_CHECKING
 from llm_abstractions.errors import ProviderError
 
 from .. import export, money
+from ..in_use import InUse, marked
 from ..state_manager import read
 from .ink import wrapped
+from .recap import is_answered, recap
 
 if TYPE_CHECKING:
     from ..orchestrator import ProjectOrchestrator
@@ -105,7 +107,7 @@ class Builtins:
         if session.unpriced:
             self._say("Some answers came from models without a known price and are not included.")
         if self._orchestrator.budget is not None:
-            self._say(f"Limit: ${self._orchestrator.budget:.2f}")
+            self._say(f"Limit: {money.exactly(self._orchestrator.budget)}")
 
     def budget(self, rest: str) -> None:
         """Set a limit in dollars for this session: `/budget 2.50`; `/budget off` removes it."""
@@ -115,7 +117,7 @@ class Builtins:
             self._say(f"{rest!r} is no amount. Example: /budget 2.50")
             return
         limit = self._orchestrator.budget
-        self._say("No limit." if limit is None else f"CODITECT stops asking models at ${limit:.2f}.")
+        self._say("No limit." if limit is None else f"CODITECT stops asking models at {money.exactly(limit)}.")
 
     def undo(self, rest: str) -> None:  # noqa: ARG002
         """Undo the last file change."""
@@ -129,17 +131,21 @@ class Builtins:
     def resume(self, rest: str) -> None:
         """Continue the last session, or the one with this name."""
         current = self._orchestrator.journal.session
-        name = rest or next((f.stem for f in self._orchestrator.state.sessions() if f.stem != current.id), "none")
-        found = self._orchestrator.resume(name)
+        others = (file for file in self._orchestrator.state.sessions() if file.stem != current.id and not marked(file))
+        try:
+            found = self._orchestrator.resume(rest or next((file.stem for file in others), "none"))
+        except InUse as error:
+            self._say(str(error))
+            return
         if found is None:
             self._say("There is no such session. /sessions lists them.")
             return
-        session = found.session
-        undo = " /undo reverts its last file change." if session.changes else ""
-        self._say(f"Continuing {session.title or session.id!r}.{undo}")
+        self._say(recap(found.session))
 
     def export(self, rest: str) -> None:
         """Write the session to a file: Markdown, or JSON Lines for a name that ends with .jsonl."""
+        if not self._has_conversation():
+            return
         session = self._orchestrator.journal.session
         path = self._orchestrator.workspace.path(rest or f"coditect-{session.id}.md")
         try:
@@ -162,7 +168,7 @@ class Builtins:
         """Show the license seat; without one, request it."""
         from ..doctor import license_report
 
-        self._orchestrator.seat.ask_again()
+        self._orchestrator.seat.ask_again(self._say)
         for line in license_report(self._orchestrator.seat):
             self._say(wrapped(line))
 
@@ -187,7 +193,10 @@ class Builtins:
     def retry(self, rest: str) -> None:  # noqa: ARG002
         """Ask again, after an answer was cut off or stopped."""
         if self._has_conversation():
-            self._orchestrator.again()
+            if is_answered(self._orchestrator.journal.session):
+                self._say("The last answer is complete. Say what should be different.")
+            else:
+                self._orchestrator.again()
 
     def compact(self, rest: str) -> None:  # noqa: ARG002
         """Replace the conversation by a summary, to make room."""

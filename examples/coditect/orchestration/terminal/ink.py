@@ -75,6 +75,11 @@ def wrapped(text: str) -> str:
     return "\n".join(lines)
 
 
+def fitted(text: str) -> str:
+    """Text wrapped for a terminal; unchanged for a file or another program."""
+    return wrapped(text) if sys.stdout.isatty() else text
+
+
 def plain(text: str) -> str:
     """Text of a model, a file or a command without control characters: they could rewrite what was shown before."""
     return "".join(char if char in "\n\t" or char.isprintable() or ord(char) > 0x9F else "�" for char in text)

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
+import os
 import sys
 import threading
 from collections import deque
 from collections.abc import Callable
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from prompt_toolkit import PromptSession
@@ -29,6 +32,7 @@ from .builtins import Builtins
 from .completion import Completions
 from .ink import Ink, wrapped
 from .painter import Painter
+from .recap import recap
 
 if TYPE_CHECKING:
     from ..orchestrator import ProjectOrchestrator
@@ -45,14 +49,14 @@ class TerminalSession:
         self._orchestrator = orchestrator
         self._ink = Ink()
         self._news: deque[str] = deque()
+        self._model = "looking for a model…"
         self._painter = Painter(_one_key)
         orchestrator.surface = self._painter
         orchestrator.seat.report_to(self._changed)
         self._builtins = Builtins(orchestrator, self._say)
         table = {**self._builtins.table(), "quit": "End CODITECT"}
-        history = private_folder(state_home(orchestrator.environment)) / "history"
         self._prompt: PromptSession[str] = PromptSession(
-            history=FileHistory(str(history)),
+            history=_History(str(state_home(orchestrator.environment) / "history")),
             completer=Completions(orchestrator.library, table, orchestrator.project, self._builtins.words),
             complete_style=CompleteStyle.COLUMN,
             complete_in_thread=True,
@@ -90,7 +94,9 @@ class TerminalSession:
         self._say(f"{self._ink('CODITECT', 'bold')} {product.version()} in {project.name or project}")
         self._say(self._ink(wrapped(seat.sentence()), "faint" if seat.entitled else "yellow"))
         earlier = self._orchestrator.state.sessions()[:1]
-        if earlier and not self._orchestrator.journal.session.turns:
+        if self._orchestrator.journal.session.turns:
+            self._say(recap(self._orchestrator.journal.session))
+        elif earlier:
             last = read(earlier[0])
             if last.crashed and last.turns:
                 self._say(f"The last session ended unexpectedly: {last.title!r}. /resume continues it.")
@@ -103,6 +109,7 @@ class TerminalSession:
             self._orchestrator.answering()
         except ProviderError as error:
             self._news.append(str(error))
+            self._model = "no model"
         self._redraw()
 
     def _work(self, line: str) -> None:
@@ -147,7 +154,7 @@ class TerminalSession:
             self._prompt.app.invalidate()
 
     def _toolbar(self) -> str:
-        parts = [self._orchestrator.known_model or "looking for a model…", self._orchestrator.seat.badge()]
+        parts = [self._orchestrator.known_model or self._model, self._orchestrator.seat.badge()]
         if self._orchestrator.agent is not None:
             parts.insert(0, f"@{self._orchestrator.agent.name}")
         if dollars := self._orchestrator.journal.session.dollars:
@@ -157,6 +164,16 @@ class TerminalSession:
     def _say(self, text: str) -> None:
         sys.stdout.write(f"{text}\n")
         sys.stdout.flush()
+
+
+class _History(FileHistory):
+    """Earlier input. It is not kept when the disk is full or read-only."""
+
+    def store_string(self, string: str) -> None:
+        """Add a line."""
+        with contextlib.suppress(OSError):
+            private_folder(Path(os.fsdecode(self.filename)).parent)
+            super().store_string(string)
 
 
 def _keys() -> KeyBindings:

@@ -22,8 +22,10 @@ class _Writing(Tool):
         self._keep = keep
 
     def _planned(self, path: Path, before: str | None, after: str) -> Plan:
-        verb = "Create" if before is None else "Change"
         warning = self.workspace.warning(path)
+        if before == after and not warning:
+            return Plan(f"Leave {self.workspace.shown(path)} as it is", before=before, after=after, changes_file=True)
+        verb = "Create" if before is None else "Change"
         # Consent for the session covers ordinary files of the project, nothing else.
         remember = "" if warning else "file changes in this project"
         return Plan(
@@ -40,6 +42,8 @@ class _Writing(Tool):
         return self.workspace.read(path) if path.exists() or path.is_symlink() else None
 
     def _write(self, path: Path, found: Text | None, after: str) -> None:
+        if found is not None and found.text == after:
+            return
         content = (found or Text("")).encode(after)
         self._keep(path, None if found is None else found.exact, content.decode())
         try:

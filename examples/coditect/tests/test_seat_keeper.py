@@ -1,0 +1,91 @@
+"""What the license seat says to the user, against a license server in this process."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from usher_client.testing import FakeUsher
+
+from orchestration import product, seat_keeper
+from orchestration.doctor import report
+from orchestration.library import Library
+from orchestration.seat_keeper import NoSeat, SeatKeeper
+
+
+@pytest.fixture
+def usher(monkeypatch: pytest.MonkeyPatch) -> Iterator[FakeUsher]:
+    with FakeUsher(seats=1) as server:
+        for name, value in server.environment.items():
+            monkeypatch.setenv(name, value)
+        yield server
+
+
+def asked() -> SeatKeeper:
+    seat = SeatKeeper(os.environ)
+    seat.begin()
+    assert seat.wait(30)
+    return seat
+
+
+def test_a_hanging_license_server_does_not_hold_the_prompt_up(usher: FakeUsher) -> None:
+    usher.latency_seconds = 5
+    seat = SeatKeeper(os.environ)
+    before = time.monotonic()
+    seat.begin()
+    seat.begin()
+    assert seat.sentence() == "Asking for a license seat…"
+    assert not seat.wait(0.1)
+    # The server needs longer than all of this.
+    assert time.monotonic() - before < 4
+    seat.wait(30)
+    assert "did not answer in time" in seat.sentence()
+
+
+def test_a_question_waits_once_for_a_hanging_license_server_and_says_so(
+    usher: FakeUsher, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(seat_keeper, "ACQUIRE_SECONDS", 2.0)
+    usher.latency_seconds = 30
+    said: list[str] = []
+    seat, before = SeatKeeper(os.environ), time.monotonic()
+    seat.begin()
+    with pytest.raises(NoSeat, match="did not answer in time"):
+        seat.require(said.append)
+    assert time.monotonic() - before < 3.5
+    assert said == ["Waiting for the license server…"]
+
+
+def test_a_key_in_a_file_is_a_key(usher: FakeUsher, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    (tmp_path / "key").write_text(usher.license_key)
+    monkeypatch.delenv("USHER_LICENSE_KEY")
+    monkeypatch.setenv("USHER_LICENSE_KEY_FILE", str(tmp_path / "key"))
+    usher.refuse("LICENSE_SUSPENDED", "acquire")
+    assert "Ask the vendor to reinstate it" in asked().sentence()
+
+
+def test_what_was_never_entered_is_asked_for_in_the_users_words(
+    usher: FakeUsher, monkeypatch: pytest.MonkeyPatch, project: Path
+) -> None:
+    monkeypatch.delenv("USHER_ROOT")
+    seat = asked()
+    assert seat.sentence().startswith("The vendor's root file is not set up")
+    monkeypatch.delenv("USHER_LICENSE_KEY")
+    assert seat.sentence().startswith("No license key is set up. Run `coditect activate`")
+    # The SDK's check speaks to developers.
+    assert "seat()" not in "\n".join(report(os.environ, Library(project, os.environ), seat))
+
+
+def test_the_doctor_checks_the_products_own_server(
+    usher: FakeUsher, monkeypatch: pytest.MonkeyPatch, project: Path
+) -> None:
+    monkeypatch.delenv("USHER_URL")
+    monkeypatch.setattr(product, "LICENSE_URL", usher.url)
+    seat = asked()
+    said = "\n".join(report(os.environ, Library(project, os.environ), seat))
+    seat.release()
+    assert "Licensed: Pro." in said
+    assert f"server {usher.url}: usher answers" in said
