@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Packs the packages in DIST and all else that a site needs into one archive in DIST/bundle, signed by the SSH key KEY.
+#
+# PYTHON has pip. WHEEL_PYTHONS and WHEEL_PLATFORMS say for which systems it downloads the SDK's dependencies.
+set -euo pipefail
+umask 022
+[ $# -ge 2 ] || { echo "usage: $0 DIST NAME [KEY]" >&2; exit 64; }
+dist=$(realpath "$1") name=$2
+here=$(dirname "$(realpath "$0")")
+repository=$here/../..
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+root=$work/$name out=$dist/bundle
+source "$here/../signing-key.sh" "${3:-}"
+
+rm -rf "$out"
+mkdir -p "$root"/{packages,wheels} "$out"
+(cd "$dist" && sha256sum --check --quiet SHA256SUMS)
+cp "$dist"/usher* "$root/packages"
+"$here/../sign.sh" "$root/packages" "$key"
+(cd "$repository" && cp --recursive --parents ./*.md LICENSE docs sdk/python/README.md packaging/monitoring scripts/verify_audit.py "$root")
+"$PYTHON" "$here/../notices.py" > "$root/THIRD-PARTY-LICENSES"
+
+for python in $WHEEL_PYTHONS; do
+    for platform in $WHEEL_PLATFORMS; do
+        # pip evaluates conditions for the Python that it runs on, so it misses what only older ones need.
+        "$PYTHON" -m pip download --quiet --disable-pip-version-check --dest "$root/wheels" --only-binary :all: \
+            --python-version "$python" --platform "$platform" "$dist"/*.whl typing-extensions
+    done
+done
+
+tar --create --sort=name --owner=0 --group=0 --mode=u=rwX,go=rX --mtime="@${SOURCE_DATE_EPOCH:-0}" \
+    --directory "$work" --file "$out/$name.tar" "$name"
+ssh-keygen -q -Y sign -n usher-bundle -f "$key" "$out/$name.tar"
+cp "$here/install.sh" "$root/packages/allowed_signers" "$out"

@@ -1,0 +1,34 @@
+# Cannot be destroyed while it contains backups.
+resource "google_storage_bucket" "backups" {
+  project                     = var.project
+  name                        = "${var.project}-${var.name}-backups"
+  location                    = coalesce(var.backup_location, var.region)
+  uniform_bucket_level_access = true
+  public_access_prevention    = "enforced"
+  depends_on                  = [google_project_service.this]
+
+  soft_delete_policy {
+    retention_duration_seconds = 7 * 24 * 3600
+  }
+
+  lifecycle_rule {
+    condition {
+      age = 1
+    }
+    action {
+      type = "AbortIncompleteMultipartUpload"
+    }
+  }
+}
+
+resource "google_storage_bucket_iam_member" "pods" {
+  bucket = google_storage_bucket.backups.name
+  role   = "roles/storage.objectUser"
+  member = join("/", [
+    "principal://iam.googleapis.com/projects/${data.google_project.this.number}/locations/global",
+    "workloadIdentityPools/${var.project}.svc.id.goog/subject/ns/${var.name}/sa/usher",
+  ])
+
+  # The identity pool exists only after the project's first cluster does.
+  depends_on = [google_container_cluster.this]
+}

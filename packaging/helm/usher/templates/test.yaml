@@ -1,0 +1,26 @@
+# Passes if every pod is found by its name and is ready: a member that hears a majority and can sign.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ include "usher.name" . }}-test
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "usher.testSelector" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  {{- include "usher.pod" . | nindent 2 }}
+  restartPolicy: Never
+  containers:
+    {{- range until (int .Values.replicas) }}
+    - name: pod-{{ . }}
+      {{- include "usher.container" $ | nindent 6 }}
+      args: [health, --ready]
+      env:
+        - name: USHER_OPS__LISTEN
+          value: {{ include "usher.name" $ }}-{{ . }}.{{ include "usher.peerDomain" $ | replace "$(POD_NAMESPACE)" $.Release.Namespace }}:4602
+      resources:
+        requests: {cpu: 50m, memory: 64Mi}
+        limits: {memory: 64Mi}
+    {{- end }}

@@ -1,0 +1,60 @@
+# The files of a release, and the tests that install them. Included by the Makefile; docs/install.md has the variables.
+
+BINARY ?=
+SIGNING_KEY ?=
+# Runs only the installation tests whose names match this pytest expression, and not those of the chart.
+ONLY ?=
+# The systems for which the bundle has the SDK's dependencies.
+WHEEL_PYTHONS ?= 3.9.2 3.10 3.11 3.12 3.13 3.14
+WHEEL_PLATFORMS ?= manylinux2014_$(shell uname -m) win_amd64 macosx_11_0_arm64
+
+PACKAGES_VENV := $(VENV)/packages
+PACKAGES_PYTHON := $(PACKAGES_VENV)/bin/python
+# A copy of the binary that is packaged.
+PACKAGED := $(TARGET)/packaged/usher
+PACKAGE_VERSION = $(word 2,$(shell $(PACKAGED) --version))
+PACKAGE_ARCHITECTURE = $(shell dpkg --print-architecture)
+PACKAGE_IMAGE = dist/usher-$(PACKAGE_VERSION)-image-$(PACKAGE_ARCHITECTURE).tar
+
+.PHONY: packages packaged-binary bundle installer-test install-test cargo-install-test
+
+# The date of the commit, so that the same binary gives the same packages.
+packages bundle: export SOURCE_DATE_EPOCH ?= $(shell git log -1 --format=%ct 2> /dev/null || date +%s)
+packages: packaged-binary $(PACKAGES_VENV)/.installed ## Build all packages into dist/: SIGNING_KEY=file BINARY=file
+	rm -rf dist && mkdir dist
+	packaging/debian/build.sh $(PACKAGED) dist/usher_$(PACKAGE_VERSION)_$(PACKAGE_ARCHITECTURE).deb
+	packaging/tarball.sh $(PACKAGED) dist/usher-$(PACKAGE_VERSION)-linux-$(PACKAGE_ARCHITECTURE).tar.gz
+	packaging/image/build.sh $(PACKAGED) $(PACKAGE_IMAGE)
+	$(MAKE) --no-print-directory chart-package
+	$(PACKAGES_PYTHON) -m build --quiet --outdir dist sdk/python
+	$(PACKAGES_PYTHON) packaging/sbom.py $(PACKAGED) > dist/usher-$(PACKAGE_VERSION).cdx.json
+	packaging/sign.sh dist $(SIGNING_KEY)
+
+# Sites keep the public key for later releases, so a temporary one is only good for tests.
+ifeq ($(filter bundle,$(MAKECMDGOALS))$(SIGNING_KEY),bundle)
+$(error make bundle needs SIGNING_KEY, your private SSH key; create one with: ssh-keygen -t ed25519 -f FILE)
+endif
+
+bundle: packages ## Pack the packages, docs and wheels into one signed archive in dist/bundle/: see docs/air-gap.md
+	PYTHON=$(PACKAGES_PYTHON) WHEEL_PYTHONS='$(WHEEL_PYTHONS)' WHEEL_PLATFORMS='$(WHEEL_PLATFORMS)' \
+		packaging/bundle/build.sh dist usher-$(PACKAGE_VERSION)-bundle-$(PACKAGE_ARCHITECTURE) $(SIGNING_KEY)
+
+installer-test: $(VENV)/.installed
+	$(PYTHON) -m pytest --quiet --noconftest tests/install/test_installer.py
+
+# The license texts of the console's libraries are in node_modules.
+packaged-binary: $(if $(BINARY),web-ui/node_modules/.installed,web-docs)
+	@mkdir -p $(dir $(PACKAGED))
+	binary=$$($(if $(BINARY),realpath --canonicalize-existing $(BINARY),packaging/build-binary.sh)) && cp --remove-destination "$$binary" $(PACKAGED)
+
+install-test: bundle ## Install the packages in containers as docs/install.md says; needs root: BINARY=file ONLY=name
+	$(PACKAGES_PYTHON) -m pytest tests/install --downloads=$(TARGET)/install-test -k '$(ONLY)'
+	$(if $(ONLY),,$(MAKE) --no-print-directory --assume-old=build pods-test USHER=$(PACKAGED) PODS_IMAGE=$(CURDIR)/$(PACKAGE_IMAGE))
+
+cargo-install-test: $(PACKAGES_VENV)/.installed ## Test `cargo install --git` of the last commit: QUICK=1 does not optimize
+	$(if $(QUICK),CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off) $(PACKAGES_PYTHON) -m pytest tests/install/cargo_install.py
+
+$(PACKAGES_VENV)/.installed: packaging/requirements.txt
+	@test -x $(PACKAGES_PYTHON) || python3 -m venv $(PACKAGES_VENV)
+	$(PACKAGES_PYTHON) -m pip install --quiet --requirement $<
+	@touch $@

@@ -1,0 +1,102 @@
+"""Debian machines with systemd, in containers, and the manual's way to a cluster on them."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import podman
+from application import Application, license_key
+from manual import NODES, block
+from shell import BASH, eventually, sh
+
+HOME = "/home/alex"
+PACKAGES = "*.deb *-linux-*.tar.gz"
+
+
+def debian_image(cache: Path) -> str:
+    """A minimal Debian 12, without even the public certificate authorities."""
+    archive = cache / "debian-with-ssh.tar"
+    if not archive.exists():
+        podman.install("mmdebstrap")
+        cache.mkdir(parents=True, exist_ok=True)
+        packages = "systemd,systemd-sysv,dbus,sudo,man-db,bash-completion,openssh-client"
+        sh(f"mmdebstrap --variant=minbase --include={packages} bookworm new.tar\nmv new.tar {archive.name}", cache)
+    podman.run("import", "--quiet", archive, "localhost/debian-systemd")
+    return "localhost/debian-systemd"
+
+
+class Host:
+    """A machine with an operator who may use sudo and has downloaded the packages."""
+
+    def __init__(self, name: str, image: str, network: str, dist: Path, files: str = PACKAGES) -> None:
+        self.name = name
+        self.typed: list[str] = []
+        names = f"--name={name} --hostname={name} --network={network} --network-alias={name}.example"
+        podman.run("run", "--detach", "--systemd=always", *names.split(), f"-v={dist}:/dist:ro", image, "/sbin/init")
+        eventually(lambda: self.root("systemctl is-active multi-user.target"))
+        self.root(f"""
+            useradd --create-home alex
+            echo 'alex ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/alex
+            cd /dist; cp {files} {HOME}
+        """)
+
+    def root(self, script: str) -> str:
+        """Runs a step of the test itself."""
+        return podman.run("exec", "--workdir=/", self.name, *BASH, script)
+
+    def type(self, commands: str, answer: str = "y") -> str:
+        """Runs and counts commands of the operator, who gives this answer to a question."""
+        self.typed += commands.splitlines()
+        session = ["exec", "--user=alex", f"--workdir={HOME}", self.name]
+        return podman.run(*session, *BASH, f"exec <<< {answer}\n{commands}")
+
+    def service(self, name: str) -> str:
+        """A property of the service."""
+        return self.root(f"systemctl show usher --value --property {name}")
+
+    def wait_until_healthy(self) -> None:
+        eventually(lambda: self.root("usher health --ready; usher status"))
+
+
+@contextlib.contextmanager
+def three_hosts(image: str, dist: Path, files: str = PACKAGES) -> Iterator[list[Host]]:
+    with podman.network("usher-hosts") as network:
+        hosts = [Host(name, image, network, dist, files) for name in NODES]
+        try:
+            yield hosts
+        finally:
+            for host in hosts:
+                print(podman.run("exec", host.name, "journalctl", "--unit=usher", "--lines=40", check=False))
+
+
+def set_up(first: Host, *others: Host, command: str = "") -> None:
+    """Runs `usher setup` on one machine, and pastes its code on the others."""
+    terminal = ThreadPoolExecutor()
+    setup = terminal.submit(first.type, f"{command or block('sudo usher setup --peers')} 2>&1 | tee setup.log")
+    terminal.shutdown(wait=False)
+
+    def printed_code() -> re.Match[str] | None:
+        assert not (setup.done() and setup.exception()), setup.exception()
+        return re.search(r"usher-setup-1\.\S+", first.root(f"cat {HOME}/setup.log"))
+
+    code = eventually(printed_code)[0]
+    for host in others:
+        host.type(block("sudo usher setup\n"), answer=code)
+    print(setup.result(timeout=90))
+
+
+def copy_public_files(first: Host, application: Application) -> None:
+    for name in ("vendor-root.json", "cluster-ca.pem"):
+        content = podman.run("exec", "--user=alex", first.name, "cat", f"{HOME}/vendor-root/{name}")
+        (application.folder / name).write_text(content)
+
+
+def create_cluster(hosts: list[Host], application: Application) -> str:
+    """Creates a cluster and a license, gives the application its files, and returns the license key."""
+    set_up(*hosts)
+    copy_public_files(hosts[0], application)
+    return license_key(hosts[0].type(block("sudo usher product create")))

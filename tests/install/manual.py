@@ -1,0 +1,28 @@
+"""The commands of docs/install.md."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from blocks import read
+
+ROOT = Path(__file__).parents[2]
+PAGE = ROOT / "docs/install.md"
+BLOCKS = read(ROOT, PAGE)[0]
+NODES = ("usher-1", "usher-2", "usher-3")
+REPOSITORY = {"https://git.example/usher.git": ROOT.as_uri()}
+
+# `make cargo-install-test` runs the one that is left out.
+unused = {one for one in BLOCKS if not one.text.startswith("cargo install")}
+
+
+def block(beginning: str, replacements: dict[str, str] | None = None) -> str:
+    """The one block that has this beginning, with the reader's own values."""
+    found = [one for one in BLOCKS if f"{one.text}\n".startswith(beginning)]
+    assert len(found) == 1, f"{len(found)} blocks of {PAGE.name} begin with {beginning!r}"
+    unused.discard(found[0])
+    text = found[0].text
+    for old, new in (replacements or {}).items():
+        assert old in text, f"{found[0]} does not contain {old!r}"
+        text = text.replace(old, new)
+    return text

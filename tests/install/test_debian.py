@@ -1,0 +1,212 @@
+"""The Debian package on three machines. The tests share one cluster, in which an application holds a seat."""
+
+from __future__ import annotations
+
+import os
+import re
+import ssl
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+import podman
+import pytest
+from application import Application
+from blocks import read
+from hosts import HOME, Host, create_cluster, set_up, three_hosts
+from manual import PAGE, ROOT, block
+from shell import eventually, sh
+
+IDLE_SECONDS = 20
+
+
+@dataclass
+class Installation:
+    hosts: list[Host]
+    commands: list[int]
+    seconds: float
+
+
+@pytest.fixture(scope="module")
+def installation(debian: str, dist: Path, application: Application) -> Iterator[Installation]:
+    with three_hosts(debian, dist) as hosts:
+        begun = time.monotonic()
+        for host in hosts:
+            host.type(block("sudo apt install"))
+            assert host.service("ActiveState") == "inactive"
+        with application.seat(create_cluster(hosts, application)):
+            yield Installation(hosts, [len(host.typed) for host in hosts], time.monotonic() - begun)
+
+
+@pytest.fixture
+def hosts(installation: Installation) -> list[Host]:
+    for host in installation.hosts:
+        host.wait_until_healthy()
+    return installation.hosts
+
+
+def data_of(host: Host) -> tuple[str, set[str]]:
+    """The node's keys and configuration, and the ids of the seat. A node that joined again would have other keys."""
+    host.wait_until_healthy()
+    ids = set(re.findall(r"\b(?:ses|lic)_\w+", host.root("usher session list -o json")))
+    assert len(ids) == 2
+    return host.root("sha256sum /var/lib/usher/keys.json /etc/usher/usher.toml /etc/usher/credentials/*"), ids
+
+
+def test_a_seat_is_held_after_five_commands_and_one_minute(installation: Installation, figures: dict[str, str]) -> None:
+    figures["commands on each machine"] = str(installation.commands)
+    figures["first apt install to a held seat"] = f"{installation.seconds:.1f} s"
+    first, *others = installation.commands
+    assert first <= 5 and max(others) <= 2
+    assert installation.seconds < 60
+
+
+def test_the_readme_has_the_same_commands() -> None:
+    commands = f"{block('sudo apt install')}\n{block('sudo usher setup --peers')}"
+    assert commands in [one.text for one in read(ROOT, ROOT / "README.md")[0]]
+
+
+def test_an_idle_node_needs_little_memory_and_cpu(hosts: list[Host], figures: dict[str, str]) -> None:
+    def sample(host: Host) -> tuple[float, float, float]:
+        fields = host.root(f"cat /proc/{host.service('MainPID')}/stat").split()
+        cpu_seconds = (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+        return time.monotonic(), cpu_seconds, int(fields[23]) * os.sysconf("SC_PAGE_SIZE") / 2**20
+
+    before = [sample(host) for host in hosts]
+    time.sleep(IDLE_SECONDS)
+    for host, (begun, cpu_before, _) in zip(hosts, before):
+        now, cpu, mebibytes = sample(host)
+        cores = (cpu - cpu_before) / (now - begun)
+        figures[f"{host.name} when idle"] = f"{mebibytes:.0f} MiB resident, {cores:.1%} of a core"
+        assert mebibytes < 256 and cores < 0.1
+
+
+def test_the_service_is_confined(hosts: list[Host], figures: dict[str, str]) -> None:
+    host = hosts[0]
+    # It exits with 0 for a misspelt setting.
+    assert host.root("systemd-analyze verify usher.service 2>&1") == ""
+    report = host.root("systemd-analyze security --threshold=15 usher.service")
+    figures["exposure by systemd-analyze, 0 to 10"] = re.findall(r"usher.service: ([\d.]+)", report)[-1]
+    process = f"/proc/{host.service('MainPID')}"
+    status = host.root(f"cat {process}/status")
+    for line in (f"Uid:\t{host.root('id -u usher')}\t", "NoNewPrivs:\t1", "CapBnd:\t" + 16 * "0"):
+        assert line in status
+    assert re.search(r"^\S+ / \S+ ro,", host.root(f"cat {process}/mounts"), re.MULTILINE)
+
+
+def test_files_have_the_documented_owners_and_modes(hosts: list[Host]) -> None:
+    documented = re.findall(r"^\| `(/\S+)` \| (\w+, \d+) \|", PAGE.read_text(), re.MULTILINE)
+    assert documented
+    for host in hosts[:2]:
+        assert [(path, host.root(f"stat -c '%U, %a' {path}")) for path, _ in documented] == documented
+
+
+def test_manual_pages_and_completions_are_found(hosts: list[Host]) -> None:
+    assert "--new-customer" in hosts[0].type("man usher-license-create")
+    assert "license" in hosts[0].type("man usher")
+    complete = """
+        set +e; . /usr/share/bash-completion/bash_completion; __load_completion usher
+        COMP_WORDS=(usher lic) COMP_CWORD=1; _usher usher lic usher; echo "${COMPREPLY[@]}"
+    """
+    assert hosts[0].type(complete) == "license"
+
+
+def test_a_reload_keeps_the_process(hosts: list[Host]) -> None:
+    host = hosts[1]
+    process = host.service("MainPID")
+    host.root("systemctl reload usher")
+    assert "active (running)" in host.type(block("sudo usher status"))
+    assert host.service("MainPID") == process
+
+
+def test_the_watchdog_restarts_only_a_server_that_hangs(hosts: list[Host], figures: dict[str, str]) -> None:
+    host = hosts[2]
+    host.root(f"kill -STOP {host.service('MainPID')}")
+    begun = time.monotonic()
+    eventually(lambda: host.service("NRestarts") == "1")
+    host.wait_until_healthy()
+    figures["frozen server to healthy cluster"] = f"{time.monotonic() - begun:.0f} s"
+    assert "Watchdog timeout" in host.root("journalctl --unit usher")
+    assert [one.service("NRestarts") for one in hosts] == ["0", "0", "1"]
+
+
+def test_a_node_starts_after_a_reboot(hosts: list[Host]) -> None:
+    before = data_of(hosts[2])
+    podman.run("restart", "--time=60", hosts[2].name)
+    assert data_of(hosts[2]) == before
+
+
+def test_backups_work_with_the_environment_file_and_a_writable_path(hosts: list[Host]) -> None:
+    key = re.findall(r"usher-recovery-public-[\w-]+", hosts[0].type("usher backup key --out recovery.key 2>&1"))[0]
+    for host in hosts:
+        host.root(f"""
+            install -d -o usher /srv/backups
+            mkdir /etc/systemd/system/usher.service.d
+            printf '[Service]\\nReadWritePaths=/srv/backups\\n' > /etc/systemd/system/usher.service.d/override.conf
+            systemctl daemon-reload
+            umask 077
+            printf 'USHER_BACKUP__%s\\n' DESTINATION=/srv/backups RECOVERY_KEY={key} > /etc/usher/environment
+        """)
+        host.type(block("sudo systemctl restart"))
+        host.wait_until_healthy()
+    eventually(lambda: any(host.root("find /srv/backups -type f") for host in hosts))
+
+
+def test_an_upgrade_restarts_the_server_and_keeps_the_data(hosts: list[Host]) -> None:
+    for host in hosts:
+        before, process = data_of(host), host.service("MainPID")
+        host.root(f"""
+            dpkg-deb --raw-extract {HOME}/*.deb /tmp/newer
+            sed -i 's/^Version: .*/&+1/' /tmp/newer/DEBIAN/control
+            dpkg-deb -Znone --build /tmp/newer {HOME}/*.deb
+        """)
+        assert "1 upgraded" in host.type(block("sudo apt install"))
+        assert host.service("MainPID") not in ("0", process)
+        assert data_of(host) == before
+
+
+@pytest.mark.parametrize("verb", ["remove", "purge"])
+def test_removal_from_all_machines_keeps_the_data(hosts: list[Host], verb: str) -> None:
+    before = [data_of(host) for host in hosts]
+    for host in hosts:
+        process = host.service("MainPID")
+        host.type(block("sudo apt remove", {"remove": verb}))
+        host.root(f"test ! -e /usr/bin/usher; test ! -e /proc/{process}; test -e /var/lib/usher/keys.json")
+    for host in hosts:
+        host.type(block("sudo apt install"))
+        if verb == "purge":
+            assert host.service("ActiveState") == "inactive"
+            host.type(block("sudo systemctl enable"))
+    assert [data_of(host) for host in hosts] == before
+
+
+def test_the_first_machine_returns_after_it_was_erased(hosts: list[Host]) -> None:
+    first, second, _ = hosts
+    files, seat = data_of(first)
+    first.root(f"apt-get purge --yes usher; rm -r /etc/usher /var/lib/usher {HOME}/vendor-root")
+    first.type(block("sudo apt install"))
+    set_up(second, first)
+    new_files, same_seat = data_of(first)
+    assert new_files != files and same_seat == seat
+
+
+def test_an_own_certificate_is_renewed_without_a_restart(hosts: list[Host], tmp_path: Path) -> None:
+    host = hosts[2]
+    address = host.root("hostname --ip-address"), 4600
+
+    def install_new_certificate() -> str:
+        sh("openssl req -x509 -newkey ed25519 -noenc -subj /CN=license.example -keyout key -out cert", tmp_path)
+        for name in ("key", "cert"):
+            host.root(f"install -g usher -m 640 /dev/stdin /etc/usher/{name} <<< '{(tmp_path / name).read_text()}'")
+        return (tmp_path / "cert").read_text()
+
+    first = install_new_certificate()
+    settings = r'tls_cert = "/etc/usher/cert"\ntls_key = "/etc/usher/key"'
+    host.root(rf"sed -i '/^\[api]/a {settings}' /etc/usher/usher.toml")
+    host.type(block("sudo systemctl restart"))
+    host.wait_until_healthy()
+    assert ssl.get_server_certificate(address) == first
+    renewed = install_new_certificate()
+    eventually(lambda: ssl.get_server_certificate(address) == renewed)
+    host.wait_until_healthy()

@@ -1,0 +1,61 @@
+"""Renders the Helm chart. As a program, it writes the plain manifests: `make manifests`."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import blocks
+import yaml
+
+ROOT = Path(__file__).parents[2]
+CHART = ROOT / "packaging/helm/usher"
+MANIFESTS = ROOT / "packaging/kustomize/usher.yaml"
+
+Object = dict[str, Any]
+
+
+class Failed(Exception):
+    """A command or an expectation failed."""
+
+
+def run(*command: str | Path, stdin: str = "", **options: Any) -> str:
+    done = subprocess.run(command, input=stdin, capture_output=True, text=True, timeout=600, check=False, **options)
+    if done.returncode != 0:
+        raise Failed(f"{' '.join(map(str, command))} exited with {done.returncode}:\n{done.stdout}{done.stderr}")
+    return done.stdout
+
+
+def parse(manifests: str) -> dict[str, Object]:
+    """The objects by `Kind/name`."""
+    return {f"{item['kind']}/{item['metadata']['name']}": item for item in yaml.safe_load_all(manifests) if item}
+
+
+def render(values: Object, *flags: str, release: str = "usher", chart: Path = CHART) -> dict[str, Object]:
+    return parse(run("helm", "template", release, chart, "-n", "usher", "-f", "-", *flags, stdin=yaml.dump(values)))
+
+
+def plain_manifests() -> str:
+    rendered = run("helm", "template", "usher", CHART, "-n", "usher", "--skip-tests")
+    return "# Generated from the Helm chart by `make manifests`.\n" + re.sub(r"(?m)^(# Source: .*)?\n", "", rendered)
+
+
+def variables(container: Object, metadata: Object) -> dict[str, str]:
+    """The environment that Kubernetes gives a container of the pod with this metadata."""
+    found: dict[str, str] = {}
+    for variable in container["env"]:
+        if source := variable.get("valueFrom"):
+            found[variable["name"]] = metadata[source["fieldRef"]["fieldPath"].removeprefix("metadata.")]
+        else:
+            found[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda name: found[name[1]], variable["value"])
+    return found
+
+
+def examples(page: str, language: str) -> list[blocks.Block]:
+    return [block for block in blocks.read(ROOT, ROOT / "docs" / page)[0] if block.language == language]
+
+
+if __name__ == "__main__":
+    MANIFESTS.write_text(plain_manifests())

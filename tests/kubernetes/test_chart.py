@@ -1,0 +1,187 @@
+"""The chart and the plain manifests, without a cluster."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+from pathlib import Path
+
+import kubernetes_validate.utils as schemas
+import pytest
+import yaml
+from chart import CHART, MANIFESTS, ROOT, Failed, Object, examples, parse, plain_manifests, render, run, variables
+
+USHER = os.environ["USHER"]
+CUSTOM_GROUPS = ("cert-manager.io/", "gateway.networking.k8s.io/", "monitoring.coreos.com/")
+SELECTOR = {
+    "app.kubernetes.io/name": "usher",
+    "app.kubernetes.io/instance": "usher",
+    "app.kubernetes.io/component": "server",
+}
+# As in the first release of the chart. Kubernetes refuses an upgrade that changes any of them.
+IMMUTABLE = {
+    "serviceName": "usher-peers",
+    "podManagementPolicy": "Parallel",
+    "selector": {"matchLabels": SELECTOR},
+    "volumeClaimTemplates": [
+        {
+            "apiVersion": "v1",
+            "kind": "PersistentVolumeClaim",
+            "metadata": {"name": "data"},
+            "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "10Gi"}}},
+        }
+    ],
+}
+
+
+@pytest.fixture(scope="module")
+def all_values(tmp_path_factory: pytest.TempPathFactory) -> Object:
+    values: Object = yaml.safe_load(Path(__file__).with_name("everything.yaml").read_text())
+    key = run(USHER, "backup", "key", "--out", tmp_path_factory.mktemp("backup") / "key")
+    values["backup"]["recoveryKey"] = re.findall(r"usher-recovery-public-[\w-]+", key)[0]
+    return values
+
+
+@pytest.fixture(scope="module")
+def everything(all_values: Object, tmp_path_factory: pytest.TempPathFactory) -> Object:
+    """From a package with a later version, as in an upgrade."""
+    folder = tmp_path_factory.mktemp("package")
+    run("helm", "package", CHART, "--destination", folder, "--version=9.0.0", "--app-version=9.0.0")
+    return render(all_values, chart=folder / "usher-9.0.0.tgz")
+
+
+@pytest.fixture(scope="module", params=["defaults", "everything"])
+def objects(request: pytest.FixtureRequest, everything: Object) -> Object:
+    return render({}) if request.param == "defaults" else everything
+
+
+def settings(objects: Object, name: str = "usher") -> dict[str, str]:
+    workload = objects[f"StatefulSet/{name}"]
+    pod = {**workload["metadata"], "name": f"{name}-0"}
+    return variables(workload["spec"]["template"]["spec"]["containers"][0], pod)
+
+
+def test_lint_passes(all_values: Object) -> None:
+    for values in ({}, all_values):
+        run("helm", "lint", "--strict", CHART, "-f", "-", stdin=yaml.dump(values))
+
+
+@pytest.mark.parametrize("version", ["1.30", schemas.latest_version()])
+def test_objects_match_the_schemas_of_kubernetes(objects: Object, version: str) -> None:
+    for item in objects.values():
+        if not item["apiVersion"].startswith(CUSTOM_GROUPS):
+            schemas.validate(item, version, strict=True)
+
+
+def test_older_kubernetes_is_refused() -> None:
+    render({}, "--kube-version=1.30.0-gke.1")
+    with pytest.raises(Failed, match="kubeVersion"):
+        render({}, "--kube-version=1.29.9")
+
+
+def test_an_upgrade_changes_no_immutable_field(objects: Object) -> None:
+    mutable = ("replicas", "template", "updateStrategy", "minReadySeconds", "persistentVolumeClaimRetentionPolicy")
+    spec = objects["StatefulSet/usher"]["spec"]
+    assert {field: value for field, value in spec.items() if field not in mutable} == IMMUTABLE
+    assert objects["Service/usher-peers"]["spec"]["clusterIP"] == "None"
+
+
+def test_services_and_the_budget_select_only_the_servers(objects: Object) -> None:
+    selectors = [objects[name]["spec"]["selector"] for name in ("Service/usher", "Service/usher-peers")]
+    for selector in [*selectors, objects["PodDisruptionBudget/usher"]["spec"]["selector"]["matchLabels"]]:
+        assert selector.items() <= objects["StatefulSet/usher"]["spec"]["template"]["metadata"]["labels"].items()
+        assert not selector.items() <= objects["Pod/usher-test"]["metadata"]["labels"].items()
+
+
+def test_only_the_api_can_be_open_to_everyone(objects: Object) -> None:
+    sources = {rule["ports"][0]["port"]: rule.get("from") for rule in objects["NetworkPolicy/usher"]["spec"]["ingress"]}
+    assert sources[4601] == [{"podSelector": {"matchLabels": SELECTOR}}]
+    assert sources[4602]
+
+
+def test_the_server_accepts_the_settings(objects: Object) -> None:
+    assert "usher-2.usher-peers.usher.svc.cluster.local:4601" in run(USHER, "config", "show", env=settings(objects))
+
+
+def test_the_server_accepts_one_pod_with_the_longest_name() -> None:
+    name = "a" * 46 + "-usher"
+    assert name in run(USHER, "config", "show", env=settings(render({"replicas": 1}, release="a" * 46), name))
+
+
+def test_zero_and_large_numbers_are_passed_on(everything: Object) -> None:
+    assert settings(everything)["USHER_BACKUP__KEEP_LAST"] == "0"
+    assert settings(everything)["USHER_RAFT__SNAPSHOT_ENTRIES"] == "1000000"
+
+
+def test_the_old_seal_key_stays_mounted_while_another_is_set(everything: Object) -> None:
+    for objects, key in (
+        (render({"seal": {"secret": "usher-seal"}}), "file:/run/usher/seal/key"),
+        (render({"seal": {"secret": "usher-seal", "decrypt": True}}), "off"),
+        (everything, "gcp-kms:projects/p/locations/l/keyRings/r/cryptoKeys/k"),
+    ):
+        assert settings(objects)["USHER_SEAL__KEY"] == key
+        container = objects["StatefulSet/usher"]["spec"]["template"]["spec"]["containers"][0]
+        assert "/run/usher/seal" in [mount["mountPath"] for mount in container["volumeMounts"]]
+
+
+def test_routes_and_the_certificate_follow_the_url(everything: Object) -> None:
+    rule = everything["Ingress/usher"]["spec"]["rules"][0]
+    assert (rule["host"], rule["http"]["paths"][0]["path"]) == ("vendor.example", "/licensing")
+    assert everything["HTTPRoute/usher"]["spec"]["hostnames"] == ["vendor.example"]
+    names = {"vendor.example", "old.example", "usher.usher.svc", "usher-2.usher-peers"}
+    assert names <= set(everything["Certificate/usher"]["spec"]["dnsNames"])
+
+
+def test_the_package_contains_the_alerts_and_the_dashboard(everything: Object) -> None:
+    source = ROOT / "packaging/monitoring"
+    assert everything["PrometheusRule/usher"]["spec"] == yaml.safe_load((source / "alerts.yml").read_text())
+    dashboard = everything["ConfigMap/usher-dashboard"]["data"]["usher.json"]
+    assert json.loads(dashboard) == json.loads((source / "dashboard.json").read_text())
+
+
+@pytest.mark.parametrize(
+    ("values", "message"),
+    [
+        ("replicas=2", "/replicas"),
+        ("storage.sise=1Gi", "'sise' not allowed"),
+        ("url=http://license.example.com", "/url"),
+        ("backup.destination=/backups", "/backup/destination"),
+        ("backup.claim=backups", "backups need backup.recoveryKey"),
+        ("backup.claim=a,backup.destination=s3://b", "only one of backup"),
+        ("tls.secret=a,tls.issuerRef.name=b", "only one of tls"),
+        ("tls.internalNames=false,tls.issuerRef.name=b", "has no name"),
+        ("seal.kmsKey=seal", "/seal/kmsKey"),
+        ("ingress.enabled=true", "needs url"),
+        ("restore.from=s3://b", "needs restore.now"),
+        ("restore.now=2027-03-01T14:30Z", "needs restore.from"),
+        ("recover.pod=usher-0", "or neither"),
+        ("recover.pod=usher-3,recover.epoch=1", "a pod of this release"),
+        ("settings.node.data_dir=/tmp", "is set by the chart"),
+        ("fullnameOverride=" + "a" * 53, "at most 52"),
+    ],
+)
+def test_wrong_values_are_refused(values: str, message: str) -> None:
+    with pytest.raises(Failed, match=message):
+        render({}, "--set", values)
+
+
+def test_the_chart_has_the_version_of_the_server() -> None:
+    chart = yaml.safe_load((CHART / "Chart.yaml").read_text())
+    assert chart["version"] == chart["appVersion"] == run(USHER, "--version").split()[1]
+
+
+def test_the_plain_manifests_are_current() -> None:
+    assert MANIFESTS.read_text() == plain_manifests(), "run `make manifests`"
+
+
+def test_the_examples_of_the_manual_render(tmp_path: Path) -> None:
+    *values, kustomization = examples("kubernetes.md", "yaml")
+    for example in values:
+        render(yaml.safe_load(example.text))
+    shutil.copytree(MANIFESTS.parent, tmp_path / "base")
+    (tmp_path / "kustomization.yaml").write_text(kustomization.text.replace("namespace: usher", "namespace: other"))
+    manifests = run("kubectl", "kustomize", tmp_path)
+    assert "image: registry.example.com/usher:" in manifests
+    assert settings(parse(manifests))["USHER_PEER__ADVERTISE"] == "usher-0.usher-peers.other.svc.cluster.local:4601"

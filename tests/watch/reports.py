@@ -1,0 +1,58 @@
+"""What nodes report in their logs and metrics, and whether the manual describes it."""
+
+from __future__ import annotations
+
+import re
+
+from nodes import ROOT, Nodes, expect, until
+
+METRIC = r"\b(?:usher|process)_[a-z_]+"
+
+
+def text(file: str) -> str:
+    return (ROOT / file).read_text(encoding="utf-8")
+
+
+def one_request_id_on_all_nodes(nodes: Nodes) -> None:
+    _, key = nodes.sell()
+    _, follower, other = nodes.wait_until_healthy()
+    seat, retry = (node.acquire(key, request_id="acquire-0001") for node in (follower, other))
+    refusal = follower.acquire(key, "second-laptop")
+    granted, refused = seat.headers["x-request-id"], refusal.body["request_id"]
+    expect(granted == retry.headers["x-request-id"] != refused, "only a retry has the same id")
+    beat = other.call("PUT", "/licenses/heartbeat", {"session_id": seat.body["session_id"]})
+    (answered,) = other.logged(message="answered", request_id=beat.headers["x-request-id"])
+    for node in nodes.members:
+        until(lambda node=node: node.logged(command="heartbeat", seq=answered["seq"]), "the heartbeat is logged")
+        expect(node.logged(request_id=granted, rejected=False), f"{node.name} logs the grant")
+        expect(node.logged(request_id=refused, rejected=True), f"{node.name} logs the refusal")
+
+
+def success_metrics_add_up_all_nodes(nodes: Nodes) -> None:
+    _, key = nodes.sell()
+    before = nodes.admin("GET", "/cluster/service-levels")["acquires"]
+    expect([node.acquire(key, node.host).status for node in nodes.members] == [200, 409, 409], "two are refused")
+    after = nodes.admin("GET", "/cluster/service-levels")["acquires"]
+    expect((after["count"], after["failed"]) == (before["count"] + 3, before["failed"]), "three calls count", after)
+    until(lambda: nodes.admin("GET", "/cluster/service-levels")["silence_max_seconds"], "a silent session is seen")
+
+
+def the_manual_is_complete(nodes: Nodes) -> None:
+    manual, rules = text("docs/monitoring.md"), text("packaging/monitoring/alerts.yml")
+    types = re.findall(r"^# TYPE (\w+) (\w+)", nodes.wait_until_healthy()[0].metrics(), re.MULTILINE)
+    served = {name + {"counter": "_total", "info": "_info"}.get(kind, "") for name, kind in types}
+    described = set(re.findall(METRIC, manual))
+    # This one appears with the first refused connection.
+    served.add("usher_connections_refused_total")
+    expect(served == described, "the manual lists exactly the metrics", served ^ described)
+    queries = rules + text("packaging/monitoring/dashboard.json")
+    used = {name.removesuffix("_bucket") for name in re.findall(METRIC, queries)}
+    expect(used <= served, "rules and panels use existing metrics", used - served)
+    alerts = set(re.findall(r"alert: (\w+)", rules))
+    for file in ("docs/monitoring.md", "tests/watch/alerts.test.yml"):
+        named = set(re.findall(r"Usher[A-Z]\w+", text(file)))
+        expect(named == alerts, f"{file} has exactly the alerts", named ^ alerts)
+    links = rules + manual + text("docs/runbook.md").replace("](#", "](runbook.md#")
+    for page, anchor in re.findall(r"([\w-]+\.md)#([\w-]+)", links):
+        headings = re.findall(r"^#+ (.*)", text(f"docs/{page}").lower().replace("'", ""), re.MULTILINE)
+        expect(anchor in [heading.replace(" ", "-") for heading in headings], f"{page}#{anchor} exists")

@@ -1,0 +1,172 @@
+"""Causes each symptom of docs/runbook.md, runs the commands of its section, and checks that they help.
+
+The procedures that the runbook links to are run by tests/docs.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from blocks import read
+from dev import check_says, fill
+from nodes import ROOT, Node, Nodes, expect, until
+
+
+class Runbook:
+    """The blocks that were not run yet, and a method for each section."""
+
+    def __init__(self, nodes: Nodes) -> None:
+        self._nodes = nodes
+        self._blocks = read(ROOT, ROOT / "docs/runbook.md")[0]
+        self._stands_for = {"/mnt/backups/usher": str(nodes.backups), "recovery.key": str(nodes.recovery_key)}
+
+    def _step(self, heading: str, node: Node, *says: str, code: int = 0) -> None:
+        """Runs the next block of a section."""
+        block = next(block for block in self._blocks if block.heading == heading)
+        self._blocks.remove(block)
+        commands = fill(block.text, self._stands_for)
+        check_says(node.run(f"{commands} && exit 9 || test $? = {code}" if code else commands), *says)
+
+    def no_quorum(self) -> None:
+        _, key = self._nodes.sell()
+        leader, second, third = self._nodes.wait_until_healthy()
+        session = {"session_id": leader.acquire(key).body["session_id"]}
+        before = len(leader.logged())
+        second.kill()
+        third.kill()
+        with ThreadPoolExecutor() as pool:
+            calls = [pool.submit(leader.acquire, key) for _ in range(2)]
+            self._step("No quorum", leader, "not ready", f"{second.host}:4601 refuses connections", code=1)
+            expect("usher_raft_has_majority 0" in leader.metrics(), "the leader reports the lost majority")
+        expect(all(call.result().status >= 500 for call in calls), "acquires fail")
+        levels = self._nodes.admin("GET", "/cluster/service-levels")
+        expect(levels["acquires"]["failed"] == len(levels["nodes_missing"]) == 2, "the console shows it", levels)
+        until(lambda: "reaches no majority" in leader.log.read_text(), "the outage is logged")
+        self._step("No quorum", second)
+        expect(second.call("PUT", "/licenses/heartbeat", session).status == 200, "the seat was kept")
+        lines = Counter(line["message"] for line in leader.logged()[before:] if line["level"] != "DEBUG")
+        codes = {call.result().body["code"] for call in calls}
+        expect(lines["request failed"] == len(codes) and sum(lines.values()) < 15, "nothing repeats", lines)
+
+    def node_behind(self) -> None:
+        """Continues with the node that `no_quorum` left stopped, until it needs a snapshot."""
+        stopped, node, _ = sorted(self._nodes.members, key=Node.runs)
+        for number in range(130):
+            self._nodes.admin("POST", "/customers", {"name": f"Customer {number}"})
+        until(lambda: "usher_snapshot_last_timestamp_seconds 0" not in node.metrics(), "a snapshot is reported")
+        self._step("A node is down or behind", node, "degraded", stopped.name, code=2)
+        expect(stopped.problems() == {"server": "warn"}, "doctor finds the stopped server", stopped.problems())
+        self._step("A node is down or behind", stopped)
+        self._nodes.wait_until_healthy()
+        check_says(stopped.run("usher customer list --all"), "Customer 129")
+
+    def disk_full(self) -> None:
+        node = self._nodes.members[2]
+        node.resize_disk(str(shutil.disk_usage(node.data).used + (1 << 20)))
+        node.run("! cat /dev/zero > data/other-file")
+
+        def stops() -> bool:
+            for _ in range(20):
+                self._nodes.sell()
+            return not node.runs()
+
+        until(stops, "the node stops")
+        check_says(node.log.read_text().lower(), "no space left")
+        _, key = self._nodes.sell()
+        self._step("Disk full", node, "  0 MiB free", code=1)
+        node.resize_disk("2g")
+        self._step("Disk full", node)
+        expect(node.acquire(key).status == 200, "the node has caught up")
+
+    def clock_wrong(self) -> None:
+        node = self._nodes.wait_until_healthy()[1]
+        node.set_clock_ahead(30)
+        until(lambda: "clock" in node.problems(), "doctor finds the wrong clock")
+        self._step("Clock wrong", node, "by 30 s", code=2)
+        node.set_clock_ahead(0)
+        until(lambda: not node.problems(), "the clock is right without a restart")
+
+    def certificate_expires(self) -> None:
+        node, (_, key) = self._nodes.first, self._nodes.sell()
+        self._nodes.certify("5s")
+        until(lambda: node.acquire(key).body.get("code") == "CERTIFICATE_EXPIRED", "the certificate expires")
+        until(lambda: node.problems().get("chain") == "fail", "doctor finds the expired certificate")
+        self._nodes.certify("365d")
+        until(lambda: node.acquire(key).status == 200 and not node.problems(), "seats are granted again")
+        self._step("Certificate expires", node, "valid until")
+
+    def slow_leader(self) -> None:
+        leader = self._nodes.wait_until_healthy()[0]
+        elections = len(leader.logged(message="a leader was elected"))
+        self._step("Calls fail or are slow", leader)
+        until(lambda: len(leader.logged(message="a leader was elected")) > elections, "another node leads")
+        expect("usher_raft_leader_changes_total 0" not in leader.metrics(), "the change is counted")
+
+    def too_many_refusals(self) -> None:
+        node = self._nodes.first
+        self._stands_for["lic_…"], key = self._nodes.sell()
+        holder = node.acquire(key).body["session"]
+        expect(node.acquire(key, "second-laptop").status == 409, "the license is full")
+        self._step("Too many refusals", node, "Canary Customer")
+        self._step("Too many refusals", node, holder)
+        expect(node.acquire(key, "second-laptop").status == 200, "the refused client gets a seat")
+
+    def no_recent_backup(self) -> None:
+        leader = self._nodes.wait_until_healthy()[0]
+        with self._nodes.backups_denied():
+            leader.run("! usher backup create")
+            expect(leader.problems() == {"backup": "fail"}, "doctor finds the failure", leader.problems())
+            check_says(leader.run("usher status"), "Read-only")
+        self._step("No recent backup", leader)
+        expect(not leader.problems(), "backups work again", leader.problems())
+
+    def credentials_compromised(self) -> None:
+        nodes, node = self._nodes, self._nodes.first
+        self._stands_for["lic_…"], key = nodes.sell()
+        session = {"session_id": node.acquire(key).body["session_id"]}
+        self._step("A license key", node)
+        expect(node.acquire(key).status == 404, "the old key is refused")
+        expect(node.call("PUT", "/licenses/heartbeat", session).status == 410, "its session has ended")
+
+        token = nodes.admin("POST", "/tokens", {"name": "Leaked", "scope": "admin"})
+        person = {"email": "ann@example.com", "password": "a sentence that is long"}
+        link = nodes.admin("POST", "/people", {"email": person["email"], "name": "Ann", "role": "operator"})["link"]
+        nodes.admin("POST", "/setup", {"secret": link.split("#")[1], "password": person["password"]})
+        self._stands_for["tok_…"] = token["id"]
+        self._step("An API token or an account", node)
+        expect(node.call("GET", "/licenses", token=token["token"]).status == 401, "the token is refused")
+        expect(node.call("POST", "/logins", person).status == 401, "the password is refused")
+
+    def cluster_keys_compromised(self) -> None:
+        heading, old, new = "The cluster's keys or the root key", self._nodes.first, self._nodes.spare
+        _, key = self._nodes.sell()
+        (new.home / "old.json").write_text(json.dumps(old.acquire(key).body))
+        self._step(heading, old)
+        for node in self._nodes.members:
+            node.kill()
+        shutil.move(old.home / "new-root", new.home)
+        self._step(heading, new)
+        new.environment["USHER_CACERT"] = str(new.data / "cluster-ca.pem")
+        stolen = self._nodes.founded["admin_token"]
+        tokens = new.call("GET", "/tokens", token=stolen).body["items"]
+        self._stands_for["tok_…"] = min(tokens, key=lambda token: token["created_at"])["id"]
+        self._step(heading, new)
+        expect(new.call("GET", "/tokens", token=stolen).status == 401, "the old admin token is refused")
+        (new.home / "new.json").write_text(json.dumps(new.acquire(key).body))
+
+        roots = {"old": Path(self._nodes.founded["root_file"]), "new": new.home / "new-root/vendor-root.json"}
+        both = [key for file in roots.values() for key in json.loads(file.read_bytes())["keys"]]
+        (new.home / "both.json").write_text(json.dumps({"keys": both}))
+        for token, other in (("old", "new"), ("new", "old")):
+            new.run(f"usher verify {token}.json --root {roots[token]}; usher verify {token}.json --root both.json")
+            new.run(f"usher verify {token}.json --root {roots[other]} && exit 9 || test $? = 1")
+        before, after = (json.loads((node.data / "keys.json").read_bytes()) for node in (old, new))
+        kept = [name for name in before if name.endswith("_key") and before[name] == after[name]]
+        expect(kept == ["lookup_key"], "only the lookup key stays", kept)
+
+    def every_block_was_run(self) -> None:
+        expect(not self._blocks, "every block of the runbook is run", self._blocks)
