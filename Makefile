@@ -9,10 +9,12 @@ SHELL := /bin/bash
 ifdef CI
 export CARGO_TARGET_DIR ?= $(HOME)/.cache/usher/target
 export CARGO_INCREMENTAL := 0
+export CARGO_PROFILE_DEV_DEBUG := false
 endif
 TARGET := $(or $(CARGO_TARGET_DIR),$(CURDIR)/target)
 USHER := $(TARGET)/debug/usher
 CHAOS := $(TARGET)/debug/chaos
+RELEASED := $(TARGET)/released/53e2513/usher
 # The binary of `build` for the profile `dev`; only other profiles need a separate build.
 SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,cargo run --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
 
@@ -43,6 +45,8 @@ PROFILE ?= dev
 JOBS ?= $(shell nproc)
 RESULTS ?=
 FROM ?= 1
+# The Python versions of `make python-versions`; by default, all that are installed.
+VERSIONS ?=
 # Runs only the browser tests whose names match this pattern.
 CLAIM ?=
 # Duration and random seed of open-ended tests; each target has its own default.
@@ -58,18 +62,28 @@ KILL_ROUNDS ?= 3
 POWER_ROUNDS ?= 4
 # The shortest time in which every kind of fault occurs once.
 STORM_MINUTES ?= 0.1
+INPUTS ?= 5000
+CHANGES ?= 200
 
-.PHONY: help demo test outdated check fix rust web browser pictures python coditect docs schema e2e sim planted processes chaos storm chaos-tools fuzz coverage bench bench-peers bench-many bench-scale clean build tools node chromium
+.PHONY: help demo test outdated check fix rust web browser pictures python python-versions coditect docs schema e2e sim disasters planted processes chaos storm chaos-tools fuzz coverage bench bench-peers bench-steps bench-many bench-scale clean build tools node chromium
 
 help: ## List all targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 14
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 17
 
 demo: $(CONSOLE) build $(VENV)/.installed ## Run the main licensing scenarios on three local nodes
 	@$(PYTHON) demo/walk.py $(USHER)
 	@if [ -t 0 ] && [ -t 1 ]; then exec $(USHER) demo; fi
 
-test: $(if $(CI),outdated) check web rust browser python coditect docs compat schema e2e sim processes ## Run all tests
+test: $(if $(CI),outdated) ## Run all tests
+	@bash scripts/test.sh
 	@echo "make test: all good"
+
+.PHONY: test-tools build-tests released upgrade upgrade-quick compat
+test-tools: $(SCHEMA_VENV)/.installed $(CODITECT_VENV)/.installed chromium chaos-tools chart-tools promtool selling-tools
+
+# The binary contains the console.
+build-tests: $(CONSOLE)
+	cargo build --workspace --bins --tests --example verdicts --quiet
 
 outdated:
 	cargo clean --quiet --workspace
@@ -80,7 +94,7 @@ check: tools ## Check formatting, lints and types; changes nothing
 	cargo fmt --manifest-path fuzz/Cargo.toml --check
 	rustfmt --edition 2024 --check $(RECORDER)
 	cargo clippy --workspace --all-targets --quiet -- -D warnings
-	$(MAKE) --no-print-directory python-check
+	$(MAKE) --no-print-directory python-check selling-check
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --check
 
 fix: tools ## Format the code and apply automatic fixes
@@ -90,18 +104,18 @@ fix: tools ## Format the code and apply automatic fixes
 	rustfmt --edition 2024 $(RECORDER)
 	cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 	$(VENV)/bin/ruff format sdk/python
-	$(VENV)/bin/ruff format --line-length 120 bench chaos-tests demo fuzz scripts tests
-	$(VENV)/bin/ruff check --fix sdk/python
+	$(VENV)/bin/ruff format bench chaos-tests demo fuzz packaging scripts tests
+	$(VENV)/bin/ruff check --fix sdk/python bench chaos-tests demo fuzz packaging scripts tests
 	$(VENV)/bin/ruff format examples/coditect
 	$(VENV)/bin/ruff check --fix examples/coditect
 	@if [ -d web-ui/node_modules ]; then $(WEB) npm run --silent fix; fi
 
 build: ## Build the server and the test programs
-	cargo build --workspace --quiet
+	cargo build --workspace --bins --example verdicts --quiet
 
-rust: tools ## Run the Rust tests
-	cargo nextest run --workspace
-	cargo test --workspace --doc --quiet
+rust: tools ## Run the Rust tests: SEED=n for the property tests
+	cargo fetch --quiet
+	PROPTEST_RNG_SEED=$(or $(SEED),1) scripts/without-network.sh cargo nextest run --workspace --tests --no-fail-fast
 
 web: $(CONSOLE) ## Build the console; run its lints, type checks and unit tests
 	$(WEB) npm run --silent check
@@ -111,11 +125,16 @@ web: $(CONSOLE) ## Build the console; run its lints, type checks and unit tests
 $(CONSOLE): $(shell git ls-files web-ui 2> /dev/null | grep -v -e ^web-ui/crate -e ^web-ui/tests) web-ui/node_modules/.installed
 	$(WEB) npm run --silent build
 
-browser: web build chromium $(VENV)/.installed ## Test the console in a browser with three nodes: CLAIM=pattern
+.PHONY: web-docs
+web-docs: web-ui/dist/docs-stamp ## Build the console, and render changed docs for /docs
+web-ui/dist/docs-stamp: $(CONSOLE) $(shell git ls-files docs '*.md' 2> /dev/null)
+	$(WEB) node scripts/docs.mjs
+
+browser: $(CONSOLE) build chromium $(VENV)/.installed ## Test the console in a browser with three nodes: CLAIM=pattern
 	@if [ -x "$${CHROMIUM:-/usr/bin/chromium}" ]; then $(WEB) PYTHON=$(CURDIR)/$(PYTHON) node tests/browser.mjs $(USHER) '$(CLAIM)'; \
 	else echo "browser: no Chromium here, and not root to install it: skipped; CHROMIUM=path names another"; fi
 
-pictures: web build chromium ## Take screenshots of every console page, in target/pictures
+pictures: $(CONSOLE) build chromium ## Take screenshots of every console page, in target/pictures
 	$(WEB) node tests/screenshots.mjs $(USHER) $(TARGET)/pictures
 
 web-ui/node_modules/.installed: web-ui/package-lock.json | node
@@ -130,28 +149,71 @@ node:
 
 chromium:
 	@if [ ! -x "$${CHROMIUM:-/usr/bin/chromium}" ] && [ "$$(id -u)" = 0 ] && command -v apt-get > /dev/null; then \
-		apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq chromium > /dev/null; \
+		apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -qq chromium > /dev/null; \
 	fi
 
 .PHONY: python-check
 python-check: $(VENV)/.installed
 	$(VENV)/bin/ruff format --check sdk/python
-	$(VENV)/bin/ruff format --check --line-length 120 bench chaos-tests demo fuzz scripts tests
-	$(VENV)/bin/ruff check sdk/python
+	$(VENV)/bin/ruff format --check bench chaos-tests demo fuzz packaging scripts tests
+	$(VENV)/bin/ruff check sdk/python bench chaos-tests demo fuzz packaging scripts tests
 	cd sdk/python && ../../$(VENV)/bin/mypy
+	MYPYPATH=sdk/python/src $(VENV)/bin/mypy --strict scripts/verify_audit.py tests/verifiers
+	cd tests/sites && ../../$(VENV)/bin/mypy
 
 python: $(VENV)/.installed ## Run the Python SDK's tests
 	cd sdk/python && ../../$(VENV)/bin/pytest --quiet
+
+python-versions: build ## Run the SDK's tests on each supported Python that is installed: VERSIONS="3.9 3.15"
+	scripts/python-versions.sh $(USHER) $(VERSIONS)
 
 # Without a route to other machines, where the system allows it: no test may reach a real provider.
 coditect: build $(CODITECT_VENV)/.installed ## Check and test the example application with real nodes
 	cd examples/coditect && export PATH="$(CURDIR)/$(CODITECT_VENV)/bin:$$PATH" USHER=$(USHER) && \
 		ruff format --check . && ruff check . && mypy && \
-		if unshare -n ip link set lo up 2> /dev/null; then unshare -n sh -c 'ip link set lo up && exec $(CODITECT_TESTS)'; \
-		else $(CODITECT_TESTS); fi
+		../../scripts/without-network.sh $(CODITECT_TESTS)
+
+.PHONY: selling selling-tools selling-check
+selling: $(CONSOLE) build selling-tools chromium ## Test buying, billing, mail and webhooks with a stand-in for Stripe, without a network
+	$(WEB) USHER=$(USHER) ../tests/selling/run.sh
+
+.PHONY: mail-pictures
+mail-pictures: build selling-tools chromium ## Make the pictures of docs/mail.md
+	USHER=$(USHER) tests/selling/run.sh notices/pictures.py
+
+selling-check: selling-tools
+	cd tests/selling && ../../$(VENV)/bin/ruff check . && ../../$(VENV)/bin/mypy
+
+selling-tools: $(VENV)/.selling
+$(VENV)/.selling: tests/selling/requirements.txt tests/selling/package-lock.json $(VENV)/.installed | node
+	$(PYTHON) -m pip install --quiet --requirement tests/selling/requirements.txt
+	$(WEB) cd ../tests/selling && npm ci --ignore-scripts --no-audit --no-fund
+	@touch $@
+
+.PHONY: billing-histories bench-webhooks
+bench-webhooks: selling-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe
+	$(RELEASE)
+	PYTHONPATH=tests/upgrade unshare --net $(PYTHON) tests/selling/burst.py $(TARGET)/release/usher
+
+billing-histories: ## Check the invariants of billing in 10,000 random histories
+	HISTORIES=10000 cargo test --workspace --test billing -- --nocapture
 
 docs: build $(VENV)/.installed ## Run every command and example of the documentation on real servers
 	$(PYTHON) tests/docs/check.py $(USHER)
+
+.PHONY: verifiers bench-audit
+verifiers: build $(VENV)/.installed ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n
+	PYTHONPATH=scripts $(PYTHON) tests/verifiers/hostile.py $(TARGET)/debug/examples/verdicts $(INPUTS) --seed $(or $(SEED),1)
+	PYTHONPATH=scripts $(PYTHON) tests/verifiers/tamper.py $(TARGET)/debug/examples/verdicts $(CHANGES) --seed $(or $(SEED),1)
+
+bench-audit: $(VENV)/.installed ## Measure the verification of an audit export: RECORDS=n
+	$(RELEASE)
+	PYTHONPATH=scripts $(PYTHON) tests/verifiers/speed.py $(TARGET)/release/usher $(or $(RECORDS),10000000)
+
+
+.PHONY: sites
+sites: build $(VENV)/.installed ## Test a vendor and its sites in separate networks: grants, renewals, copies
+	cd tests/sites && USHER=$(USHER) ../../$(VENV)/bin/pytest
 
 compat: build $(VENV)/.installed ## Check that this build keeps the surface and the data of release 53e2513
 	$(PYTHON) tests/compat/surface.py compare tests/compat/surface-53e2513.json $(USHER)
@@ -161,8 +223,53 @@ upgrade: build $(VENV)/.installed ## Upgrade a cluster from release 53e2513 to t
 	released=$$(bash tests/upgrade/build-release.sh 53e2513) && \
 		$(PYTHON) tests/upgrade/run.py "$$released" $(USHER) $(if $(QUICK),--quick)
 
+# Status 3: the clone does not have the commit.
+released:
+	@bash tests/upgrade/build-release.sh 53e2513 || [ $$? = 3 ]
+
+upgrade-quick: build $(VENV)/.installed
+	@if [ -x $(RELEASED) ]; then $(PYTHON) tests/upgrade/run.py $(RELEASED) $(USHER) --quick; \
+	else echo "upgrade: this clone does not have commit 53e2513: skipped"; fi
+
+.PHONY: drill buckets bench-backup
+# In a separate network: `processes` runs at the same time, and each would take the ports of the other's stopped nodes.
+drill: build $(VENV)/.installed ## Delete the data of three nodes under load, and restore it from a scheduled backup
+	PYTHONPATH=tests/upgrade scripts/without-network.sh $(PYTHON) tests/backup/drill.py $(USHER)
+
+buckets: build $(VENV)/.installed ## Test backups to S3 and Google Cloud Storage against moto, without a network
+	python3 -m venv $(VENV)/buckets
+	$(VENV)/buckets/bin/python -m pip install --quiet --requirement tests/backup/requirements.txt
+	unshare -rn sh -c 'ip link set lo up && exec $(VENV)/buckets/bin/python tests/backup/buckets.py $(USHER)'
+
+.PHONY: sealing
+sealing: build $(VENV)/.installed ## Test sealed keys on real nodes with a stand-in for Cloud KMS, without a network
+	cd tests/sealing && ../../$(VENV)/bin/mypy
+	@if unshare -rn ip link set lo up 2> /dev/null; then USHER=$(USHER) RELEASED=$(RELEASED) \
+		unshare -rn sh -c 'ip link set lo up && exec $(PYTHON) -m pytest tests/sealing'; \
+	else echo "sealing: these tests need ip and network namespaces: skipped"; fi
+
+.PHONY: watch prometheus promtool
+watch: build promtool $(VENV)/.installed ## Test the alert rules, the logs, `usher doctor`, the support bundle and the runbook
+	@if command -v promtool > /dev/null; then promtool test rules tests/watch/alerts.test.yml; \
+	else echo "watch: no promtool here: alert rules skipped"; fi
+	PYTHONPATH=tests/docs $(PYTHON) tests/watch/run.py $(USHER)
+
+prometheus: build promtool $(VENV)/.installed ## Fire alerts and query the dashboard in a real Prometheus: OUT=picture.svg
+	PYTHONPATH=tests/docs $(PYTHON) tests/watch/prometheus.py $(USHER) $(or $(OUT),$(TARGET)/dashboard.svg)
+
+# Unpacked, because an installed package would start a service. Debian 13 has promtool in a separate package.
+watch prometheus promtool: export PATH := $(PATH):$(CURDIR)/$(VENV)/prometheus/usr/bin
+promtool:
+	@if ! command -v promtool > /dev/null && command -v apt-get > /dev/null; then \
+		[ "$$(id -u)" != 0 ] || apt-get update -qq; \
+		mkdir -p $(VENV)/prometheus && cd $(VENV)/prometheus; \
+		apt-get download -qq prometheus $$(apt-cache pkgnames promtool | grep -x promtool); \
+		for package in *.deb; do dpkg -x "$$package" . && rm "$$package"; done; \
+	fi
+
 schema: build $(SCHEMA_VENV)/.installed ## Test the API with requests from the OpenAPI document: SEED=n EXAMPLES=n MINUTES=n
-	$(SCHEMA_VENV)/bin/python tests/schema/check.py $(USHER) --seed $(or $(SEED),1) --examples $(EXAMPLES) --minutes $(or $(MINUTES),0)
+	USHER_STRIPE__API_URL=http://127.0.0.1:9 scripts/without-network.sh \
+		$(SCHEMA_VENV)/bin/python tests/schema/check.py $(USHER) --seed $(or $(SEED),1) --examples $(EXAMPLES) --minutes $(or $(MINUTES),0)
 
 e2e: build $(VENV)/.installed ## Run the scenarios of `make demo` without a terminal
 	$(PYTHON) demo/walk.py $(USHER) < /dev/null
@@ -172,10 +279,19 @@ sim: build ## Run seeds of the deterministic simulation: SEEDS=n FROM=seed JOBS=
 	$(SIMULATE) many $(FROM) $(SEEDS) --jobs $(JOBS) \
 		$(if $(RESULTS),--results $(abspath $(RESULTS)) --label $(shell git describe --always --dirty))
 
+disasters: build ## Run seeds with a recovery, a cloned node or a reverted disk: SEEDS=n FROM=seed JOBS=n
+	$(SIMULATE) --disasters twice $(FROM) 1
+	$(SIMULATE) --disasters many $(FROM) $(SEEDS) --jobs $(JOBS)
+
+.PHONY: bootstraps
+bootstraps: build ## Run seeds in which three empty nodes are started, wiped and separated: SEEDS=n FROM=seed JOBS=n
+	$(SIMULATE) --bootstrap many $(FROM) $(SEEDS) --jobs $(JOBS)
+
 planted: $(VENV)/.installed ## Plant deliberate bugs and count the seeds until each is found (30 minutes)
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --jobs $(JOBS) --table chaos-tests/README.md
 
 processes: build chaos-tools $(VENV)/.installed ## Run short fault tests on real processes
+	$(PYTHON) -m pytest --quiet -p no:cacheprovider chaos-tests/test_applications.py
 	$(CHAOS) --usher $(USHER) rush --rounds $(RUSH_ROUNDS)
 	$(CHAOS) --usher $(USHER) kill-all --rounds $(KILL_ROUNDS)
 	$(CHAOS) --usher $(USHER) power-cut --rounds $(POWER_ROUNDS)
@@ -192,7 +308,7 @@ storm: build chaos-tools $(VENV)/.installed ## Inject every kind of fault into r
 chaos-tools:
 	@if [ "$$(id -u)" != 0 ]; then echo "chaos: not root, so nothing is installed and the storm is skipped"; \
 	elif command -v apt-get > /dev/null && ! dpkg -s $(CHAOS_PACKAGES) > /dev/null 2>&1; then \
-		apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq $(CHAOS_PACKAGES) > /dev/null; \
+		apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -qq $(CHAOS_PACKAGES) > /dev/null; \
 	fi
 
 # `TARGET` is a fuzz target only when given on the command line; otherwise it is cargo's target folder.
@@ -210,6 +326,10 @@ bench-peers: ## Compare usher with etcd and a classic server: see bench/peers/RE
 	$(RELEASE)
 	python3 bench/peers/run.py
 
+bench-steps: ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root and perf
+	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
+	python3 bench/steps.py $(TARGET)/release/usher
+
 bench-many: ## Benchmark a million live sessions: SESSIONS=n OUT=file (15 minutes)
 	$(RELEASE)
 	python3 bench/many.py $(TARGET)/release/usher $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))
@@ -218,16 +338,24 @@ bench-scale: ## Benchmark lists and usage figures of a large cluster: ROUNDS=n K
 	$(RELEASE)
 	python3 bench/scale.py $(TARGET)/release/usher $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(KEEP),--keep $(KEEP)) $(if $(OUT),--out $(OUT))
 
+bench-backup: ## Benchmark a backup and a restore of a million live sessions: SESSIONS=n OUT=file
+	$(RELEASE)
+	python3 bench/backup.py $(TARGET)/release/usher $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))
+
+include packaging/kubernetes.mk
+
 clean: ## Remove all build output
 	cargo clean
-	rm -rf $(VENV)
+	rm -rf $(VENV) dist
+
+include packaging/packages.mk
 
 # Installs the tools that the tests need.
 tools: $(VENV)/.installed
 	@cargo nextest --version > /dev/null 2>&1 || cargo install cargo-nextest --locked
 
 $(VENV)/.installed: sdk/python/pyproject.toml
-	@test -x $(PYTHON) || python3 -m venv $(VENV) || { apt-get update && apt-get install -y python3-venv && python3 -m venv $(VENV); }
+	@test -x $(PYTHON) || python3 -m venv $(VENV) || { apt-get update && apt-get -o DPkg::Lock::Timeout=300 install -y python3-venv && python3 -m venv $(VENV); }
 	$(PYTHON) -m pip install --quiet --editable 'sdk/python[test]'
 	@touch $@
 

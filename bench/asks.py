@@ -90,6 +90,15 @@ def lists(about: dict[str, Any], draw: random.Random) -> Iterator[tuple[str, str
         "licenses, no match",
         query("/licenses", search=f"zz{number(10**6)}", limit=50),
     )
+    soon = {"status": "active", "ends_by": stamp(about["now"] + datetime.timedelta(days=30))}
+    for name, filters in {
+        "that end soon": {**soon, "sort": "ends"},
+        "of a plan, by customer": {"plan": "atlas:team"},
+        "with every filter": {**soon, "product": "atlas", "plan": "atlas:team", "search": second},
+        "by a person's address": {"search": f"ann{number(10**6)}@example.com"},
+        "by a reference": {"search": f"CRM-{number(about['numbered']):05}"},
+    }.items():
+        yield f"licenses {name}", query("/licenses", limit=50, **{"sort": "customer", **filters})
     for sort in ("granted", "beat", "host", "customer"):
         for order in ("asc", "desc"):
             yield (
@@ -176,6 +185,7 @@ def lists(about: dict[str, Any], draw: random.Random) -> Iterator[tuple[str, str
         "refusals for a rare reason",
         query("/refusals", limit=50, reason="license_revoked"),
     )
+    yield "refusals of a customer", query("/refusals", limit=50, customer=customer)
     yield "refusals of a day", query("/refusals", limit=50, **day)
     yield (
         "usage of a license, 30 days",

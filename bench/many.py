@@ -42,9 +42,9 @@ RATE = 500
 class Demo:
     """Three nodes of `usher demo`. This program may kill and restart some of them."""
 
-    def __init__(self, usher: Path, folder: Path) -> None:
+    def __init__(self, usher: Path, folder: Path, *options: object) -> None:
         self.usher, self.folder = usher, folder
-        self.told: dict[str, Any] = self.run("demo", "--detach", "--data", folder)
+        self.told: dict[str, Any] = self.run("demo", "--detach", "--data", folder, *options)
         self.nodes: list[dict[str, Any]] = self.told["nodes"]
         self.own: list[subprocess.Popen[bytes]] = []
         self.token: str = self.told["admin_token"]
@@ -154,10 +154,10 @@ class Demo:
 
 
 @contextlib.contextmanager
-def demo(usher: Path) -> Iterator[Demo]:
+def demo(usher: Path, *options: object) -> Iterator[Demo]:
     # Not in /tmp, which may be in memory: the nodes must write to a disk.
     folder = Path(tempfile.mkdtemp(dir=os.environ.get("TMPDIR", "/var/tmp")))
-    nodes = Demo(usher, folder / "demo")
+    nodes = Demo(usher, folder / "demo", *options)
     try:
         yield nodes
     finally:
@@ -169,7 +169,7 @@ def live(nodes: Demo, sessions: int) -> dict[str, Any]:
     """`sessions` with heartbeats, while one follower is killed and another loses its disk."""
     key = nodes.told["bulk_license_key"]
     command = nodes.command(
-        *("bench", "live", "--license-key", key, "--sessions", sessions, "--clients", 256),
+        *("bench", "live", "--license-key", key, "--sessions", sessions, "--clients", 256, "--spread"),
         *("--interval", f"{INTERVAL}s", "--duration", f"{INTERVAL + 30}s", "--ops-url", nodes.ops),
     )
     print(f"acquiring {sessions} sessions …", file=sys.stderr)
@@ -241,7 +241,7 @@ def ends(nodes: Demo, count: int) -> dict[str, Any]:
     watch = threading.Thread(target=gone_at, args=(nodes, beaten + TTL, count, gone))
     watch.start()
     load = nodes.run(
-        *("bench", "--license-key", own, "--rate", RATE, "--clients", 256, "--mix", "acquire"),
+        *("bench", "--license-key", own, "--rate", RATE, "--clients", 256, "--mix", "acquire", "--spread"),
         *("--warmup", "5s", "--duration", f"{seconds}s"),
     )["runs"][0]
     watch.join()

@@ -1,9 +1,10 @@
 """Measures how fast a large cluster with a long history answers requests for lists and figures.
 
-    python3 bench/scale.py USHER [--sessions N] [--licenses N] [--days N] [--rounds N] [--keep DIR] [--out FILE]
+    python3 bench/scale.py USHER [--lists] [--sessions N] [--licenses N] [--days N] [--rounds N] [--keep DIR]
+        [--out FILE]
 
 `usher demo --scale` creates the cluster. The script requests every list as the console does, and every figure of the
-license with the most history.
+license with the most history. `--lists` measures only the lists, with 100,000 licenses and one day of history.
 
 It prints p50, p95 and the maximum of `--rounds` consecutive answers, each with other search words. The exit code is 1 if
 a list takes 200 ms or more at p95, or if the reported peaks differ from a recount of the records. With `--keep`, the
@@ -34,6 +35,9 @@ from asks import figures, lists, query, stamp
 from peers.processes import clean_environment
 
 LIST_P95_MS = 200
+
+# The defaults with `--lists`.
+LONG_LISTS = {"licenses": 100_000, "days": 1, "rounds": 20}
 
 
 class Api:
@@ -142,7 +146,7 @@ def agrees(api: Api, license: str, days: int) -> int:
     return len(hours)
 
 
-def measure(about: dict[str, Any], rounds: int) -> dict[str, Any]:
+def measure(about: dict[str, Any], rounds: int, with_figures: bool) -> dict[str, Any]:
     api = Api(about["nodes"][0]["api"], about["admin_token"])
     now = datetime.datetime.now(datetime.timezone.utc)
     licenses = api.get(query("/licenses", sort="created", order="asc", limit=200))["items"]
@@ -162,10 +166,12 @@ def measure(about: dict[str, Any], rounds: int) -> dict[str, Any]:
     cluster = api.get("/cluster")
     tell("lists …")
     rows = measured(api, "list", (list(lists(asked, draw)) for _ in range(rounds)))
-    tell("figures …")
-    rows += measured(api, "figure", (list(figures(asked)) for _ in range(max(5, rounds // 4))))
-    tell("a recount …")
-    hours = agrees(api, asked["busiest"], about["days"])
+    hours = None
+    if with_figures:
+        tell("figures …")
+        rows += measured(api, "figure", (list(figures(asked)) for _ in range(max(5, rounds // 4))))
+        tell("a recount …")
+        hours = agrees(api, asked["busiest"], about["days"])
     return {
         "hours_recounted": hours,
         "sessions": api.get("/sessions?limit=1&sort=granted").get("total"),
@@ -180,8 +186,9 @@ def measure(about: dict[str, Any], rounds: int) -> dict[str, Any]:
 
 
 def table(told: dict[str, Any]) -> str:
-    head = (
-        f"{told['hours_recounted']:,} hours agree with a recount.\n"
+    hours = told["hours_recounted"]
+    head = "" if hours is None else f"{hours:,} hours agree with a recount.\n"
+    head += (
         f"{told['sessions']:,} sessions, {told['licenses']:,} licenses, {told['audit_records']:,} records of "
         f"{told['days']} days\n\n| | p50 ms | p95 ms | longest ms |\n|---|---|---|---|\n"
     )
@@ -206,6 +213,7 @@ def made(usher: Path, folder: Path, arguments: argparse.Namespace) -> dict[str, 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.split("\n\n")[0])
     parser.add_argument("usher", type=Path)
+    parser.add_argument("--lists", action="store_true", help="only lists, by default with 100,000 licenses")
     parser.add_argument("--sessions", type=int, default=100_000)
     parser.add_argument("--licenses", type=int, default=10_000)
     parser.add_argument("--days", type=int, default=90)
@@ -214,6 +222,8 @@ def main() -> None:
         "--keep", type=Path, help="a directory in which the nodes keep running, for another measurement"
     )
     parser.add_argument("--out", type=Path)
+    if parser.parse_args().lists:
+        parser.set_defaults(**LONG_LISTS)
     arguments = parser.parse_args()
     usher = arguments.usher.resolve()
     # Not in /tmp, which may be in memory: the nodes must write to a disk.
@@ -225,7 +235,7 @@ def main() -> None:
             # The file contains the admin token.
             record.touch(mode=0o600)
             record.write_text(json.dumps(cluster))
-        told = measure(json.loads(record.read_text()), arguments.rounds)
+        told = measure(json.loads(record.read_text()), arguments.rounds, with_figures=not arguments.lists)
     finally:
         if arguments.keep is None:
             command = [usher, "demo", "--stop", "--data", folder]

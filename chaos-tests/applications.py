@@ -73,18 +73,22 @@ class Application:
             say("failed", code=error.code, device=self.device, took=round(took, 1), message=str(error))
             return
         say("acquired", took=round(time.monotonic() - begun, 3))
-        self.session, self.lapsed = seat.session, False
+        self.begin(seat)
         until = time.monotonic() + random.uniform(*self.seconds)
         while time.monotonic() < until and not done.is_set():
             done.wait(LOOK_SECONDS)
             self.look(seat)
         seat.release()
 
+    def begin(self, seat: usher_client.Seat) -> None:
+        """Notes the granted session. A start without a server has none yet: it uses the token of the run before."""
+        self.session, self.lapsed = seat.session if seat.last_contact else None, False
+
     def look(self, seat: usher_client.Seat) -> None:
         """Notices a session that the SDK lost and replaced."""
-        session = seat.session
-        if session != self.session and seat.state is State.ACTIVE:
-            if not self.lapsed:
+        state, session = seat.state, seat.session
+        if session != self.session and state is State.ACTIVE:
+            if self.session is not None and not self.lapsed:
                 say("lapsed", device=self.device, to="another session", why=None)
             self.session, self.lapsed = session, False
 

@@ -31,13 +31,13 @@ def prepare(settings: Settings) -> Needs:
         raise SystemExit(f"{settings.usher} does not exist: run `cargo build --release`, or set USHER")
     nothing = Path(os.devnull)
     python = redis_server = postgres_bin = etcd = driver = floor = nothing
-    if {"etcd", "classic"} & set(settings.systems):
+    if {"etcd", "classic"} & settings.programs:
         python = _environment(settings.build / "venv")
-    if "etcd" in settings.systems:
+    if "etcd" in settings.programs:
         etcd = _etcd(settings.etcd, python)
-    if "classic" in settings.systems:
+    if "classic" in settings.programs:
         redis_server, postgres_bin = _redis_and_postgres()
-    if {"etcd", "floor"} & set(settings.systems):
+    if {"etcd", "floor"} & settings.programs:
         driver, floor = _built(settings.build)
     return Needs(settings.usher, python, etcd, driver, floor, redis_server, postgres_bin)
 

@@ -17,6 +17,8 @@ CALLS = ("acquire", "heartbeat", "release")
 WHAT = {
     "usher": "3 nodes; each change on the disks of 2; signed, audited",
     "etcd": "3 nodes; each change on the disks of 2; not signed, not audited",
+    "usher-spread": "usher with clients on all nodes instead of the leader",
+    "etcd-spread": "etcd with clients on all nodes instead of the leader",
     "classic": "1 PostgreSQL and 1 Redis, no replica; signed, audited",
     "floor": "axum that parses and signs; stores nothing",
 }
@@ -61,11 +63,11 @@ def summary(rounds: dict[str, list[dict[str, Any]]]) -> dict[str, dict[str, Any]
 
 def table(rows: dict[str, dict[str, Any]]) -> str:
     """The rows as text."""
-    head = f"{'SYSTEM':8} {'CALLS/S':>8} {'LOWEST..HIGHEST':>15}"
+    head = f"{'SYSTEM':12} {'CALLS/S':>8} {'LOWEST..HIGHEST':>15}"
     head += "".join(f" {f'{call.upper()} P50/P99 MS':>21}" for call in CALLS)
     lines = [head + f" {'ERRORS':>6} {'CPU µS/CALL':>11} {'LOAD µS':>7} {'USHER IS':>9} {'BY CPU':>9}"]
     for name, row in rows.items():
-        line = f"{name:8} {row['rate']:8.0f} {'{rate_min:.0f}..{rate_max:.0f}'.format_map(row):>15}"
+        line = f"{name:12} {row['rate']:8.0f} {'{rate_min:.0f}..{rate_max:.0f}'.format_map(row):>15}"
         for call in CALLS:
             latency = "{p50_ms:.1f} / {p99_ms:.1f}".format_map(row["calls"][call])
             line += f" {latency:>21}"
@@ -80,9 +82,9 @@ def table(rows: dict[str, dict[str, Any]]) -> str:
 def versions(settings: Settings, needs: Needs) -> dict[str, str]:
     """The versions of the systems."""
     found = {"usher": version([needs.usher, "--version"])}
-    if "etcd" in settings.systems:
+    if "etcd" in settings.programs:
         found["etcd"] = version([needs.etcd, "--version"])
-    if "classic" in settings.systems:
+    if "classic" in settings.programs:
         found["redis-server"] = version([needs.redis_server, "--version"])
         found["postgresql"] = version([needs.postgres_bin / "postgres", "--version"])
         found["python"] = version([needs.python, "--version"])
@@ -90,7 +92,7 @@ def versions(settings: Settings, needs: Needs) -> dict[str, str]:
         found.update(
             (f"python {name}", number) for name, number in re.findall(r"^([a-z]+)==([\d.]+)$", wanted, re.MULTILINE)
         )
-    if "floor" in settings.systems:
+    if "floor" in settings.programs:
         lock = (PEERS / "Cargo.lock").read_text(encoding="utf-8")
         found["axum"] = re.search(r'name = "axum"\nversion = "([^"]+)"', lock)[1]
     return found

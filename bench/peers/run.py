@@ -87,7 +87,7 @@ def main() -> int:
     )
     print(table(rows) + "\n")
     for name in rows:
-        print(f"{name:8} {WHAT[name]}")
+        print(f"{name:12} {WHAT[name]}")
     if settings.out:
         figures = {
             "machine": machine(),

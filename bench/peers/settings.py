@@ -9,7 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PEERS = Path(__file__).resolve().parent
-SYSTEMS = ("usher", "etcd", "classic", "floor")
+SYSTEMS = ("usher", "etcd", "usher-spread", "etcd-spread", "classic", "floor")
 
 
 @dataclass(frozen=True)
@@ -28,6 +28,11 @@ class Settings:
     etcd: str
     build: Path
     data: Path
+
+    @property
+    def programs(self) -> set[str]:
+        """The systems, regardless of where their clients connect."""
+        return {name.removesuffix("-spread") for name in self.systems}
 
     @classmethod
     def of_environment(cls) -> Settings:

@@ -9,6 +9,7 @@ import subprocess
 import urllib.request
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 
 from classic_server import answers, classic
@@ -29,6 +30,7 @@ class System:
 def start(name: str, settings: Settings, needs: Needs, data: Path) -> contextlib.AbstractContextManager[System]:
     """Start a system and stop it at the end of the block."""
     starts = {"usher": _usher, "etcd": _etcd, "classic": _classic, "floor": _floor}
+    starts |= {"usher-spread": partial(_usher, spread=True), "etcd-spread": partial(_etcd, spread=True)}
     return starts[name](settings, needs, data)
 
 
@@ -42,7 +44,7 @@ def _amount(settings: Settings) -> list[str]:
 
 
 @contextlib.contextmanager
-def _usher(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
+def _usher(settings: Settings, needs: Needs, data: Path, *, spread: bool = False) -> Iterator[System]:
     """Three nodes, as `usher demo` starts them."""
     demo = [needs.usher, "demo", "--data", data / "demo"]
     try:
@@ -59,7 +61,7 @@ def _usher(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
         facts = json.loads(started.stdout)
         yield System(
             [node["pid"] for node in facts["nodes"]],
-            _bench(settings, needs, [node["api"] for node in facts["nodes"]]),
+            _bench(settings, needs, [node["api"] for node in facts["nodes"]]) + (["--spread"] if spread else []),
             {"USHER_LICENSE_KEY": facts["bulk_license_key"]},
         )
     finally:
@@ -67,7 +69,7 @@ def _usher(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
 
 
 @contextlib.contextmanager
-def _etcd(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
+def _etcd(settings: Settings, needs: Needs, data: Path, *, spread: bool = False) -> Iterator[System]:
     """Three nodes with etcd's default settings."""
     ports = free_ports(6)
     clients = [f"127.0.0.1:{port}" for port in ports[:3]]
@@ -86,8 +88,15 @@ def _etcd(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
             started.append((nodes.enter_context(running(command, log)), client, log))
         for process, client, log in started:
             until(lambda client=client: _healthy(client), f"etcd at {client}", process, log)
-        load = [needs.etcd_driver, "--endpoints", ",".join(clients), *_amount(settings)]
+        used = [client for client in clients if spread or _leads(client)]
+        load = [needs.etcd_driver, "--endpoints", ",".join(used), *_amount(settings)]
         yield System([process.pid for process, _, _ in started], load)
+
+
+def _leads(client: str) -> bool:
+    """Whether an etcd node is the leader."""
+    with urllib.request.urlopen(f"http://{client}/metrics", timeout=2) as answer:
+        return b"etcd_server_is_leader 1" in answer.read().splitlines()
 
 
 def _healthy(client: str) -> bool:

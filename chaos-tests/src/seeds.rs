@@ -39,11 +39,43 @@ pub struct Report {
     pub counts: BTreeMap<String, u64>,
 }
 
+/// What happens in a run.
+#[derive(Debug, Clone, Copy, clap::Args)]
+pub struct Scenario {
+    /// Seconds of faults in each run, in simulated time.
+    #[arg(long, default_value_t = 40, global = true)]
+    pub seconds: u64,
+    /// Instead of faults, lose or copy data: a recovery, a cloned node, a disk that is set back, new disks for all.
+    #[arg(long, global = true)]
+    pub disasters: bool,
+    /// Instead of faults, start, wipe and separate three empty nodes that form a cluster automatically.
+    #[arg(long, global = true, conflicts_with = "disasters")]
+    pub bootstrap: bool,
+}
+
+impl Scenario {
+    /// Whether it is the run with random faults.
+    pub const fn has_faults(self) -> bool {
+        !self.disasters && !self.bootstrap
+    }
+
+    /// The flag that selects it.
+    pub fn flag(self) -> String {
+        if self.disasters {
+            "--disasters".to_owned()
+        } else if self.bootstrap {
+            "--bootstrap".to_owned()
+        } else {
+            format!("--seconds={}", self.seconds)
+        }
+    }
+}
+
 /// The settings for running many seeds.
 #[derive(Debug, Clone, Copy)]
 pub struct Batch {
-    /// Seconds of faults in each seed.
-    pub seconds: u64,
+    /// What happens in each seed.
+    pub scenario: Scenario,
     /// The number of parallel processes.
     pub jobs: usize,
     /// Whether to stop at the first failure.
@@ -92,7 +124,12 @@ impl Batch {
                 }
                 let seed = state.next;
                 // One at a time if the run stops at the first failure, so that no seed is run unnecessarily.
-                let count = if self.until_broken { 1 } else { SEEDS_PER_PROCESS };
+                let share = (state.end - seed).div_ceil(self.jobs.max(1) as u64);
+                let count = if self.until_broken {
+                    1
+                } else {
+                    share.min(SEEDS_PER_PROCESS)
+                };
                 state.next = seed.saturating_add(count).min(state.end);
                 (seed, state.next)
             };
@@ -138,13 +175,7 @@ impl Batch {
 
     fn start(&self, seed: u64, count: u64) -> Result<Child> {
         Command::new(std::env::current_exe()?)
-            .args([
-                "batch",
-                &seed.to_string(),
-                &count.to_string(),
-                "--seconds",
-                &self.seconds.to_string(),
-            ])
+            .args(["batch", &seed.to_string(), &count.to_string(), &self.scenario.flag()])
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())

@@ -20,11 +20,14 @@ from pathlib import Path
 from typing import Any
 
 from api import Api
+from asvs import wrong_assessment
 from blocks import Block, documents, read
-from cluster import Cluster
+from cluster import Cluster, recover
 from dev import Dev, fill, introduce, on_new_cluster
 from machine import Failed, Machine
 from mentions import wrong_mentions
+
+from backup import Backup
 
 ROOT = Path(__file__).parents[2]
 
@@ -71,6 +74,8 @@ def rules(usher: Path, machines: Machines) -> Rules:
     """How to run a block: the first rule that matches its document, its language and its beginning."""
     dev = Dev(machines("dev"))
     api, cluster = Api(dev), Cluster(machines)
+    backup = Backup(machines)
+    lender = functools.cache(lambda: Dev(machines("lender")))
 
     make_bench = f"USHER={usher} CLIENTS=1 RATES=50 DURATION=1s WARMUP=100ms KILLS=1 SESSIONS=50 ROUNDS=5"
     in_repository = {
@@ -87,7 +92,10 @@ def rules(usher: Path, machines: Machines) -> Rules:
         ("README.md", "sh", "make test", NotHere("it runs this check")),
         ("CONTRIBUTING.md", "sh", "make test", NotHere("it runs this check")),
         ("README.md", "sh", "cargo run", lambda block: introduce(machines("newcomer"), block)),
-        ("docs/operations.md", "sh", "cargo build --release", NotHere("`make bench` builds a release")),
+        ("README.md", "sh", "sudo apt install", NotHere("`make install-test` runs it")),
+        ("docs/install.md", "sh", "cargo install", NotHere("`make cargo-install-test` runs it")),
+        ("docs/install.md", "sh", "", NotHere("`make install-test` runs it")),
+        ("docs/install.md", "python", "", NotHere("`make install-test` runs it")),
         ("*README.md", "sh", "python3 -m venv my-app", NotHere("`make` installs the SDK into .venv like this")),
         ("*README.md", "python", "import usher_client", dev.python_says("it runs with {'gpu': True}")),
         ("docs/operations.md", "toml", "[node]", cluster.config),
@@ -98,10 +106,38 @@ def rules(usher: Path, machines: Machines) -> Rules:
         ("docs/operations.md", "sh", "usher product create", cluster.license),
         ("docs/operations.md", "sh", "", cluster.type),
         ("docs/operations.md", "python", "", cluster.python),
+        ("docs/recovery.md", "sh", "", functools.partial(recover, machines("survivor"))),
+        ("docs/runbook.md", "sh", "", NotHere("`make watch` causes the symptom and runs it")),
+        ("docs/monitoring.md", "sh", "", NotHere("`make watch` runs it")),
+        ("docs/monitoring.md", "yaml", "", NotHere("`make prometheus` runs it")),
+        ("docs/mail.md", "sh", "", NotHere("`make selling` runs it")),
+        ("docs/webhooks.md", "sh", "", NotHere("`make selling` runs it")),
+        ("docs/webhooks.md", "python", "", NotHere("`make selling` runs it")),
+        ("docs/proxy.md", "nginx", "", NotHere("`NGINX=nginx make browser CLAIM=base_path` runs it")),
         ("docs/measuring.md", "sh", "make bench", repository),
         ("docs/measuring.md", "sh", ".venv/bin/python", repository),
         ("docs/measuring.md", "sh", "usher demo", functools.partial(cluster.fail_over, shorter=SHORTER)),
         ("docs/measuring.md", "sh", "", functools.partial(cluster.measure, shorter=SHORTER)),
+        ("docs/backup.md", "sh", "usher backup key", backup.key),
+        ("docs/backup.md", "toml", "[backup]", backup.config),
+        ("docs/backup.md", "sh", "usher backup restore*--now", backup.restore),
+        ("docs/backup.md", "sh", "", backup.type),
+        ("docs/sealing.md", "sh", "sudo", NotHere("`make install-test` runs it")),
+        ("docs/sealing.md", "sh", "", NotHere("`make sealing` runs it")),
+        ("docs/air-gap.md", "sh", "", NotHere("`make install-test` runs it")),
+        ("docs/borrowing.md", "sh", "", lambda block: lender().type(block)),
+        (
+            "docs/audit.md",
+            "sh",
+            "python",
+            lambda block: dev.machine.run(fill(block.text, {"scripts": f"{ROOT}/scripts"})),
+        ),
+        ("docs/sites.md", "sh", "", NotHere("`make sites` runs it")),
+        ("docs/kubernetes.md", "sh", "", NotHere("`make pods-test` runs it")),
+        ("docs/kubernetes.md", "yaml", "", NotHere("`make chart` renders it")),
+        ("docs/gke.md", "hcl", "", NotHere("`make chart` validates it")),
+        ("docs/gke.md", "sh", "usher key", NotHere("`make pods-test` runs the same commands")),
+        ("docs/gke.md", "sh", "", NotHere("it needs a Google Cloud project")),
         ("docs/api.md", "sh", "create()", lambda block: on_new_cluster(machines("new"), block)),
         ("docs/api.md", "json", '{\n  "type"', api.problem),
         ("docs/api.md", "json", "", api.call),
@@ -173,7 +209,7 @@ def main() -> int:
             failures = sum(not run(block, all_rules) for block in blocks)
         finally:
             machines.stop()
-    wrong = wrong_mentions(ROOT, usher, commands, links)
+    wrong = wrong_mentions(ROOT, usher, commands, links) + wrong_assessment(ROOT)
     print(*wrong, sep="\n", end="\n" if wrong else "")
     return 1 if failures or wrong else 0
 

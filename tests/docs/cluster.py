@@ -109,3 +109,12 @@ class Cluster:
         if found is None:
             raise Failed(f"looking for {shown}", out)
         self._stands_for[shown] = found[0]
+
+
+def recover(machine: Machine, block: Block) -> None:
+    """Runs a step of docs/recovery.md on a stopped node. `--confirm` takes the place of the prompt."""
+    keys = machine.data / "keys.json"
+    if not keys.exists():
+        machine.run("usher init")
+    cluster = json.loads(keys.read_bytes())["cluster"]
+    check_says(machine.run(block.text.replace("recover\n", f"recover --confirm {cluster}\n")).lower(), "epoch 1")

@@ -93,8 +93,8 @@ class Dev:
 
     def config(self, block: Block) -> None:
         """A block that is a configuration file."""
-        self.machine.config_file.write_text(block.text, encoding="utf-8")
-        self.machine.run("usher config validate")
+        (self.machine.home / "example.toml").write_text(block.text, encoding="utf-8")
+        self.machine.run("usher config validate --config example.toml")
 
 
 def introduce(machine: Machine, block: Block) -> None:

@@ -13,10 +13,14 @@ if [ ! -x "$folder/usher" ]; then
     fi
     mkdir -p "$folder/source"
     git archive "$1" | tar --extract --directory "$folder/source"
+    # Under another name, so that it does not replace today's binary, which tests may be using.
+    mkdir -p "$folder/source/src/bin"
+    mv "$folder/source/src/main.rs" "$folder/source/src/bin/usher-released.rs"
     # cargo finds .cargo/config.toml only above a target folder that is inside the repository.
-    (cd "$folder/source" && RUSTFLAGS="--cfg tokio_unstable" CARGO_TARGET_DIR=$target cargo build --quiet --locked --workspace --bin usher)
-    # The next build of today's source writes to the same place.
-    cp "$target/debug/usher" "$folder/usher"
+    (cd "$folder/source" && RUSTFLAGS="--cfg tokio_unstable" CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 \
+        CARGO_PROFILE_DEV_OPT_LEVEL=0 CARGO_PROFILE_DEV_DEBUG=false CARGO_PROFILE_DEV_LTO=off \
+        cargo build --quiet --locked --workspace --bin usher-released)
+    cp "$target/debug/usher-released" "$folder/usher"
     rm -r "$folder/source"
 fi
 echo "$folder/usher"

@@ -25,13 +25,15 @@ Facts = dict[str, Any]
 
 
 class Failed(Exception):
-    """The upgrade did something that it must not do."""
+    """The cluster did something that it must not do."""
 
 
 class Node:
     """A node: its addresses and files, and the process that runs it."""
 
-    def __init__(self, facts: Facts) -> None:
+    def __init__(self, facts: Facts, usher: Path) -> None:
+        self.usher = usher
+        self.settings: tuple[str, ...] = ()
         self.id: int = facts["node_id"]
         self.name: str = facts["name"]
         self.api: str = facts["api"]
@@ -50,10 +52,11 @@ class Node:
         state = subprocess.run(["ps", "-o", "stat=", "-p", str(self._pid)], check=False, capture_output=True, text=True)
         return state.stdout.strip()[:1] not in ("", "Z")
 
-    def start(self, usher: Path) -> None:
+    def start(self, usher: Path, *settings: str) -> None:
+        self.usher, self.settings = usher, settings
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(
-                [usher, "server", "--config", self.config],
+                [usher, "server", "--config", self.config, *(f"--set={setting}" for setting in settings)],
                 env=environment(),
                 stdin=subprocess.DEVNULL,
                 stdout=log,
@@ -86,10 +89,11 @@ class Cluster:
     """What `usher demo --detach` of a release starts."""
 
     def __init__(self, released: Path, folder: Path) -> None:
-        self._released, self._folder = released, folder
+        self.folder = folder
         facts = command(released, "demo", "--detach", "--data", folder)
-        self.nodes = [Node(node) for node in facts["nodes"]]
-        self._token: str = facts["admin_token"]
+        self.nodes = [Node(node, released) for node in facts["nodes"]]
+        self.root = Path(facts["root_file"]).read_text(encoding="utf-8")
+        self.token: str = facts["admin_token"]
 
     def __enter__(self) -> Cluster:
         return self
@@ -97,12 +101,12 @@ class Cluster:
     def __exit__(self, *_: object) -> None:
         for node in self.nodes:
             with contextlib.suppress(Failed):
-                node.stop()
+                node.kill()
 
     def call(self, method: str, path: str, body: Facts | None = None, **headers: str) -> tuple[int, Any]:
         """The status and the answer of a call by the administrator. It is applied once, even if it is repeated."""
         headers = {"idempotency_key": uuid.uuid4().hex, **headers}
-        return self.send(method, path, body, authorization=f"Bearer {self._token}", **headers)
+        return self.send(method, path, body, authorization=f"Bearer {self.token}", **headers)
 
     def must(self, method: str, path: str, body: Facts | None = None) -> Any:
         """The answer of an administrator's call that has to succeed."""
@@ -125,7 +129,7 @@ class Cluster:
 
     def seen_by(self, node: Node) -> Any:
         """The cluster as a node sees it."""
-        headers = {"authorization": f"Bearer {self._token}"}
+        headers = {"authorization": f"Bearer {self.token}"}
         with contextlib.suppress(OSError):
             status, answer = ask(node.api, "GET", "/cluster", None, headers)
             return answer if status == 200 else {}
@@ -148,10 +152,15 @@ class Cluster:
             self.must("POST", "/cluster/transfer", {"to": node.id})
             until(lambda: self.leader() is node, f"{node.name} to lead", READY_WITHIN)
 
-    def run(self, node: Node, usher: Path) -> None:
-        """Stops a node and starts it with another binary."""
+    def run(self, node: Node, usher: Path, *settings: str) -> None:
+        """Stops a node and starts it with another binary or other settings."""
         node.stop()
-        node.start(usher)
+        node.start(usher, *settings)
+
+    def join(self, node: Node, usher: Path, through: Node, *options: object) -> None:
+        """Admits a node without data."""
+        token = self.must("POST", "/cluster/join-tokens", {})["token"]
+        node.id = command(usher, "join", through.peer, "--token", token, "--config", node.config, *options)["node"]
 
     def check_whole(self) -> Facts:
         """Waits until all nodes run, vote and have the same audit; what they agree on."""
@@ -209,6 +218,11 @@ def environment() -> dict[str, str]:
     """The environment without settings of usher and without proxies."""
     setting = re.compile(r"USHER_|CODITECT_|\w+_PROXY$", re.IGNORECASE)
     return {name: value for name, value in os.environ.items() if not setting.match(name)}
+
+
+def expect(holds: bool, claim: str) -> None:
+    if not holds:
+        raise Failed(f"not true: {claim}")
 
 
 def until(reached: Callable[[], bool], what: str, within: float) -> None:

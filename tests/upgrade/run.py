@@ -2,35 +2,42 @@
 
     run.py RELEASED USHER [--quick]
 
-RELEASED and USHER are two `usher` binaries. Twenty applications hold a seat and three acquire and release seats the whole
-time. After each step every kind of refusal is caused, and all nodes must run, vote and agree on the audit. No application
-may lose its seat.
+RELEASED and USHER are two `usher` binaries. With the Python SDK, twenty applications hold a seat and three acquire and
+release seats the whole time. After each step every kind of refusal is caused, and all nodes must run, vote and agree on the
+audit. No application may lose its seat or see an error.
 
-The nodes are upgraded with the leader first, all return to the release, and are upgraded again with the leader last. The
-leader is killed after each step. `--quick` upgrades once, with the leader last.
+The nodes are upgraded with the leader first, and all return to the release. A node of each release joins from a snapshot of
+the other. The rest is upgraded with the leader last, and the upgrade finishes automatically. The leader is killed after each
+step. `--quick` starts at the snapshots and kills no leader.
 """
 
 from __future__ import annotations
 
 import argparse
 import itertools
+import shutil
 import sys
 import tempfile
 import time
 from pathlib import Path
 
-from cluster import Cluster, Failed, Node, try_command
+from applications import Applications
+from cluster import READY_WITHIN, Cluster, Failed, Node, expect, try_command, until
 from refusals import Refusals
 from seats import Seats
+
+SHORT_LOG = ("raft.snapshot_entries=100", "raft.log_entries_kept=10")
+SHORT_WAIT = "upgrade.wait_seconds=1"
 
 
 class Upgrade:
     """A cluster with its load, and the steps that it went through."""
 
-    def __init__(self, cluster: Cluster, seats: Seats, kills: bool) -> None:
+    def __init__(self, cluster: Cluster, seats: Seats, usher: Path, kills: bool) -> None:
+        self._usher = usher
         self._cluster, self._seats, self._kills = cluster, seats, kills
         self._rounds = itertools.count(1)
-        self._binaries: dict[int, Path] = {}
+        self._received: dict[str, int] = {}
         self._began = time.monotonic()
 
     def run_on_all(self, usher: Path, label: str, leader_first: bool) -> None:
@@ -38,18 +45,41 @@ class Upgrade:
         leader = self._cluster.leader()
         others = [node for node in self._cluster.nodes if node is not leader]
         for node in [leader, *others] if leader_first else [*others, leader]:
-            self._cluster.run(node, usher)
-            self._binaries[node.id] = usher
-            self.check(f"{node.name} runs {label}")
-            if self._kills:
+            if node.usher != usher:
+                self._cluster.run(node, usher, *self.settings(node, usher))
+                self.check(f"{node.name} runs {label}")
                 self.kill_leader()
+
+    def settings(self, node: Node, usher: Path) -> tuple[str, ...]:
+        """Upgraded nodes want to finish at once, except for the first node."""
+        if usher != self._usher:
+            return ()
+        return (SHORT_WAIT, "upgrade.finish=manual") if node is self._cluster.nodes[0] else (SHORT_WAIT,)
+
+    def join_from_snapshot(self, node: Node, usher: Path, source: Node) -> None:
+        """Replaces a node by an empty one, which gets a snapshot that `source` has written."""
+        cluster = self._cluster
+        cluster.run(source, source.usher, *source.settings, *SHORT_LOG)
+        received = self._received.get(source.name, 0)
+        while cluster.seen_by(source).get("snapshot", 0) <= received:
+            cluster.must("POST", "/customers", {"name": "Fills the log"})
+        cluster.let_lead(source)
+        node.stop()
+        shutil.rmtree(node.data)
+        cluster.join(node, usher, source, "--replace", node.id)
+        node.start(usher, *self.settings(node, usher))
+        # With the default settings, the node has far too few entries to write a snapshot itself.
+        self._received[node.name] = cluster.seen_by(node)["snapshot"]
+        expect(self._received[node.name] > received and cluster.leader() is source, f"{source.name} sent its snapshot")
+        self.check(f"{node.name} joined from a snapshot of the other release")
+        self.kill_leader()
 
     def kill_leader(self) -> None:
         """Kills the leader, and starts it again with the same binary."""
-        leader = self._cluster.leader()
-        if leader.id in self._binaries:
+        if self._kills:
+            leader = self._cluster.leader()
             leader.kill()
-            leader.start(self._binaries[leader.id])
+            leader.start(leader.usher, *leader.settings)
             self.check(f"{leader.name} was killed while it led")
 
     def check(self, step: str) -> None:
@@ -63,9 +93,15 @@ class Upgrade:
 
     def finish(self, usher: Path, released: Path) -> None:
         """Finishes the upgrade. From then on the release must refuse to start, without a change to the data."""
-        self._cluster.must("POST", "/cluster/upgrade/finish", {})
-        self.check("the upgrade is finished")
-        node = self._cluster.nodes[0]
+        cluster, node = self._cluster, self._cluster.nodes[0]
+        cluster.let_lead(cluster.nodes[1])
+        held = cluster.must("GET", "/cluster/upgrade")
+        expect(held["held_by"] == [node.name] and held["finishes_at"] is None, f"the upgrade is held back: {held}")
+        restarted = time.monotonic()
+        cluster.run(node, usher, "upgrade.wait_seconds=2")
+        until(lambda: cluster.must("GET", "/cluster/upgrade")["finished"], "the upgrade to finish", READY_WITHIN)
+        expect(time.monotonic() - restarted >= 2, "the leader waits for the node that started last")
+        until(lambda: cluster.seen_by(node).get("cluster_version") == 2, f"{node.name} to follow", READY_WITHIN)
         node.stop()
         before = files(node.data)
         refused = try_command(released, "server", "--config", node.config)
@@ -76,7 +112,7 @@ class Upgrade:
         if changed:
             raise Failed(f"the release changed data of a newer format: {', '.join(changed)}")
         node.start(usher)
-        self.check(f"{node.name} is back after the release refused its data")
+        self.check("the upgrade was finished automatically, and the release refuses the data")
 
 
 def files(folder: Path) -> dict[str, bytes]:
@@ -90,16 +126,21 @@ def upgrade(released: Path, usher: Path, quick: bool) -> None:
     with (
         tempfile.TemporaryDirectory(prefix="usher-upgrade-") as folder,
         Cluster(released, Path(folder) / "cluster") as cluster,
-        Seats(cluster) as seats,
+        Applications(cluster) as applications,
+        Seats(cluster, applications) as seats,
     ):
-        steps = Upgrade(cluster, seats, kills=not quick)
-        steps.check(f"three nodes run {old}")
+        steps = Upgrade(cluster, seats, usher, kills=not quick)
         if not quick:
+            steps.check(f"three nodes run {old}")
             steps.run_on_all(usher, new, leader_first=True)
             steps.run_on_all(released, old, leader_first=False)
+        first, second, third = cluster.nodes
+        steps.join_from_snapshot(second, usher, source=first)
+        steps.join_from_snapshot(third, released, source=second)
+        cluster.let_lead(first)
         steps.run_on_all(usher, new, leader_first=False)
         steps.finish(usher, released)
-        print(f"no seat was lost in {seats.heartbeats} heartbeats; {seats.passed} seats were acquired and released")
+        print(f"no seat was lost; {seats.passed} seats were acquired and released")
 
 
 def main() -> int:

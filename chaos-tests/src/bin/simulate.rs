@@ -4,8 +4,8 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use chaos_tests::seeds::{Batch, Report};
-use chaos_tests::simulation::{Outcome, run};
+use chaos_tests::seeds::{Batch, Report, Scenario};
+use chaos_tests::simulation::{self, Outcome};
 use clap::{Parser, Subcommand};
 
 #[global_allocator]
@@ -14,9 +14,8 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 /// Runs three complete nodes with one seed and injected faults, and checks every guarantee.
 #[derive(Parser)]
 struct Arguments {
-    /// Seconds of faults in each run, in simulated time.
-    #[arg(long, default_value_t = 40, global = true)]
-    seconds: u64,
+    #[command(flatten)]
+    scenario: Scenario,
     #[command(subcommand)]
     run: Run,
 }
@@ -69,10 +68,10 @@ enum Run {
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    let seconds = arguments.seconds;
+    let scenario = arguments.scenario;
     let good = match arguments.run {
-        Run::One { seed, loud } => one(seed, seconds, loud),
-        Run::Twice { from, count } => (from..from + count).all(|seed| twice(seed, seconds)),
+        Run::One { seed, loud } => one(seed, scenario, loud),
+        Run::Twice { from, count } => (from..from + count).all(|seed| twice(seed, scenario)),
         Run::Many {
             from,
             count,
@@ -82,15 +81,15 @@ fn main() -> ExitCode {
             label,
         } => {
             let batch = Batch {
-                seconds,
+                scenario,
                 jobs,
                 until_broken,
             };
             match batch.run(from, count) {
                 Ok(report) => {
                     // Failed runs are stored too.
-                    let kept = keep(&report, results, &label, seconds);
-                    tell_all(&report, seconds) && kept
+                    let kept = keep(&report, results, &label, scenario);
+                    tell_all(&report, scenario) && kept
                 }
                 Err(error) => {
                     eprintln!("simulate: {error:#}");
@@ -100,7 +99,7 @@ fn main() -> ExitCode {
         }
         Run::Batch { from, count } => {
             for seed in from..from + count {
-                let outcome = run(seed, seconds, false);
+                let outcome = run(seed, scenario, false);
                 println!("{}", outcome.to_json());
             }
             true
@@ -109,66 +108,82 @@ fn main() -> ExitCode {
     if good { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn one(seed: u64, seconds: u64, loud: bool) -> bool {
-    let outcome = run(seed, seconds, loud);
+fn run(seed: u64, scenario: Scenario, loud: bool) -> Outcome {
+    if scenario.disasters {
+        simulation::disaster(seed, loud)
+    } else if scenario.bootstrap {
+        simulation::bootstrap(seed, loud)
+    } else {
+        simulation::run(seed, scenario.seconds, loud)
+    }
+}
+
+fn one(seed: u64, scenario: Scenario, loud: bool) -> bool {
+    let outcome = run(seed, scenario, loud);
     for (trace, hash) in &outcome.traces {
         println!("{trace}: {hash:016x}");
     }
     for (what, count) in &outcome.counts {
         println!("{count:>8} {what}");
     }
-    if !outcome.is_hard() {
+    if scenario.has_faults() && !outcome.is_hard() {
         println!("does not count as hard: no change of the leader, no lost write, or too few answers");
     }
-    tell(&outcome, seconds)
+    tell(&outcome, scenario)
 }
 
-fn twice(seed: u64, seconds: u64) -> bool {
-    let (first, second) = (run(seed, seconds, false), run(seed, seconds, false));
+fn twice(seed: u64, scenario: Scenario) -> bool {
+    let (first, second) = (run(seed, scenario, false), run(seed, scenario, false));
     let equal = first.traces == second.traces;
     println!("seed {seed}: {}", if equal { "the same twice" } else { "DIFFERS" });
     for (a, b) in first.traces.iter().zip(&second.traces).filter(|(a, b)| a != b) {
         println!("  {} {:016x} and {} {:016x}", a.0, a.1, b.0, b.1);
     }
-    equal && tell(&first, seconds)
+    equal && tell(&first, scenario)
 }
 
-fn tell(outcome: &Outcome, seconds: u64) -> bool {
+fn tell(outcome: &Outcome, scenario: Scenario) -> bool {
     for broken in &outcome.broken {
         println!("BROKEN {broken}");
     }
     if !outcome.broken.is_empty() {
-        println!("{}", again(outcome.seed, seconds));
+        println!("{}", again(outcome.seed, scenario));
     }
     outcome.broken.is_empty()
 }
 
-fn again(seed: u64, seconds: u64) -> String {
-    format!("again: cargo run --profile simulation -p chaos-tests --bin simulate -- --seconds {seconds} one {seed}")
+fn again(seed: u64, scenario: Scenario) -> String {
+    format!(
+        "again: cargo run --profile simulation -p chaos-tests --bin simulate -- {} one {seed}",
+        scenario.flag()
+    )
 }
 
-fn tell_all(report: &Report, seconds: u64) -> bool {
+fn tell_all(report: &Report, scenario: Scenario) -> bool {
     for (seed, broken) in &report.failed {
         for broken in broken {
             println!("seed {seed}: BROKEN {broken}");
         }
-        println!("{}", again(*seed, seconds));
+        println!("{}", again(*seed, scenario));
     }
     for (what, count) in &report.counts {
         println!("{count:>10} {what}");
     }
+    let hard = scenario
+        .has_faults()
+        .then(|| format!(", {} count as hard", report.hard));
     println!(
-        "{} seeds: {} failed, {} count as hard",
+        "{} seeds: {} failed{}",
         report.seeds,
         report.failed.len(),
-        report.hard
+        hard.unwrap_or_default()
     );
     report.failed.is_empty()
 }
 
-fn keep(report: &Report, results: Option<PathBuf>, label: &str, seconds: u64) -> bool {
+fn keep(report: &Report, results: Option<PathBuf>, label: &str, scenario: Scenario) -> bool {
     let Some(path) = results else { return true };
-    let kept = report.keep(&path, label, seconds);
+    let kept = report.keep(&path, label, scenario.seconds);
     if let Err(error) = &kept {
         eprintln!("simulate: {}: {error}", path.display());
     }

@@ -85,8 +85,40 @@ pub async fn clock_ahead(usher: &Path, data: &Path) -> Result<()> {
     clock.set(0)?;
     until(&cluster, |seen| seen["clock_notice"].as_str().map(str::to_owned)).await?;
     ensure!(seconds(&cluster, &key).await? >= stepped, "the cluster clock went back");
-    println!("clock-ahead: the cluster followed only the confirmed time");
+    set_back(usher, &mut cluster).await?;
+    let corrected = seconds(&cluster, &key).await?;
+    ensure!(
+        (before..before + 600).contains(&corrected),
+        "the cluster clock shows {corrected} after it was set back"
+    );
+    println!("clock-ahead: the cluster followed only the confirmed time, and a recovery set it back");
     Ok(())
+}
+
+/// Stops all nodes, and continues from the first with the time of the system clocks.
+async fn set_back(usher: &Path, cluster: &mut Cluster) -> Result<()> {
+    let id = until(cluster, |seen| seen["id"].as_str().map(str::to_owned)).await?;
+    let today = until(cluster, |seen| seen["system_time"].as_str().map(str::to_owned)).await?;
+    (0..cluster.len()).for_each(|node| cluster.kill(node));
+    let recovered = Command::new(usher)
+        .args([
+            "cluster",
+            "recover",
+            "--clock",
+            "--today",
+            &today,
+            "--confirm",
+            &id,
+            "--data",
+        ])
+        .arg(cluster.data_directory(0)?)
+        .output()?;
+    ensure!(
+        recovered.status.success(),
+        "{}",
+        String::from_utf8_lossy(&recovered.stderr)
+    );
+    cluster.restart(0)
 }
 
 /// The cluster clock, in seconds since 1970, from the token of a new seat.

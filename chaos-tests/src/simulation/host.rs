@@ -15,6 +15,7 @@ use storage::faulty::FaultyDisk;
 use storage::{StoreId, identify};
 use tokio::sync::Notify;
 use usher::keys::Keys;
+use usher::recovery;
 use usher::server::{Server, ServerConfig};
 
 use super::surroundings::{SimulatedClock, SimulatedEntropy, SimulatedNet};
@@ -26,7 +27,7 @@ pub(super) const PEER_PORT: u16 = 7000;
 pub(super) const API_PORT: u16 = 8000;
 
 /// The id of the store on every disk. The simulation does not need to distinguish them.
-const STORE: StoreId = StoreId::from_bytes([7; 16]);
+pub(super) const STORE: StoreId = StoreId::from_bytes([7; 16]);
 
 /// The state of a machine.
 #[allow(
@@ -60,6 +61,8 @@ pub(super) struct Machine {
     pub(super) disk_is_suspect: bool,
     /// Whether its node refuses to start with its disk.
     pub(super) is_beyond_repair: bool,
+    /// The setting `recover.epoch`.
+    pub(super) begins_epoch: Option<u64>,
     /// What the operator wants to do with it.
     pub(super) wish: Option<Wish>,
 }
@@ -97,7 +100,18 @@ impl Machine {
             disk_is_faulty: false,
             disk_is_suspect: false,
             is_beyond_repair: false,
+            begins_epoch: None,
             wish: None,
+        }
+    }
+
+    /// The environment of its node.
+    pub(super) fn seams(&self, world: &Arc<World>) -> Seams {
+        Seams {
+            clock: self.clock.clone(),
+            entropy: Arc::new(SimulatedEntropy(Arc::clone(world))),
+            net: Arc::new(SimulatedNet(Arc::clone(world))),
+            disk: Arc::new(self.disk.clone()),
         }
     }
 
@@ -168,21 +182,13 @@ pub(super) async fn power_on(name: String, machines: Machines, setting: Setting)
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     };
-    let (disk, clock, stop) = {
-        let machines = machines.borrow();
-        let machine = &machines[&name];
+    let (disk, seams, stop) = change(&machines, &name, |machine| {
         (
             machine.disk.clone(),
-            Arc::clone(&machine.clock),
+            machine.seams(&setting.world),
             Arc::clone(&machine.stop),
         )
-    };
-    let seams = Seams {
-        clock,
-        entropy: Arc::new(SimulatedEntropy(Arc::clone(&setting.world))),
-        net: Arc::new(SimulatedNet(Arc::clone(&setting.world))),
-        disk: Arc::new(disk.clone()),
-    };
+    });
     // The operator may change this between two starts: frequent snapshots, or hardly any.
     let snapshot_entries_max = *setting.world.one_of(&[200, 5_000]);
     let tuning = Tuning {
@@ -212,8 +218,10 @@ async fn serve(
 ) -> Result<()> {
     let founds = keys.identity.node.get() == 1;
     identify(&*seams.disk, STORE)?;
+    let epoch = change(machines, name, |machine| machine.begins_epoch);
     let (peers, api) = (format!("0.0.0.0:{PEER_PORT}"), format!("0.0.0.0:{API_PORT}"));
     let config = ServerConfig::simulated(peers, api, setting.tuning);
+    recovery::follow_setting(epoch, &keys.identity, &seams, &config).await?;
     let server = Server::start(config, &keys, seams).await?;
     if founds {
         server.node().found_at(new_node(name, 1), setting.version).await?;

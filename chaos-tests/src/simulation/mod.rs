@@ -5,10 +5,17 @@
 //! `world` is the seed and the trace, `surroundings` the simulated environment of a node, `host` runs a node, `setup`
 //! creates the cluster, `workload` acquires seats and records the answers, `office` assigns named seats, `operator`
 //! maintains the nodes, `faults` injects faults, `links` those of the network, `run` executes a run and judges it.
+//! `borrowers` borrow a seat in every fourth seed.
+//! `disaster` is another kind of run, in which data is lost or copied, and `bootstrap` one that begins with empty
+//! nodes; `drill` has the steps of both, and `stage` what every run needs.
 
 #[cfg(not(tokio_unstable))]
 compile_error!("build without RUSTFLAGS: the flag that the simulation needs is in .cargo/config.toml");
 
+mod bootstrap;
+mod borrowers;
+mod disaster;
+mod drill;
 mod faults;
 mod host;
 mod http;
@@ -18,9 +25,12 @@ mod operator;
 mod outcome;
 mod run;
 mod setup;
+mod stage;
 mod surroundings;
 mod workload;
 mod world;
 
+pub use bootstrap::bootstrap;
+pub use disaster::disaster;
 pub use outcome::Outcome;
 pub use run::run;

@@ -11,23 +11,19 @@ use std::time::Duration;
 use anyhow::{Context, Result, anyhow};
 use futures::future::join_all;
 use licensing::ledger::Ledger;
-use licensing::meta::Meta;
 use licensing::time::At;
-use raft::seams::Entropy;
-use raft::{Tuning, runtime};
 use tokio::time::sleep;
-use trust::UnixSeconds;
 use turmoil::Sim;
-use usher::founding::{self, Founding};
 
+use super::borrowers::Borrowers;
 use super::faults::Faults;
-use super::host::{Machine, Machines, Setting, power_on};
+use super::host::{Machine, Machines};
 use super::http::now;
 use super::office::Office;
 use super::operator::Operator;
 use super::outcome::{Outcome, Traces};
 use super::setup::{Made, NAMED_SEATS, Sold, set_up, sold};
-use super::surroundings::{EPOCH_MS, SimulatedEntropy};
+use super::stage;
 use super::workload::Workload;
 use super::world::{Trace, World};
 use crate::checks;
@@ -75,104 +71,20 @@ struct Work {
 
 /// Runs `seed` with `seconds` of faults. With `loud`, prints every event on standard error.
 pub fn run(seed: u64, seconds: u64, loud: bool) -> Outcome {
-    align_task_ids();
-    let world = World::new(seed, loud);
-    let entropy: Arc<dyn Entropy> = Arc::new(SimulatedEntropy(Arc::clone(&world)));
-    runtime::set_thread_entropy(Some(Arc::clone(&entropy)));
-    let outcome = simulate(seed, seconds, &world, &*entropy);
-    runtime::set_thread_entropy(None);
-    let (mut broken, traces) = match outcome {
-        Ok((broken, traces)) => (broken, traces),
-        Err(error) => (vec![format!("{error:#}")], Vec::new()),
-    };
-    broken.truncate(10);
-    Outcome {
-        seed,
-        broken,
-        traces,
-        counts: world.counts(),
-    }
+    stage::seeded(seed, loud, |world| simulate(seed, seconds, world))
 }
 
-/// tokio assigns the tasks of a runtime to shards by a process-wide id, and drops them shard by shard when a machine
-/// loses power. To repeat a run, the ids must start at the same remainder.
-fn align_task_ids() {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .build()
-        .expect("a runtime can be built");
-    loop {
-        let task = runtime.spawn(async {});
-        let id: u64 = task.id().to_string().parse().expect("a task id is a number");
-        if id.is_multiple_of(64) {
-            return;
-        }
-    }
-}
-
-/// The distances between the machines, and the operator's settings for them.
-struct Distance {
-    latency_max: Duration,
-    /// The time step of the simulation, short compared with the latency of a message. The cost of a run depends mainly
-    /// on the number of steps.
-    tick: Duration,
-    tuning: Tuning,
-}
-
-impl Distance {
-    fn of(world: &World) -> Self {
-        let latency_ms = *world.one_of(&[3, 10, 40]);
-        // Up to four times the distance for which the defaults are made.
-        let factor = if latency_ms > 10 { 4 } else { 1 };
-        let tuning = Tuning::default();
-        Self {
-            latency_max: Duration::from_millis(latency_ms),
-            tick: Duration::from_millis(latency_ms.div_ceil(10)),
-            tuning: Tuning {
-                heartbeat: tuning.heartbeat * factor,
-                election_min: tuning.election_min * factor,
-                election_max: tuning.election_max * factor,
-                log_entries_kept: world.below(50),
-                ..tuning
-            },
-        }
-    }
-}
-
-fn network(seed: u64, distance: &Distance) -> Sim<'static> {
-    let mut builder = turmoil::Builder::new();
-    builder
-        .rng_seed(seed)
-        .epoch(std::time::UNIX_EPOCH + Duration::from_millis(EPOCH_MS))
-        .tick_duration(distance.tick)
-        .simulation_duration(Duration::from_secs(100_000))
-        .min_message_latency(Duration::from_millis(1))
-        .max_message_latency(distance.latency_max)
-        .repair_rate(0.5)
-        .tcp_capacity(4_096)
-        .enable_random_order();
-    builder.build()
-}
-
-fn simulate(seed: u64, seconds: u64, world: &Arc<World>, entropy: &dyn Entropy) -> Result<(Vec<String>, Traces)> {
-    let distance = Distance::of(world);
-    let mut sim = network(seed, &distance);
+fn simulate(seed: u64, seconds: u64, world: &Arc<World>) -> Result<(Vec<String>, Traces)> {
     let nodes: Vec<String> = (1..=3).map(|node| format!("n{node}")).collect();
-    let version = founded_at(seed);
-    let machines = power_on_all(&mut sim, world, &nodes, distance.tuning, version);
-    let first = Founding {
-        name: "n1".to_owned(),
-        peer_address: "n1".to_owned(),
-        api_url: "n1".to_owned(),
-        root_key: None,
-    };
-    let (keys, _) = founding::make_keys(&first, entropy, UnixSeconds::new(EPOCH_MS / 1_000))?;
-    machines.borrow_mut().get_mut("n1").context("n1")?.keys = Some(keys);
-
+    let (mut sim, machines) = stage::build(seed, world, &nodes)?;
     let until: Until = Rc::new(Cell::new(Us::MAX));
     let sold = sold(world);
     let operator = employ(&mut sim, world, &machines, &nodes, &sold, &until);
     let (clients, histories) = let_clients_in(&mut sim, world, &nodes, &sold, &operator, &until);
     let changes = open_office(&mut sim, world, &nodes, &operator, &until);
+    if seed.is_multiple_of(4) {
+        let_borrowers_in(&mut sim, world, nodes.clone(), &operator, &until);
+    }
     let mut run = Run {
         world: Arc::clone(world),
         machines: Rc::clone(&machines),
@@ -195,39 +107,7 @@ fn simulate(seed: u64, seconds: u64, world: &Arc<World>, entropy: &dyn Entropy) 
     if broken.is_empty() {
         broken.extend(run.wrong_with_named_seats(&changes.borrow()));
     }
-    let traces = run.traces();
-    // Disks fail before the nodes are dropped, because a dropped node would close its files cleanly.
-    for machine in machines.borrow_mut().values_mut() {
-        machine.disk.cut_power();
-        machine.cluster = None;
-    }
-    Ok((broken, traces))
-}
-
-/// Every fourth run starts with the cluster version of the first release, and the operator finishes the upgrade.
-const fn founded_at(seed: u64) -> u32 {
-    if seed.is_multiple_of(4) {
-        Meta::CLUSTER_VERSION_FIRST
-    } else {
-        Meta::CLUSTER_VERSION_NEWEST
-    }
-}
-
-fn power_on_all(sim: &mut Sim<'_>, world: &Arc<World>, nodes: &[String], tuning: Tuning, version: u32) -> Machines {
-    let machines: Machines = Rc::default();
-    let setting = Setting {
-        world: Arc::clone(world),
-        tuning,
-        version,
-    };
-    for name in nodes {
-        machines.borrow_mut().insert(name.clone(), Machine::new(world));
-        let (name, machines, setting) = (name.clone(), Rc::clone(&machines), setting.clone());
-        sim.host(name.clone(), move || {
-            power_on(name.clone(), Rc::clone(&machines), setting.clone())
-        });
-    }
-    machines
+    Ok((broken, stage::end(world, &machines)))
 }
 
 fn employ(
@@ -319,6 +199,24 @@ fn open_office(
         Ok(())
     });
     changes
+}
+
+/// Starts the machines that borrow a seat. A broken guarantee ends the run.
+fn let_borrowers_in(
+    sim: &mut Sim<'_>,
+    world: &Arc<World>,
+    nodes: Vec<String>,
+    operator: &Rc<RefCell<Work>>,
+    until: &Until,
+) {
+    let (world, operator, until) = (Arc::clone(world), Rc::clone(operator), Rc::clone(until));
+    sim.client("borrowers", async move {
+        let made = made(&operator).await;
+        if let Err(broken) = (Borrowers { world, nodes, made }).work(|| now() < until.get()).await {
+            operator.borrow_mut().failed = Some(broken.to_string());
+        }
+        Ok(())
+    });
 }
 
 /// What the setup created, once it has.
@@ -481,16 +379,5 @@ impl Run {
             self.world.count("seeds that dropped history");
         }
         checks::named_seats(changes, NAMED_SEATS, &at_the_end, &History::default())
-    }
-
-    fn traces(&self) -> Traces {
-        let mut traces: Traces = Vec::new();
-        for (trace, (hash, count)) in self.world.hashes() {
-            traces.push((format!("{trace:?} ({count})").to_lowercase(), hash));
-        }
-        for (name, machine) in self.machines.borrow().iter() {
-            traces.push((format!("disk of {name}"), machine.disk.history()));
-        }
-        traces
     }
 }

@@ -1,0 +1,124 @@
+//! Machines that borrow the only seat of a license, one after the other, and return it or let it expire.
+//!
+//! NeverOversold and NeverExpiredEarly: no machine gets the seat while the token of another is valid in true time.
+
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use hyper::Method;
+use licensing::loan::DAYS_ENTITLEMENT;
+use licensing::time::{At, Span};
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+use tokio::time::{sleep, timeout};
+use usher::api::Timestamp;
+
+use super::http::{http, now};
+use super::setup::Made;
+use super::world::{Trace, World};
+use crate::client;
+use crate::history::{Told, Us};
+
+/// The time limit for one request.
+const ASKED_WITHIN: Duration = Duration::from_secs(3);
+
+/// The machines.
+pub(super) struct Borrowers {
+    /// The simulated world.
+    pub(super) world: Arc<World>,
+    /// The nodes' names.
+    pub(super) nodes: Vec<String>,
+    /// What the operator created.
+    pub(super) made: Rc<Made>,
+}
+
+impl Borrowers {
+    /// Works until it is told to stop, or a guarantee is broken.
+    pub(super) async fn work(self, goes_on: impl Fn() -> bool) -> Result<()> {
+        let customer = self.ask(Method::POST, "/customers", json!({"name": "Field"})).await;
+        let license =
+            json!({"plan": "sim-0", "customer": customer["id"], "seats": 1, "entitlements": {DAYS_ENTITLEMENT: 1}});
+        let license = self.ask(Method::POST, "/licenses", license).await;
+        // A step of the clock can make either request too late.
+        let Some(license) = license["id"].as_str() else {
+            return Ok(());
+        };
+        let mut held: Option<(u64, Us)> = None;
+        for machine in (0..u64::MAX).take_while(|_| goes_on()) {
+            if let Some(end) = self.borrow(license, machine).await? {
+                let other = held.replace((machine, end)).filter(|(_, end)| *end > now());
+                ensure!(
+                    other.is_none(),
+                    "NeverOversold: machine {machine} borrowed the seat of (machine, until) {other:?}"
+                );
+                self.world.count("seats borrowed");
+            }
+            if let Some((machine, _)) = held.take_if(|_| self.world.below(12) == 0) {
+                self.ask(
+                    Method::POST,
+                    "/licenses/return",
+                    json!({"return_code": return_code(machine)}),
+                )
+                .await;
+            }
+            sleep(Duration::from_millis(self.world.below(800))).await;
+        }
+        Ok(())
+    }
+
+    /// Returns until when the token is valid at least, or `None` after a refusal.
+    async fn borrow(&self, license: &str, machine: u64) -> Result<Option<Us>> {
+        let at = time(&self.ask(Method::GET, "/retention", Value::Null).await["at"])?;
+        let until = Timestamp(at.after(Span::from_secs(2 + self.world.below(20))));
+        let (begun, body) = (now(), json!({"request": request(machine), "until": until}));
+        let loan = self
+            .ask(Method::POST, &format!("/licenses/{license}/borrow"), body)
+            .await;
+        self.world.note(
+            Trace::Events,
+            format!("machine {machine} borrows until {}", loan["until"]).as_bytes(),
+        );
+        if loan["file"].is_null() {
+            return Ok(None);
+        }
+        Ok(Some(
+            begun + time(&loan["until"])?.since(time(&loan["borrowed_at"])?).ms() * 1_000,
+        ))
+    }
+
+    /// Repeats a call until it succeeds or is refused.
+    async fn ask(&self, method: Method, path: &str, body: Value) -> Value {
+        let path = format!("/api/v1{path}");
+        loop {
+            let node: &String = self.world.one_of(&self.nodes);
+            let asking = http(node, method.clone(), &path, Some(&self.made.admin_token), &body);
+            if let Ok(Ok((success, answer))) = timeout(ASKED_WITHIN, asking).await
+                && (success || method != Method::GET && matches!(client::read(success, &answer), Told::Refused { .. }))
+            {
+                return answer;
+            }
+            sleep(Duration::from_millis(200)).await;
+        }
+    }
+}
+
+fn return_code(machine: u64) -> String {
+    format!("return_{machine:032x}")
+}
+
+fn request(machine: u64) -> String {
+    let return_hash = URL_SAFE_NO_PAD.encode(Sha256::digest(return_code(machine)));
+    let facts = json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash}).to_string();
+    format!(
+        "borrow_{}",
+        URL_SAFE_NO_PAD.encode([facts.as_bytes(), &Sha256::digest(&facts)[..4]].concat())
+    )
+}
+
+fn time(value: &Value) -> Result<At> {
+    Ok(serde_json::from_value::<Timestamp>(value.clone())?.0)
+}

@@ -1,0 +1,39 @@
+"""The storm's applications report a lost seat exactly when one was lost."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+
+import pytest
+from applications import JOB_SECONDS, Application
+from usher_client import State
+from usher_client.testing import FakeUsher
+
+
+def wait_for(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+def test_replacing_a_stored_token_is_no_loss_but_an_expired_session_is(capsys: pytest.CaptureFixture[str]) -> None:
+    application = Application("device", JOB_SECONDS)
+    with FakeUsher(ttl_seconds=120, heartbeat_seconds=1) as server:
+        earlier = server.seat().acquire()
+        server.stop_node(0)
+        earlier.release(timeout=0.5)
+        with server.seat() as seat:
+            application.begin(seat)
+            stored = seat.session
+            server.start_node(0)
+            wait_for(lambda: seat.state is State.ACTIVE and seat.session != stored)
+            application.look(seat)
+            assert "lapsed" not in capsys.readouterr().out
+
+            granted = seat.session
+            server.refuse("SESSION_EXPIRED", "heartbeat", times=1)
+            wait_for(lambda: seat.state is State.ACTIVE and seat.session != granted)
+            application.look(seat)
+            assert "lapsed" in capsys.readouterr().out

@@ -1,0 +1,67 @@
+#!/usr/bin/env bash
+# Runs the stages of `make test` and prints how long each took.
+#
+# Most tests with servers wait for timers and leave a core idle, so other stages run beside them: those that only compute at
+# the lowest priority. Their output is printed when they have ended.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+# Runs targets one after the other, also after a failure. `build` is up to date, and would wait for cargo's lock.
+stages() {
+    for stage in "$@"; do
+        local began=$SECONDS result=
+        make --no-print-directory --assume-old=build "$stage" || result=" FAILED"
+        printf '%6d s  %s%s%s\n' $((SECONDS - began)) "$stage" "${remark:-}" "$result" >> "$TEST_LOGS/times"
+    done
+}
+
+if [ "${1:-}" = --background ]; then
+    # Linux may share the processor between sessions first, and servers start their own.
+    nice 2> /dev/null > /proc/self/autogroup || true
+    remark=" (in the background)"
+    stages "${@:2}"
+    exit
+fi
+
+# start_background NICENESS STAGE...
+start_background() {
+    # A shell ignores these signals in its background jobs, and some tests send them.
+    setsid env --default-signal=INT,QUIT nice -n "$1" bash "$0" --background "${@:2}" > "$TEST_LOGS/$2.log" 2>&1 &
+    background+=($!)
+}
+
+finish_background() {
+    local status=0
+    for job in "${background[@]}"; do wait "$job" || status=$?; done
+    background=()
+    cat "$TEST_LOGS"/*.log
+    rm "$TEST_LOGS"/*.log
+    return "$status"
+}
+
+stop_if_failed() {
+    if grep FAILED "$TEST_LOGS/times"; then exit 1; fi
+}
+
+TEST_LOGS=$(mktemp -d)
+export TEST_LOGS
+background=()
+trap 'for job in "${background[@]}"; do kill -- "-$job" 2> /dev/null || true; done; rm -r "$TEST_LOGS"' EXIT
+
+stages tools node
+start_background 19 test-tools chart-tools
+stages build-tests
+finish_background
+stop_if_failed
+
+start_background 19 check released sim disasters bootstraps verifiers web chart
+stages rust coditect selling docs compat schema e2e
+start_background 0 python watch drill sites
+stages processes
+finish_background
+# One browser test measures frame times, so nothing runs beside it.
+stages browser upgrade-quick sealing installer-test
+
+cat "$TEST_LOGS/times"
+printf '%6d s  in total\n' "$SECONDS"
+stop_if_failed

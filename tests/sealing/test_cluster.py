@@ -1,0 +1,149 @@
+"""Sealed nodes among others, rotation under load, and the way back from disasters and upgrades."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+from key_file import exposed, with_line
+from sealed_nodes import Node, configure_bootstrap, new_key, until
+
+
+def test_sealed_nodes_vote_pass_the_lead_on_and_unseal_without_a_restart(nodes: list[Node]) -> None:
+    first, second, third = nodes
+    configure_bootstrap(nodes)
+    keys = {node: node.use_key_file() for node in nodes}
+    for node in nodes:
+        node.start()
+    until(lambda: first.json("usher status").get("state") == "healthy")
+    license_key = first.sell()
+
+    for node in (second, third):
+        node.kill()
+        node.key_file.unlink()
+        node.start()
+        node.wait_until_sealed("seal.key cannot be read")
+    status, problem = second.acquire(license_key)
+    assert (status, problem["code"], problem["retry_after"]) == (503, "NODE_SEALED", 1)
+    assert str(second.home) not in problem["detail"]
+    assert second.ops("/livez") == "200 ok\n" and "usher_sealed 1" in second.ops("/metrics")
+    assert "seal.key cannot be read" in second.fails("usher status")
+    # Every majority includes a sealed node now.
+    until(first.grants, license_key)
+    until(lambda: "sealed nodes" in first.json("usher status")["reason"])
+    until(lambda: f"({third.address}) is sealed: seal.key" in first.fails("usher status"))
+    until(lambda: "no other node is unsealed" in first.fails("usher cluster can-stop 1"))
+
+    first.kill()
+    until(lambda: "usher_raft_has_majority 1" in second.ops("/metrics"))
+    second.write_keys(keys[second])
+    second.wait_until_ready()
+    until(second.grants, license_key)
+
+    def has_passed_the_lead_on() -> bool:
+        second.json(f"usher cluster transfer {third.stored()['node']} --timeout 2s")
+        return "to an unsealed node" in third.logged()
+
+    until(has_passed_the_lead_on)
+
+    # Only the node that started sealed can admit it.
+    shutil.rmtree(first.data)
+    first.start()
+    first.wait_until_ready()
+    until(first.grants, license_key)
+
+    third.stop()
+    assert third.exit_code() == 0
+    for node in nodes:
+        node.kill()
+        assert not exposed({**with_line(node.stored(), keys[node]), "seal key": keys[node].encode()}, node.data)
+
+
+def test_no_call_fails_and_no_certificate_is_lost_while_the_seal_key_is_rotated(node: Node) -> None:
+    old = node.use_key_file()
+    node.init()
+    node.run("usher server")
+    license_key, done = node.sell(), threading.Event()
+
+    def load() -> int:
+        calls = 0
+        while not done.wait(0.01):
+            assert node.grants(license_key)
+            calls += 1
+        return calls
+
+    with ThreadPoolExecutor() as pool:
+        clients = [pool.submit(load) for _ in range(3)]
+        try:
+            for days in range(2000, 2025):
+                node.write_keys(new := new_key(), old)
+                node.run(f"""
+                    usher key certify --root-key root/vendor-root.key.json --data data --expires {days}d > certificate
+                    usher key install certificate & usher seal rotate; wait $!
+                """)
+                assert node.stored()["chain"] == (node.home / "certificate").read_text().split()
+                assert with_line(node.stored(), new) and not with_line(node.stored(), old)
+                old = new
+        finally:
+            done.set()
+    print(f"25 rotations during {sum(client.result() for client in clients)} acquires")
+    until(lambda: node.acquire(license_key)[1]["chain"] == node.stored()["chain"])
+
+
+def test_join_recover_and_restore_keep_the_keys_sealed(nodes: list[Node]) -> None:
+    first, second, third = nodes
+    keys = {node: node.use_key_file() for node in nodes}
+    recovery_key = third.json("usher backup key --out recovery.key")["recovery_key"]
+    first.set(backup__destination=third.home / "backups", backup__recovery_key=recovery_key)
+    first.init()
+    first.run("usher server")
+    license_key = first.sell()
+    first.run("usher backup create")
+    join = f"usher join {first.address}:4601 --token {first.json('usher cluster join-token')['token']}"
+    assert "cannot be read" in second.fails(f"{join} --set seal.key=file:{second.home}/missing")
+
+    # A sealed node lets the new one wait, and does not use its token up.
+    first.key_file.unlink()
+    first.start()
+    first.wait_until_sealed("cannot be read")
+    second.run(f"timeout 1 {join} || test $? = 124")
+    first.write_keys(keys[first])
+    second.run(join)
+
+    first.kill()
+    first.key_file.unlink()
+    first.run(f"usher cluster recover --confirm {first.stored()['cluster']}")
+    third.run("usher backup restore backups --key-file recovery.key --now $(date -u +%FT%TZ)")
+    for node in nodes:
+        assert not exposed(with_line(node.stored(), keys[node]), node.data)
+    third.run("usher server")
+    assert third.grants(license_key)
+
+
+def test_a_node_can_return_to_the_first_release_until_the_upgrade_is_finished(node: Node) -> None:
+    released = Path(os.environ.get("RELEASED", ""))
+    if not released.is_file():
+        pytest.skip("release 53e2513 is not built")
+    node.init(f"{released} init")
+    before = (node.data / "keys.json").read_bytes()
+    key = node.use_key_file()
+    node.start()
+    node.wait_for_problem("available after the upgrade is finished")
+    assert "upgrade is finished" in node.fails("usher seal rotate")
+    node.run(f"echo {node.stored()['chain'][0]} | usher key install -")
+    assert (node.data / "keys.json").read_bytes() == before
+
+    del node.environment["USHER_SEAL__KEY"]
+    node.start(released)
+    node.wait_until_ready()
+    node.set(seal__key=f"file:{node.key_file}")
+    node.start()
+    node.wait_until_ready()
+    node.run("usher cluster upgrade finish")
+    until(lambda: "sealed" in node.stored())
+    node.kill()
+    assert not exposed(with_line(node.stored(), key), node.data)

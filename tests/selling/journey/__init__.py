@@ -1,0 +1,1 @@
+"""Buying and billing in a real browser."""

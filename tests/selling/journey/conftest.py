@@ -1,0 +1,40 @@
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, expect, sync_playwright
+
+from relay import Relay
+from servers import WITHIN, OneNode
+from stand_in import Stripe
+
+from .shop import Shop
+from .tab import DESKTOP, Tab
+
+
+@pytest.fixture(scope="package")
+def browser() -> Iterator[Browser]:
+    chromium = Path(os.environ.get("CHROMIUM", "/usr/bin/chromium"))
+    if not chromium.exists():
+        pytest.skip("no Chromium here; CHROMIUM=path names another")
+    expect.set_options(timeout=WITHIN * 1000)
+    flags = ["--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,HttpsUpgrades,PaintHolding"]
+    with sync_playwright() as playwright, playwright.chromium.launch(executable_path=chromium, args=flags) as started:
+        yield started
+
+
+@pytest.fixture
+def tab(browser: Browser) -> Iterator[Tab]:
+    with browser.new_context(viewport=DESKTOP, locale="en-GB") as context:
+        context.set_default_timeout(WITHIN * 1000)
+        opened = Tab(context.new_page())
+        yield opened
+        # pytest shows this for a test that failed.
+        print(opened.page.url, opened.page.inner_text("body"))
+    assert not opened.errors, "\n".join(opened.errors)
+
+
+@pytest.fixture
+def shop(usher: OneNode, stripe: Stripe, relay: Relay) -> Shop:
+    return Shop(usher, stripe, relay, usher.url)

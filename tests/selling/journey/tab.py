@@ -1,0 +1,74 @@
+"""A browser tab, used by what a person sees in it."""
+
+import os
+from pathlib import Path
+
+from playwright.sync_api import Locator, Page, ViewportSize, expect
+
+from servers import PASSWORD
+
+WEB_UI = Path(__file__).parents[3] / "web-ui"
+DESKTOP = ViewportSize(width=1280, height=800)
+PHONE = ViewportSize(width=390, height=844)
+
+REPORT_POLICY = "addEventListener('securitypolicyviolation', (e) => reportError(new Error(e.violatedDirective)))"
+VIOLATIONS = """async () => {
+    const moving = document.getAnimations().filter((each) => each.effect.getComputedTiming().endTime !== Infinity);
+    await Promise.allSettled(moving.map((each) => each.finished));
+    const { violations } = await axe.run(document, { resultTypes: ['violations'] });
+    const found = violations.flatMap(({ id, nodes }) => nodes.map((n) => `${id}: ${n.html} ${n.failureSummary}`));
+    return document.documentElement.scrollWidth > innerWidth ? [...found, 'wider than the screen'] : found;
+}"""
+
+
+class Tab:
+    def __init__(self, page: Page) -> None:
+        self.page = page
+        self.errors: list[str] = []
+        page.add_init_script(REPORT_POLICY)
+        page.on("pageerror", lambda error: self.errors.append(str(error)))
+
+    @property
+    def dialog(self) -> Locator:
+        return self.page.get_by_role("dialog")
+
+    def press(self, name: str) -> None:
+        self.page.get_by_role("button", name=name, exact=True).click()
+
+    def confirm(self, name: str) -> None:
+        """Presses a button of the dialog, and waits until that closes."""
+        self.dialog.get_by_role("button", name=name).click()
+        expect(self.dialog).to_be_hidden()
+
+    def follow(self, name: str) -> None:
+        self.page.get_by_role("main").get_by_role("link", name=name, exact=True).first.click()
+
+    def fill(self, label: str, text: str) -> None:
+        self.page.get_by_label(label, exact=True).fill(text)
+
+    def sees(self, *texts: str) -> None:
+        for text in texts:
+            expect(self.page.get_by_text(text).filter(visible=True).first).to_be_visible()
+
+    def key(self) -> str:
+        return self.page.get_by_test_id("secret").inner_text()
+
+    def sign_in(self, email: str) -> None:
+        self.fill("Password", PASSWORD)
+        self.fill("E-mail", email)
+        self.press("Sign in")
+        expect(self.page.get_by_label("Password", exact=True)).to_be_hidden()
+
+    def inspect(self, name: str) -> None:
+        """Checks accessibility and width. With PICTURES=folder, it also saves a screenshot."""
+        expect(self.page.locator('[aria-label="Loading"], .account-place')).to_have_count(0)
+        if not self.page.evaluate("'axe' in window"):
+            self.page.evaluate((WEB_UI / "node_modules/axe-core/axe.min.js").read_text())
+        # An element that is fading has too little contrast for a moment.
+        for _ in range(5):
+            if not (found := self.page.evaluate(VIOLATIONS)):
+                break
+            self.page.wait_for_timeout(300)
+        self.errors += [f"{name}: {violation}" for violation in found]
+        if folder := os.environ.get("PICTURES"):
+            self.page.screenshot(path=f"{folder}/{name}.png", full_page=not self.dialog.count())

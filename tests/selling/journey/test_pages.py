@@ -1,0 +1,235 @@
+"""The other ways to buy, and the vendor's pages."""
+
+from playwright.sync_api import expect
+
+from servers import until
+from stand_in import DAY
+
+from .provider import continue_as, identity_provider
+from .shop import BUYER, Shop, create_account, pay
+from .tab import PHONE, Tab
+
+
+def test_a_free_license_keeps_its_key_through_upgrades_and_downgrades(shop: Shop, tab: Tab) -> None:
+    shop.open()
+    tab.page.goto(f"{shop.url}/buy?seats=12")
+    tab.page.get_by_text("Yearly").click()
+    tab.sees("Save 16%", "$3,480 per year for 12 seats")
+    tab.inspect("plans")
+    tab.press("Choose Free")
+    shop.ask_for_link(tab)
+    link = tab.page.url
+    create_account(tab)
+    tab.press("Get your key")
+    key = tab.key()
+    assert (shop.mailed(key), shop.stripe.store.all("customer")) == ([key], [])
+
+    tab.follow("Billing")
+    tab.press("Upgrade")
+    # The audit log is written about once a second.
+    assert len(until(lambda: shop.usher.must("GET", "/audit?command=show_license_key")["items"])) == 1
+    tab.press("Choose Pro")
+    tab.sees("Keep my key")
+    tab.fill("Seats", "2")
+    tab.sees("$58 per month")
+    tab.inspect("order")
+    tab.press("Continue to payment")
+    pay(tab)
+    assert (tab.key(), shop.license()["plan"]["code"]) == (key, "pro")
+
+    downgrade(shop, tab, key)
+    upgrade_with_a_declined_card(shop, tab)
+    tab.press("Show key")
+    assert tab.key() == key
+    tab.page.goto(link)
+    tab.sees("This link has expired or was already used")
+    tab.follow("Back to the plans")
+    tab.press("Choose Pro")
+    tab.sees("You already subscribe to Studio")
+
+
+def downgrade(shop: Shop, tab: Tab, key: str) -> None:
+    for host in ("ada-laptop", "charles-desk"):
+        shop.usher.must(
+            "POST", "/licenses/acquire", {"license_key": key, "hardware_id": host, "client": {"hostname": host}}
+        )
+    tab.follow("Billing")
+    tab.press("Change seats or plan")
+    tab.fill("Seats", "1")
+    tab.sees("2 seats are in use: ada-laptop, charles-desk", "Credit for your next invoices")
+    tab.inspect("downgrade")
+    tab.confirm("Confirm change")
+    assert shop.license()["seats"].items() >= {"limit": 1, "in_use": 2}.items()
+
+
+def upgrade_with_a_declined_card(shop: Shop, tab: Tab) -> None:
+    shop.stripe.set_card(shop.subscription()["id"], works=False)
+    tab.press("Change seats or plan")
+    tab.dialog.get_by_label("Plan").select_option(shop.enterprise_price)
+    tab.sees("Enter 10 to 1,000 seats")
+    tab.fill("Seats", "10")
+    tab.sees("removed or reduced: pro_tools")
+    tab.dialog.get_by_role("button", name="Confirm and pay").click()
+    tab.dialog.get_by_role("link", name="Pay at Stripe").click()
+    assert shop.license()["plan"]["code"] == "pro"
+    pay(tab, "Pay")
+    tab.sees("USD, paid")
+    shop.stripe.cancel_in_portal(shop.subscription()["id"])
+    tab.page.goto(f"{shop.url}/portal/billing")
+    tab.press("Keep subscription")
+    tab.sees("Studio Enterprise", "Renews", "TEST-0003")
+    tab.inspect("billing")
+
+
+def test_a_provider_signs_up_for_a_trial_that_is_then_bought_by_invoice(shop: Shop, tab: Tab) -> None:
+    shop.open()
+    shop.offer("free", kind="trial", trial_days=7)
+    shop.usher.must("DELETE", "/mail/settings")
+    tab.page.emulate_media(color_scheme="dark")
+    with identity_provider(shop):
+        tab.page.goto(f"{shop.url}/buy?plan=gone&seats=-1&interval=never")
+        tab.sees("The plan in this link is not for sale", "for 7 days", "$29 per month for 1 seat")
+        tab.inspect("dark-plans")
+        tab.press("Choose Free")
+        tab.sees("Continue with Acme")
+        expect(tab.page.get_by_label("E-mail")).to_have_count(0)
+        continue_as(tab, "grace")
+        tab.press("Start trial")
+    key = tab.key()
+    assert "e-mail" not in tab.page.inner_text("main")
+    shop.usher.must("PATCH", "/billing/settings", {"automatic_tax": True})
+    tab.page.goto(f"{shop.url}/buy?plan=enterprise&license=lic_other")
+    tab.press("Order and pay by invoice")
+    tab.sees("location is not known")
+    expect(tab.page.get_by_label("Keep my key")).to_have_count(0)
+    tab.press("Enter billing address first")
+    tab.fill("Country", "DE")
+    tab.press("Save address")
+    tab.sees("Saved.")
+    tab.page.goto(f"{shop.url}/buy?plan=enterprise")
+    tab.press("Order and pay by invoice")
+    assert (tab.key(), shop.license()["seats"]["limit"]) == (key, 10)
+    tab.follow("Billing")
+    tab.sees("An invoice is open", "TEST-0001")
+
+
+def test_an_invited_admin_pays_by_bank_debit_and_revives_the_expired_key(shop: Shop, tab: Tab) -> None:
+    # For usher, the first month has ended and its grace period has not.
+    shop.stripe.store.now -= 40 * DAY
+    shop.open()
+    shop.usher.person(BUYER, customer=shop.usher.must("POST", "/customers", {"name": "Engines"})["id"])
+    tab.page.goto(f"{shop.url}/buy?plan=free")
+    tab.press("I already have an account")
+    tab.sign_in(BUYER)
+    tab.press("Get your key")
+    expect(tab.page.get_by_role("link", name="Confirm your e-mail address")).to_be_visible()
+    # The sign-in form is gone, and the vendor's colour is not.
+    expect(tab.page.locator(".mark")).to_have_css("fill", "rgb(79, 70, 229)")
+    tab.follow("Compare plans")
+    tab.press("Choose Pro")
+    tab.press("Continue to payment")
+    tab.sees("Subscribe to Studio Pro")
+    session = tab.page.url.rsplit("/", 1)[1]
+    shop.stripe.complete_checkout(session, paid=False, by_debit=True)
+    until(lambda: shop.usher.must("GET", "/billing/subscriptions")["items"], "the subscription")
+    tab.page.goto(f"{shop.url}/buy?plan=pro")
+    tab.sees("An earlier payment is still on its way")
+    # The login survives one answer of a node that has no leader.
+    tab.page.route("**/api/v1/me", lambda route: route.fulfill(status=503), times=1)
+    tab.page.goto(f"{shop.url}/buy/done?session={session}")
+    tab.sees("Waiting for the payment to be confirmed")
+    shop.stripe.call("POST", f"/v1/invoices/{shop.subscription()['latest_invoice']}/pay", {"paid_out_of_band": True})
+    expire_and_buy_again(shop, tab, tab.key())
+
+
+def expire_and_buy_again(shop: Shop, tab: Tab, key: str) -> None:
+    def refusal() -> object:
+        return shop.usher.call("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "ada-laptop"}).body.get(
+            "code"
+        )
+
+    shop.stripe.advance(33 * DAY)
+    tab.follow("Billing")
+    tab.sees("The last payment failed")
+    assert refusal() is None
+    tab.press("Cancel subscription")
+    tab.confirm("Cancel subscription")
+    until(lambda: refusal() == "LICENSE_EXPIRED", "the end of the license")
+    tab.press("Buy again")
+    tab.press("Continue to payment")
+    pay(tab)
+    assert (tab.key(), refusal()) == (key, None)
+
+
+def test_an_owner_sets_up_selling_in_the_console_and_sees_a_sale(shop: Shop, tab: Tab) -> None:
+    shop.usher.person("olga@lumen.example", "owner")
+    tab.page.goto(f"{shop.url}/sales")
+    tab.sign_in("olga@lumen.example")
+    connect_stripe(shop, tab)
+    offer_pro(shop, tab)
+
+    customer = shop.usher.must("POST", "/customers", {"name": "Engines <b>& Co"})["id"]
+    order = {"customer_id": customer, "plan_id": shop.plans["pro"], "price": shop.prices[0], "seats": 4}
+    subscription = shop.stripe.complete_checkout(shop.usher.must("POST", "/billing/purchases", order)["id"])
+    # Only the webhook that the owner has set up reports the sale.
+    until(lambda: shop.usher.must("GET", "/billing/figures")["seats_sold"], "the sale")
+    shop.stripe.set_card(subscription, works=False)
+    shop.stripe.advance(32 * DAY)
+    until(lambda: shop.usher.must("GET", "/billing/figures")["at_risk"], "the failed payment")
+    tab.page.goto(f"{shop.url}/sales")
+    tab.press("Payment failed: 1")
+    tab.sees("Subscriptions at risk", "$116")
+    tab.inspect("sales")
+    tab.follow("Engines <b>& Co")
+    expect(tab.page.get_by_role("table", name="Billing history").get_by_role("row")).to_contain_text(
+        ["past_due", "active"]
+    )
+    tab.inspect("license")
+
+    tab.page.set_viewport_size(PHONE)
+    tab.page.goto(f"{shop.url}/sales/stripe")
+    expect(tab.page.get_by_role("row").filter(has_text="Not mapped")).to_contain_text("Studio Enterprise")
+    tab.inspect("phone-stripe")
+    tab.press("Disconnect")
+    tab.confirm("Disconnect")
+    tab.sees("Stripe is not connected")
+
+
+def connect_stripe(shop: Shop, tab: Tab) -> None:
+    tab.follow("Connect Stripe")
+    tab.press("Connect Stripe")
+    url, events = (str(tab.page.get_by_test_id(f"webhook-{name}").text_content()) for name in ("url", "events"))
+    tab.fill("Signing secret", f" {shop.stripe.add_endpoint(url, types=events.split(), thin=True).secret} ")
+    tab.fill("API key", "pk_test_publishable")
+    tab.press("Save")
+    tab.sees("Expected a restricted key")
+    tab.inspect("connect")
+    assert "whsec_" not in tab.page.evaluate("JSON.stringify(sessionStorage)")
+    tab.fill("API key", shop.stripe.key)
+    tab.confirm("Save")
+    tab.press("Edit rules")
+    tab.fill("Days of grace", "20")
+    tab.page.get_by_label("Calculate taxes").check()
+    tab.confirm("Save")
+    tab.press("Test connection")
+    tab.sees("All checks passed", "20 days")
+    tab.inspect("stripe")
+
+
+def offer_pro(shop: Shop, tab: Tab) -> None:
+    tab.follow("Products")
+    tab.follow("Studio")
+    tab.press("Offer of Pro: Not for sale")
+    for kind, seats in ("By invoice", "10"), ("Subscription", "1000"):
+        tab.page.get_by_role("radio", name=kind).check()
+        expect(tab.page.get_by_label("Maximum seats")).to_have_value(seats)
+    tab.press("Save offer")
+    tab.sees("Choose at least one price")
+    for price in ("$29 per month", "$290 per year"):
+        tab.page.get_by_label(price).check()
+    tab.fill("Highlights", "GPU rendering\n\n Support \n")
+    tab.inspect("offer")
+    tab.confirm("Save offer")
+    [offer] = shop.usher.must("GET", "/offers")["items"]
+    assert offer["features"] == ["GPU rendering", "Support"]
+    assert [price["id"] for price in offer["prices"]] == shop.prices

@@ -1,0 +1,154 @@
+"""The life of a subscription, with three nodes behind a load balancer."""
+
+import time
+from collections.abc import Iterator
+from datetime import datetime
+from pathlib import Path
+
+import pytest
+
+from relay import Relay
+from servers import ThreeNodes
+from stand_in import DAY, Stripe
+
+from .balancer import balancer
+from .shop import Shop, application, create_account, pay
+from .tab import PHONE, Tab
+
+
+@pytest.fixture
+def shop(nodes: ThreeNodes, stripe: Stripe, relay: Relay) -> Iterator[Shop]:
+    # A third of the first month has passed when seats are added.
+    stripe.store.now -= 10 * DAY
+    with balancer(nodes.urls) as url:
+        opened = Shop(nodes, stripe, relay, url)
+        opened.open()
+        nodes.cluster.check_whole()
+        yield opened
+
+
+def days_after_period(shop: Shop) -> float:
+    period_end: int = shop.subscription()["items"]["data"][0]["current_period_end"]
+    return (datetime.fromisoformat(shop.license()["expires_at"]).timestamp() - period_end) / DAY
+
+
+def test_a_visitor_holds_a_seat_without_help(shop: Shop, tab: Tab, binary: Path, tmp_path: Path) -> None:
+    began = time.monotonic()
+    tab.page.goto(f"{shop.url}/buy?product=studio&plan=pro&seats=5&interval=year")
+    shop.ask_for_link(tab)
+    create_account(tab)
+    tab.press("Continue to payment")
+    pay(tab)
+    key = tab.key()
+    with application(tab, binary, tmp_path):
+        print(f"from visitor to held seat: {time.monotonic() - began:.1f} s")
+        tab.sees("Studio Pro with 5 seats", "sent to your e-mail address too")
+        tab.inspect("done")
+    assert (shop.charged(), shop.mailed(key)) == ([145_000], [key])
+
+    # The address of the success page is worth nothing to others.
+    other = shop.usher.must("POST", "/customers", {"name": "Other"})["id"]
+    shop.usher.person("bob@other.example", customer=other)
+    tab.page.context.clear_cookies()
+    tab.page.reload()
+    tab.sign_in("bob@other.example")
+    tab.sees("You have no purchase with this id")
+    assert key not in tab.page.content()
+
+
+def test_on_a_phone_with_the_leader_killed_at_each_step(
+    shop: Shop, nodes: ThreeNodes, tab: Tab, binary: Path, tmp_path: Path
+) -> None:
+    tab.page.set_viewport_size(PHONE)
+    sign_up(shop, nodes, tab)
+    key = subscribe(shop, nodes, tab)
+    with application(tab, binary, tmp_path):
+        tab.inspect("phone-done")
+        prorated = add_seats(shop, nodes, tab)
+        fail_and_recover(shop, nodes, tab)
+        cancel_and_buy_again(shop, nodes, tab)
+        assert shop.license()["seats"]["in_use"] == 1
+    assert (tab.key(), shop.mailed(key)) == (key, [key])
+    assert shop.charged() == [8700, prorated, 14_500, 14_500]
+    assert len(shop.stripe.store.all("customer")) == 1
+
+
+def sign_up(shop: Shop, nodes: ThreeNodes, tab: Tab) -> None:
+    tab.page.goto(f"{shop.url}/buy")
+    tab.fill("Seats", "3")
+    tab.sees("$87 per month for 3 seats", "$4,800 per year for the minimum of 10 seats")
+    tab.inspect("phone-plans")
+    tab.press("Choose Pro")
+    tab.sees("Continue with e-mail")
+    tab.inspect("phone-order")
+    with nodes.leader_killed():
+        shop.ask_for_link(tab)
+    tab.inspect("phone-sign-up")
+    with nodes.leader_killed():
+        create_account(tab)
+
+
+def subscribe(shop: Shop, nodes: ThreeNodes, tab: Tab) -> str:
+    with nodes.leader_killed():
+        tab.press("Continue to payment")
+        tab.sees("87.00 USD per month")
+    with nodes.leader_killed():
+        pay(tab)
+        key = tab.key()
+    shop.mailed(key)
+    return key
+
+
+def add_seats(shop: Shop, nodes: ThreeNodes, tab: Tab) -> int:
+    """Returns the cents that the page announced."""
+    tab.follow("Billing")
+    tab.press("Change seats or plan")
+    tab.fill("Seats", "5")
+    button = tab.dialog.get_by_role("button", name="Confirm and pay").inner_text()
+    tab.inspect("phone-change")
+    with nodes.leader_killed():
+        tab.confirm(button)
+    tab.sees("$145 per month")
+    assert shop.license()["seats"]["limit"] == 5
+    return round(float(button.split("$")[1]) * 100)
+
+
+def fail_and_recover(shop: Shop, nodes: ThreeNodes, tab: Tab) -> None:
+    end = shop.license()["expires_at"]
+    subscription = shop.subscription()
+    shop.stripe.set_card(subscription["id"], works=False)
+    with nodes.leader_killed():
+        shop.stripe.advance(subscription["items"]["data"][0]["current_period_end"] + DAY - shop.stripe.store.now)
+        tab.sees("The last payment failed. The license works until")
+    assert shop.license()["expires_at"] == end
+    shop.mailed("could not collect your payment")
+    tab.inspect("phone-payment-failed")
+    tab.press("Retry payment of $145")
+    tab.sees("Your card was declined")
+    tab.press("Card and address")
+    pay(tab, "Save card")
+    tab.sees("Saved.")
+    tab.follow("Return")
+    tab.sees("Retry payment")
+    with nodes.leader_killed():
+        tab.press("Retry payment of $145")
+        tab.sees("Renews")
+    assert days_after_period(shop) == 15
+
+
+def cancel_and_buy_again(shop: Shop, nodes: ThreeNodes, tab: Tab) -> None:
+    tab.press("Cancel subscription")
+    with nodes.leader_killed():
+        tab.confirm("Cancel subscription")
+    tab.sees("will not be renewed")
+    assert days_after_period(shop) == 0
+    with nodes.leader_killed():
+        shop.stripe.advance(32 * DAY)
+        tab.press("Buy again")
+    tab.sees("Keep my key")
+    tab.press("Continue to payment")
+    tab.sees("145.00 USD per month")
+    with nodes.leader_killed():
+        pay(tab)
+        tab.sees("Your license is ready")
+    assert days_after_period(shop) == 15

@@ -1,0 +1,1 @@
+"""Tests of mail, sign-up and outgoing webhooks."""

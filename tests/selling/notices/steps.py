@@ -1,0 +1,59 @@
+"""Steps that these tests share."""
+
+import re
+import subprocess
+from pathlib import Path
+
+from cluster import environment
+
+from servers import Client, Usher, until
+from stand_in import Json
+
+DOCS = Path(__file__).parents[3] / "docs"
+
+
+def new_license(usher: Usher, email: str | None = None, **terms: object) -> Json:
+    customer = usher.must("POST", "/customers", {"name": "Acme", "email": email})["id"]
+    return dict(usher.must("POST", "/licenses", {"plan": "coditect:pro", "customer": customer, **terms}))
+
+
+def invite(client: Client, email: str, role: str = "auditor", **more: object) -> Json:
+    return dict(client.must("POST", "/people", {"email": email, "name": "Ann", "role": role, **more}))
+
+
+def listed(usher: Usher, path: str, **members: object) -> Json:
+    """Waits for an item with these members."""
+
+    def found() -> list[Json]:
+        return [item for item in usher.must("GET", path)["items"] if members.items() <= item.items()]
+
+    return until(found, f"{members} in {path}")[0]
+
+
+def refused_field(client: Client, method: str, path: str, body: Json) -> str:
+    answer = client.call(method, path, body)
+    assert answer.status == 400, answer
+    return str(answer.body["errors"][0]["field"])
+
+
+def assert_hidden(usher: Usher, *secrets: str) -> None:
+    """Searches the API's lists, and every byte of the data and the logs."""
+    paths = ["/mails", "/mail/settings", "/webhooks", "/webhook-deliveries", "/audit?order=desc&limit=200"]
+    places = {path: str(usher.must("GET", path)).encode() for path in paths}
+    places |= {str(file): file.read_bytes() for file in usher.folder.rglob("*") if file.is_file()}
+    assert any(b'"attempt_at":' in content for content in places.values()), "the search cannot read the outbox"
+    assert not [
+        (place, secret) for place, content in places.items() for secret in secrets if secret.encode() in content
+    ]
+
+
+def blocks(page: str, language: str) -> str:
+    return "".join(re.findall(rf"^```{language}\n(.*?)^```", (DOCS / page).read_text(), re.MULTILINE | re.DOTALL))
+
+
+def shell(binary: Path, usher: Usher, script: str) -> subprocess.CompletedProcess[str]:
+    variables = environment() | {"USHER_URL": usher.url, "USHER_TOKEN": str(usher.token), "BINARY": str(binary)}
+    script = 'usher() { "$BINARY" "$@"; }\n' + script
+    return subprocess.run(
+        ["bash", "-ec", script], env=variables, cwd=usher.folder, capture_output=True, text=True, check=False
+    )

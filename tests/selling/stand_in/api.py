@@ -1,0 +1,150 @@
+"""The routes below /v1, each with the parameters that it accepts."""
+
+import re
+from collections.abc import Callable
+from fnmatch import fnmatchcase
+from functools import partial
+from typing import Any, NamedTuple
+
+from . import catalog, charges, invoices, sessions, subscriptions
+from .form import Form, Json, Refused
+from .store import Store, listed, member, public
+
+
+class Route(NamedTuple):
+    kind: str
+    action: str
+    """The name of the call in Stripe's SDKs."""
+    handler: Callable[..., Json]
+    parameters: str = ""
+
+    def pattern(self) -> str:
+        method, suffix = {
+            "list": ("GET", ""),
+            "create": ("POST", ""),
+            "create_preview": ("POST", "/create_preview"),
+            "retrieve": ("GET", r"/(\w+)"),
+            "modify": ("POST", r"/(\w+)"),
+            "cancel": ("DELETE", r"/(\w+)"),
+        }.get(self.action, ("POST", rf"/(\w+)/{self.action.removesuffix('_invoice')}"))
+        return f"{method} {path_of(self.kind)}{suffix}"
+
+
+def path_of(kind: str) -> str:
+    return f"/v1/{kind.replace('.', '/')}s"
+
+
+def _matches(found: Json, form: Form) -> bool:
+    if found["object"] == "subscription" and "status" not in form and found["status"] == "canceled":
+        return False
+    if (types := form.below("types")) and not any(fnmatchcase(found["type"], each) for each in types.values()):
+        return False
+    for name in FILTERS[found["object"]].split():
+        if name in form and name != "created.gte" and (name, form[name]) != ("status", "all"):
+            value = found[f"_{name}"] if f"_{name}" in found else member(found, name)
+            if value != (form.flag(name) if isinstance(value, bool) else form[name]):
+                return False
+    return bool(found["created"] >= form.number("created.gte", 0))
+
+
+def _list(kind: str, store: Store, form: Form) -> Json:
+    limit, found = form.number("limit", 10), store.all(kind)
+    if not 1 <= limit <= 100:
+        raise Refused("The limit must be between 1 and 100.", param="limit")
+    if len(form.below("types")) > 20:
+        raise Refused("At most 20 types can be given.", param="types")
+    if "starting_after" in form:
+        found = found[found.index(store.get(kind, form["starting_after"])) + 1 :]
+    found = [each for each in found if _matches(each, form)]
+    return listed(found[:limit], path_of(kind), len(found) > limit)
+
+
+FILTERS = {
+    "billing_portal.configuration": "active is_default",
+    "charge": "customer payment_intent",
+    "checkout.session": "customer status subscription",
+    "customer": "email",
+    "dispute": "charge payment_intent",
+    "event": "created.gte type types.*",
+    "invoice": "customer status subscription",
+    "invoice_payment": "invoice payment.type payment.payment_intent",
+    "price": "active product type",
+    "product": "active",
+    "refund": "charge payment_intent",
+    "subscription": "customer status",
+}
+CHANGE = "items.0.id items.0.price items.0.quantity proration_behavior proration_date"
+ROUTES = [
+    *(Route(kind, "list", partial(_list, kind), f"limit starting_after {by}") for kind, by in FILTERS.items()),
+    *(Route(kind, "retrieve", lambda _store, found, _form: found) for kind in FILTERS),
+    Route("billing_portal.session", "create", sessions.create_portal, "customer return_url"),
+    Route(
+        "checkout.session",
+        "create",
+        sessions.create_checkout,
+        "mode customer client_reference_id line_items.0.price line_items.0.quantity success_url cancel_url metadata.* "
+        "subscription_data.metadata.* subscription_data.trial_period_days allow_promotion_codes automatic_tax.enabled "
+        "tax_id_collection.enabled customer_update.address customer_update.name",
+    ),
+    Route("checkout.session", "expire", sessions.expire_checkout),
+    Route("customer", "create", catalog.create_customer, "name email metadata.*"),
+    Route("customer", "modify", catalog.update_customer, "name email metadata.*"),
+    Route(
+        "invoice",
+        "create_preview",
+        subscriptions.preview,
+        " ".join(["customer subscription", *(f"subscription_details.{name}" for name in CHANGE.split())]),
+    ),
+    Route("invoice", "finalize_invoice", invoices.finalize),
+    Route("invoice", "pay", invoices.pay, "paid_out_of_band"),
+    Route("invoice", "void_invoice", invoices.void),
+    Route(
+        "price",
+        "create",
+        catalog.create_price,
+        "product currency unit_amount nickname recurring.interval recurring.interval_count",
+    ),
+    Route("price", "modify", catalog.update_price, "active"),
+    Route("product", "create", catalog.create_product, "name"),
+    Route("refund", "create", charges.refund, "charge amount"),
+    Route(
+        "subscription",
+        "create",
+        subscriptions.create,
+        "customer items.0.price items.0.quantity collection_method days_until_due trial_period_days metadata.* "
+        "automatic_tax.enabled",
+    ),
+    Route(
+        "subscription",
+        "modify",
+        subscriptions.update,
+        f"{CHANGE} payment_behavior cancel_at cancel_at_period_end metadata.*",
+    ),
+    Route("subscription", "cancel", subscriptions.cancel),
+    Route("subscription", "pause", subscriptions.pause),
+    Route("subscription", "resume", subscriptions.resume),
+]
+
+
+def call(store: Store, method: str, path: str, form: Form) -> Json:
+    for route in ROUTES:
+        if match := re.fullmatch(route.pattern(), f"{method} {path}"):
+            form.allow(["expand.*", *route.parameters.split()])
+            answer: Json = public(route.handler(store, *(store.get(route.kind, id) for id in match.groups()), form))
+            for expanded in form.below("expand").values():
+                _expand(store, answer, expanded.split("."))
+            return answer
+    raise Refused(f"Unrecognized request URL ({method}: {path}).", 404)
+
+
+def _expand(store: Store, value: Any, path: list[str]) -> None:
+    if isinstance(value, list):
+        for each in value:
+            _expand(store, each, path)
+    elif path and value is not None:
+        name = path[0]
+        if name not in value:
+            raise Refused(f"This property cannot be expanded ({name}).")
+        if isinstance(value[name], str):
+            value[name] = public(store.objects[value[name]])
+        _expand(store, value[name], path[1:])

@@ -1,0 +1,98 @@
+"""The pages that a buyer sees at Stripe: Checkout, the customer portal, and an invoice."""
+
+from html import escape
+from typing import NamedTuple
+
+from . import invoices, sessions, subscriptions
+from .form import Form, Json, Refused
+from .store import Store
+
+GOOD_CARD = "4242424242424242"
+
+
+class Redirect(NamedTuple):
+    to: str
+
+
+def render(store: Store, path: str, form: Form) -> str | Redirect:
+    """Applies the submitted form, if any, and returns the page."""
+    try:
+        match path.split("/")[1:]:
+            case ["checkout", id]:
+                return _checkout(store, store.get("checkout.session", id), form)
+            case ["portal", id]:
+                return _portal(store, store.get("billing_portal.session", id), form)
+            case ["invoice", id]:
+                return _invoice(store, store.get("invoice", id), form)
+    except Refused as refused:
+        return _page("Something went wrong", f"<p role=alert>{escape(str(refused))}</p>")
+    return _page("Not found")
+
+
+def _checkout(store: Store, session: Json, form: Form) -> str | Redirect:
+    if form and _card(form) == "good":
+        sessions.complete_checkout(store, session)
+        return Redirect(session["success_url"].replace("{CHECKOUT_SESSION_ID}", session["id"]))
+    order = session["_order"]
+    price, seats = store.get("price", order["items.0.price"]), order.number("items.0.quantity")
+    return _page(
+        f"Subscribe to {store.get('product', price['product'])['name']}",
+        f"<p>{_money(price['unit_amount'] * seats, price)} per {price['recurring']['interval']}, quantity {seats}</p>",
+        "<p role=alert>Your card was declined.</p>" if form else "",
+        _card_form("Subscribe"),
+        _link(session["cancel_url"], "Back") if session["cancel_url"] else "",
+    )
+
+
+def _portal(store: Store, session: Json, form: Form) -> str:
+    customer = store.get("customer", session["customer"])
+    if "card" in form:
+        # A new card does not pay the open invoices.
+        customer["_card"] = _card(form)
+    if "country" in form:
+        customer["address"] = {"country": form["country"]}
+    if "cancel" in form:
+        subscriptions.cancel_in_portal(store, store.get("subscription", form["cancel"]))
+    running = store.all("subscription", customer=customer["id"], ended_at=None, cancel_at=None)
+    issued = [each for each in store.all("invoice", customer=customer["id"]) if each["number"]]
+    return _page(
+        "Customer portal",
+        "<p role=status>Saved.</p>" if form else "",
+        _card_form("Save card"),
+        "<form method=post><label>Country <input name=country></label> <button>Save address</button></form>",
+        *(f"<form method=post><button name=cancel value={each['id']}>Cancel plan</button></form>" for each in running),
+        *(_link(each["hosted_invoice_url"], f"{each['number']}: {each['status']}") for each in issued),
+        _link(session["return_url"], "Return"),
+    )
+
+
+def _invoice(store: Store, invoice: Json, form: Form) -> str:
+    if form:
+        store.get("customer", invoice["customer"])["_card"] = _card(form)
+        invoices.pay(store, invoice, Form())
+    return _page(
+        f"Invoice {invoice['number']}",
+        f"<p>{_money(invoice['amount_due'], invoice)}, {invoice['status']}</p>",
+        _card_form("Pay") if invoice["status"] == "open" else "",
+    )
+
+
+def _card(form: Form) -> str:
+    return "good" if form["card"].replace(" ", "") == GOOD_CARD else "declined"
+
+
+def _card_form(action: str) -> str:
+    return f"<form method=post><label>Card number <input name=card required></label> <button>{action}</button></form>"
+
+
+def _money(amount: int, of: Json) -> str:
+    return f"{amount / 100:.2f} {of['currency'].upper()}"
+
+
+def _link(url: str, text: str) -> str:
+    return f'<p><a href="{escape(url)}">{escape(text)}</a></p>'
+
+
+def _page(title: str, *parts: str) -> str:
+    head = '<!doctype html><html lang=en><meta name=viewport content="width=device-width"><title>Stand-in</title>'
+    return f"{head}<main><h1>{escape(title)}</h1>{''.join(parts)}</main></html>"

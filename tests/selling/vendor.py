@@ -1,0 +1,114 @@
+"""A vendor who sells the sample product, and the purchases of its customers."""
+
+import itertools
+import uuid
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from relay import Relay
+from servers import PASSWORD, Answer, Client, Usher, until
+from stand_in import Json, Stripe
+
+
+def seconds(timestamp: str) -> float:
+    return datetime.fromisoformat(timestamp).timestamp()
+
+
+def acquire(usher: Client, key: str, hostname: str = "desk") -> str:
+    """`granted`, or the code of the refusal, for a new machine."""
+    body = {"license_key": key, "hardware_id": uuid.uuid4().hex, "client": {"hostname": hostname}}
+    answer = Client(usher.urls).call("POST", "/licenses/acquire", body)
+    return "granted" if answer.status < 300 else str(answer.body["code"])
+
+
+def sign_up(usher: Usher, relay: Relay, email: str) -> Client:
+    """The admin of a new customer, with a confirmed address."""
+    usher.must("PUT", "/mail/settings", relay.settings())
+    client = Client(usher.urls)
+    client.must("POST", "/sign-up", {"email": email})
+    client.must("POST", "/sign-up/finish", {"secret": relay.secret(email), "name": "Ann", "password": PASSWORD})
+    return client
+
+
+class Vendor:
+    def __init__(self, usher: Usher, stripe: Stripe, **settings: Any) -> None:
+        self.usher, self.stripe = usher, stripe
+        self.endpoint = usher.connect(stripe, **settings)
+        self.monthly, self.yearly = stripe.add_price("Pro", 2900), stripe.add_price("Pro", 29000, "year")
+        self.pro = self.offer("pro", kind="subscription", prices=[self.monthly, self.yearly])
+        self._numbers = itertools.count()
+
+    def offer(self, plan: str, **offer: object) -> str:
+        return str(self.usher.must("PUT", f"/plans/coditect:{plan}/offer", offer)["plan_id"])
+
+    def customer(self) -> str:
+        name = f"buyer{next(self._numbers)}"
+        return str(self.usher.must("POST", "/customers", {"name": name, "email": f"it@{name}.example"})["id"])
+
+    def admin(self) -> Client:
+        """The signed-in admin of a new customer."""
+        return self.usher.person(f"admin{next(self._numbers)}@buyer.example", customer=self.customer())
+
+    def start(self, by: Client | None = None, **more: object) -> str:
+        """Returns the id of a purchase that is not paid yet."""
+        body = {"plan_id": self.pro, "price": self.monthly, "seats": 3, "customer_id": None if by else self.customer()}
+        return str((by or self.usher).must("POST", "/billing/purchases", body | more)["id"])
+
+    def buy(self, by: Client | None = None, **more: object) -> "Sale":
+        purchase = self.start(by, **more)
+        self.stripe.complete_checkout(purchase)
+        return self.complete(purchase, by)
+
+    def complete(self, purchase: str, by: Client | None = None) -> "Sale":
+        by = by or self.usher
+        done = by.must("POST", f"/billing/purchases/{purchase}/complete")
+        subscription = by.must("GET", f"/licenses/{done['license_id']}/billing")["subscription"]["id"]
+        return Sale(self, by, purchase, subscription, done["license_id"], done["key"])
+
+    def settle(self) -> None:
+        """Waits until usher has worked through all webhooks that were sent."""
+        self.endpoint.drain()
+        until(lambda: self.usher.must("GET", "/billing/settings")["pending"] == 0, "the billing jobs")
+
+    def subscriptions(self) -> dict[str, Json]:
+        self.settle()
+        return {each["id"]: each for each in self.usher.must("GET", "/billing/subscriptions?limit=200")["items"]}
+
+
+@dataclass
+class Sale:
+    vendor: Vendor
+    buyer: Client
+    purchase: str
+    subscription: str
+    license: str
+    key: str
+
+    def seen(self) -> Json:
+        return self.vendor.subscriptions()[self.subscription]
+
+    def terms(self) -> Any:
+        self.vendor.settle()
+        return self.buyer.must("GET", f"/licenses/{self.license}")
+
+    def outcome(self) -> tuple[str, str]:
+        """The subscription's state, and what a client gets."""
+        return self.seen()["state"], acquire(self.buyer, self.key)
+
+    def end(self) -> float:
+        return seconds(self.terms()["expires_at"])
+
+    def period_end(self) -> int:
+        return int(self.at_stripe("GET")["items"]["data"][0]["current_period_end"])
+
+    def at_stripe(self, method: str, action: str = "", parameters: Json | None = None) -> Json:
+        return self.vendor.stripe.call(method, f"/v1/subscriptions/{self.subscription}{action}", parameters)
+
+    def post(self, action: str, body: Json | None = None, idempotency_key: str | None = None) -> Answer:
+        return self.buyer.call("POST", f"/licenses/{self.license}/{action}", body, idempotency_key)
+
+    def change(self, **change: object) -> Any:
+        preview = self.buyer.must("POST", f"/licenses/{self.license}/billing/preview", change)
+        change["proration_date"] = preview["proration_date"]
+        return self.buyer.must("POST", f"/licenses/{self.license}/billing/change", change)

@@ -1,0 +1,87 @@
+"""Only one copy of a site can renew."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+from conftest import World
+from networks import Cluster, until
+
+
+def request(site: Cluster) -> None:
+    site.run("usher grant renew > request")
+
+
+def renew(vendor: Cluster, site: Cluster, options: str = "") -> None:
+    request(site)
+    vendor.run(f"usher grant issue request {options} > grant")
+    site.usher("grant install grant")
+
+
+def refused(vendor: Cluster, site: Cluster, reason: str) -> Any:
+    # Requests are dated in whole seconds, and one that is not newer than the last is only outdated.
+    last = vendor.usher("grant list")["items"][0]["grant"]["request"]["at"]
+    until(lambda: site.usher("grant renew")["request"]["at"] > last)
+    request(site)
+    vendor.refuses("grant issue request", reason)
+    [record] = vendor.usher("grant list")["items"]
+    assert record["refused"]["reason"] == reason
+    return record
+
+
+def test_a_clone_is_exposed_and_a_lost_grant_is_not(world: World) -> None:
+    (vendor, sold), site, clone = world.vendor(), world.site(), world.cluster("clone")
+    renew(vendor, site, f"--license {sold}")
+    site.clone_to(clone)
+    site.usher("grant renew --out unanswered.request")
+    request(site)
+    vendor.usher("grant issue request --out lost.grant")
+    renew(vendor, site)
+    vendor.refuses("grant issue unanswered.request", "older than")
+    assert vendor.usher("grant list")["items"][0]["refused"] is None
+
+    # With as many requests as the original, the clone has a proof from the right size, over other records.
+    for _ in range(3):
+        request(clone)
+    clone.refuses("grant install grant", "another copy of the site")
+    assert refused(vendor, clone, "copied")["grant"]["serial"] == 3
+    until(lambda: "refuse_diverged_site" in vendor.run("usher audit list -o json"))
+    world.offline.refuses(
+        "grant issue request --root-key vendor-root.key.json --terms <(echo {}) --previous grant", "copied"
+    )
+    clone.usher("grant renew --out earlier.request")
+    renew(vendor, site)
+    vendor.refuses("grant issue earlier.request", "copied")
+
+    second = world.site("second")
+    request(second)
+    vendor.refuses(f"grant issue request --license {sold}", "already granted")
+    vendor.usher(f"grant remove-site {site.usher('grant status')['grant']['site']}")
+    renew(vendor, second, f"--license {sold}")
+    site.usher("grant usage --out usage")
+    vendor.refuses("grant import-usage usage", "not signed by a site")
+
+
+def test_a_restored_site_serves_at_once_and_renews_when_the_vendor_allows_it(world: World) -> None:
+    (vendor, sold), site, restored = world.vendor(), world.cluster("site"), world.cluster("restored")
+    site.environment |= {
+        "USHER_BACKUP__RECOVERY_KEY": site.usher("backup key --out recovery.key")["recovery_key"],
+        "USHER_BACKUP__DESTINATION": f"{site.home}/backups",
+    }
+    site.found("usher init --root vendor-root.json")
+    renew(vendor, site, f"--license {sold}")
+    key = site.usher("grant pool All --plan cad:pro")["license_key"]
+    # The first call may wait for a scheduled backup that began before the pool was created.
+    site.run("usher backup create && usher backup create")
+
+    now = time.strftime("%Y-%m-%dT%H:%MZ", time.gmtime())
+    restored.usher(f"backup restore {site.home}/backups --key-file recovery.key --now {now}")
+    restored.environment |= {name: site.environment[name] for name in ("USHER_URL", "USHER_TOKEN", "USHER_CACERT")}
+    restored.start()
+    assert restored.seats(key, "a") == ["gold"]
+
+    refused(vendor, restored, "restored")
+    renew(vendor, restored, "--allow")
+    renew(vendor, restored)
+    assert refused(vendor, site, "copied")["allowed"] == 1

@@ -1,0 +1,165 @@
+"""Changes exports of 1,000 records at random. The Rust and the Python verifier must find every change."""
+
+from __future__ import annotations
+
+import io
+import json
+from base64 import b64decode
+from collections import Counter
+from contextlib import closing
+from hashlib import sha256
+from random import Random
+from typing import Any
+
+from exports import CHAIN, CLUSTER, checkpoint, line, pages, records, state_of
+from rust import VALID, Rust, arguments
+from signing import ROOT, ROOTS, STRANGER
+from verify_audit import Invalid, verify
+
+RECORDS = 1_000
+CHANGES_PER_LOG = 100
+
+
+class Log:
+    """A valid export whose oldest records were deleted, and an earlier checkpoint."""
+
+    def __init__(self, chance: Random) -> None:
+        self.chance = chance
+        deleted = 1 << chance.randrange(12)
+        self.entries = [line({"deleted": deleted, "index": 0, "hash": chance.randbytes(32).hex()})]
+        self.entries += records(range(deleted, deleted + RECORDS), chance)
+        self.state = state_of(self.entries)
+        self.lines = [line(checkpoint(*self.state)), *pages(self.entries)]
+        self.kept = chance.randint(2, len(self.entries))
+        self.earlier = checkpoint(*state_of(self.entries[: self.kept]))
+        self._rare = [at for at, one in enumerate(self.lines) if b'"leaf"' not in one]
+
+    def place(self) -> int:
+        """Chooses a line; often one of the few that are not records."""
+        return self.chance.choice(self._rare if self.chance.random() < 0.3 else range(len(self.lines)))
+
+
+def replaced(lines: list[bytes], at: int, *new: bytes) -> list[bytes]:
+    return [*lines[:at], *new, *lines[at + 1 :]]
+
+
+def changed_byte(log: Log) -> list[bytes]:
+    at = log.place()
+    old = log.lines[at]
+    column = log.chance.randrange(len(old))
+    new = log.chance.choice(
+        [[old[column] ^ 1 << log.chance.randrange(8)], [], [log.chance.choice(b" \r\n0"), old[column]]]
+    )
+    return replaced(log.lines, at, old[:column] + bytes(new) + old[column + 1 :])
+
+
+def changed_member(log: Log) -> list[bytes]:
+    at = log.place()
+    shown = json.loads(log.lines[at])
+    name = log.chance.choice([*shown, "note"])
+    value = json.loads(log.lines[log.place()]).get(name, 1)
+    without = {key: one for key, one in shown.items() if key != name}
+    twice = line({name: value})[:-2] + b"," + log.lines[at][1:]
+    return replaced(log.lines, at, log.chance.choice([line({**shown, name: value}), line(without), twice]))
+
+
+def moved_lines(log: Log) -> list[bytes]:
+    start, end = sorted([log.place() + 1, log.place() + 1])
+    start = log.chance.choice([start, end - 1])
+    before, part, after = log.lines[:start], log.lines[start:end], log.lines[end:]
+    return before + log.chance.choice([after, part + part + after, after + part, part[::-1] + after])
+
+
+def changed_end(log: Log) -> list[bytes]:
+    more = list(records(range(log.state[0], log.state[0] + 1), log.chance))
+    return log.chance.choice([log.lines[: log.place()], log.lines + more, log.lines + pages(more)])
+
+
+def hash_of(entry: bytes) -> bytes:
+    """Returns a line with the true hash of a record, which leaves the tree unchanged."""
+    shown = json.loads(entry)
+    return line({"deleted": 1, "index": shown["index"], "hash": sha256(b"\0" + b64decode(shown["leaf"])).hexdigest()})
+
+
+def hidden_record(log: Log) -> list[bytes]:
+    entry = log.chance.choice(log.entries[1:])
+    return replaced(log.lines, log.lines.index(entry), hash_of(entry))
+
+
+def signed_hidden_end(log: Log) -> list[bytes]:
+    start = log.chance.randrange(1, len(log.entries))
+    return [log.lines[0], *pages([*log.entries[:start], *map(hash_of, log.entries[start:])])]
+
+
+def foreign_key(log: Log) -> list[bytes]:
+    certified = [key.sign("issuer", key.certifies(STRANGER, "clu_1")) for key in (STRANGER, CLUSTER)]
+    chain = log.chance.choice([CHAIN, [], certified[:1], CHAIN + certified[1:]])
+    first = log.chance.choice([log.lines[0], line(checkpoint(*log.state, STRANGER, chain))])
+    return [first, *pages(log.entries, STRANGER)]
+
+
+def with_another_record(log: Log, before: int) -> list[bytes]:
+    at = log.chance.randrange(1, before)
+    index = json.loads(log.entries[at])["index"]
+    return replaced(log.entries, at, *records(range(index, index + 1), log.chance))
+
+
+def signed_other_record(log: Log) -> list[bytes]:
+    return [log.lines[0], *pages(with_another_record(log, len(log.entries)))]
+
+
+def signed_other_text(log: Log) -> list[bytes]:
+    at = log.chance.randrange(1, len(log.entries))
+    name, value = log.chance.choice([("actor", "system"), ("event", "refused"), ("at", "2020-01-01T00:00:00.000Z")])
+    return [log.lines[0], *pages(replaced(log.entries, at, line({**json.loads(log.entries[at]), name: value})))]
+
+
+def signed_other_history(log: Log) -> list[bytes]:
+    """Returns an export that is valid alone, so that only the earlier checkpoint shows the change."""
+    other_cluster = [ROOT.sign("issuer", ROOT.certifies(CLUSTER, "clu_2"))]
+    skipping = [line({"deleted": 4096, "index": 0, "hash": log.state[1]})]
+    histories = [with_another_record(log, log.kept), log.entries[: log.kept - 1], skipping]
+    entries, chain = log.chance.choice([*((entries, CHAIN) for entries in histories), (log.entries, other_cluster)])
+    return [line(checkpoint(*state_of(entries), chain=chain)), *pages(entries)]
+
+
+# Those that begin with `signed` need the cluster's key.
+CHANGES = [changed_byte, changed_member, moved_lines] * 2 + [changed_end, hidden_record, foreign_key]
+CHANGES += [signed_hidden_end, signed_other_record, signed_other_text, signed_other_history]
+
+
+def verdicts(rust: Rust, lines: list[bytes], earlier: list[Any]) -> tuple[str, str]:
+    export = b"".join(lines)
+    by_rust = rust.verdict({"export": {"bytes": len(export), "earlier": earlier}}, export)
+    try:
+        verify(io.BytesIO(export), ROOTS, earlier)
+    except Invalid as error:
+        return by_rust, str(error)
+    return by_rust, VALID
+
+
+def check_log(rust: Rust, log: Log, count: int) -> Counter[str]:
+    if (control := verdicts(rust, log.lines, [log.earlier])) != (VALID, VALID):
+        raise SystemExit(f"an unchanged export was rejected; Rust and Python say {control}")
+    found = Counter[str]()
+    while sum(found.values()) < count:
+        change = log.chance.choice(CHANGES)
+        if (lines := change(log)) != log.lines:
+            both = verdicts(rust, lines, [log.earlier] if change is signed_other_history else [])
+            if VALID in both:
+                raise SystemExit(f"{change.__name__} was not found; Rust and Python say {both}")
+            found[change.__name__] += 1
+    return found
+
+
+def main() -> None:
+    given = arguments(__doc__)
+    chance, found = Random(given.seed), Counter[str]()
+    with closing(Rust(given.program)) as rust:
+        for done in range(0, given.count, CHANGES_PER_LOG):
+            found += check_log(rust, Log(chance), min(CHANGES_PER_LOG, given.count - done))
+    print(f"changes: {dict(found)}\nboth found all {sum(found.values())} changes")
+
+
+if __name__ == "__main__":
+    main()
