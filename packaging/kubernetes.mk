@@ -25,7 +25,8 @@ chart: build chart-tools ## Check the Helm chart, the plain manifests and the GK
 chart-package: $(KUBERNETES_VENV)/clients.installed ## Pack the Helm chart into dist/
 	$(KUBERNETES_ENV) helm package packaging/helm/usher --destination dist
 
-manifests: $(KUBERNETES_VENV)/clients.installed ## Generate the plain manifests from the Helm chart
+manifests: $(KUBERNETES_VENV)/clients.installed ## Copy the alerts and the dashboard into the Helm chart, and generate the plain manifests
+	cp packaging/monitoring/{alerts.yml,dashboard.json} packaging/helm/usher/files
 	$(KUBERNETES_ENV) $(KUBERNETES_PYTHON) tests/kubernetes/chart.py
 
 pods-test: build web-ui/node_modules/.installed $(KUBERNETES_VENV)/clients.installed $(KUBERNETES_VENV)/servers.installed ## Run the chart's pods through failures and docs/kubernetes.md; needs root
