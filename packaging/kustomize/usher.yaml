@@ -47,6 +47,8 @@ spec:
               app.kubernetes.io/component: server
     - ports:
       - port: 443
+      - port: 465
+      - port: 587
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

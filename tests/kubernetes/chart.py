@@ -53,6 +53,12 @@ def variables(container: Object, metadata: Object) -> dict[str, str]:
     return found
 
 
+def open_egress_ports(objects: dict[str, Object]) -> set[int]:
+    """The ports that the network policy lets the pods reach at any address."""
+    rules = objects["NetworkPolicy/usher"]["spec"]["egress"]
+    return {port["port"] for rule in rules if "to" not in rule for port in rule["ports"]}
+
+
 def examples(page: str, language: str) -> list[blocks.Block]:
     return [block for block in blocks.read(ROOT, ROOT / "docs" / page)[0] if block.language == language]
 

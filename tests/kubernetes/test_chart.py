@@ -11,7 +11,20 @@ from pathlib import Path
 import kubernetes_validate.utils as schemas
 import pytest
 import yaml
-from chart import CHART, MANIFESTS, ROOT, Failed, Object, examples, parse, plain_manifests, render, run, variables
+from chart import (
+    CHART,
+    MANIFESTS,
+    ROOT,
+    Failed,
+    Object,
+    examples,
+    open_egress_ports,
+    parse,
+    plain_manifests,
+    render,
+    run,
+    variables,
+)
 
 USHER = os.environ["USHER"]
 CUSTOM_GROUPS = ("cert-manager.io/", "gateway.networking.k8s.io/", "monitoring.coreos.com/")
@@ -101,6 +114,10 @@ def test_only_the_api_can_be_open_to_everyone(objects: Object) -> None:
     assert sources[4602]
 
 
+def test_the_pods_may_reach_https_and_mail_servers_by_default() -> None:
+    assert {443, 465, 587} <= open_egress_ports(render({}))
+
+
 def test_the_server_accepts_the_settings(objects: Object) -> None:
     assert "usher-2.usher-peers.usher.svc.cluster.local:4601" in run(USHER, "config", "show", env=settings(objects))
 
@@ -136,9 +153,10 @@ def test_routes_and_the_certificate_follow_the_url(everything: Object) -> None:
 
 def test_the_package_contains_the_alerts_and_the_dashboard(everything: Object) -> None:
     source = ROOT / "packaging/monitoring"
-    assert everything["PrometheusRule/usher"]["spec"] == yaml.safe_load((source / "alerts.yml").read_text())
+    rules = everything["PrometheusRule/usher"]["spec"]
+    assert rules == yaml.safe_load((source / "alerts.yml").read_text()), "run `make manifests`"
     dashboard = everything["ConfigMap/usher-dashboard"]["data"]["usher.json"]
-    assert json.loads(dashboard) == json.loads((source / "dashboard.json").read_text())
+    assert json.loads(dashboard) == json.loads((source / "dashboard.json").read_text()), "run `make manifests`"
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from chart import ROOT, examples, render, run
+from chart import ROOT, examples, open_egress_ports, render, run
 
 TOOLS = Path(sys.prefix, "tofu")
 TOFU = TOOLS / "bin/tofu"
@@ -57,3 +57,4 @@ def test_the_module_passes_its_tests_and_fits_the_chart(home: Path) -> None:
     check = objects["HealthCheckPolicy/usher"]["spec"]["default"]["config"]["httpHealthCheck"]
     assert {"name": "ops", "containerPort": check["port"]} in pod["containers"][0]["ports"]
     assert {"HTTPRoute/usher", "PodMonitoring/usher", "Rules/usher"} <= objects.keys()
+    assert {443, 465, 587} <= open_egress_ports(objects)

@@ -128,10 +128,12 @@ networkPolicy:
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: monitoring
-  # Rules besides DNS and the other pods. The default allows buckets and identity providers.
+  # Rules besides DNS and the other pods. The default allows HTTPS, such as to buckets and Stripe, and mail.
   egress:
     - ports:
         - port: 443
+        - port: 465
+        - port: 587
 
 monitoring:
   # Who scrapes the pods: none, operator (Prometheus Operator) or google (Managed Service for Prometheus).
