@@ -69,14 +69,19 @@ class Node:
         self._process.wait(STOPS_WITHIN)
 
     def wait_for_clock(self) -> None:
-        """Waits until the cluster's clock is right again. It stood still while the node was stopped."""
+        """Waits until the cluster's clock is right again. It stood still while the node was stopped.
+
+        A sample is usually older than the 7 days that the clock follows without an owner's confirmation.
+        """
         deadline = time.monotonic() + READY_WITHIN
         while True:
+            today = datetime.now(timezone.utc).date().isoformat()
+            confirmed = self.call("POST", "/cluster/clock/confirm", {"time": today}, self.token)
             clock = datetime.fromisoformat(self.admin("GET", "/cluster")["at"].replace("Z", "+00:00"))
             if datetime.now(timezone.utc) - clock < timedelta(minutes=1):
                 return
             if time.monotonic() > deadline:
-                sys.exit(f"the cluster's clock stays at {clock}")
+                sys.exit(f"the cluster's clock stays at {clock}; the confirmation was answered with {confirmed}")
             time.sleep(0.1)
 
     def kill(self) -> None:
