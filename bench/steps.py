@@ -2,7 +2,7 @@
 
     python3 bench/steps.py USHER [--clients N] [--mix MIX] [--seconds N] [--top N]
 
-USHER must have symbols. Needs root and `perf`. Each kind of step is counted in a run of its own, because counting slows
+USHER must have symbols. Needs root and `perf`. Each kind of step is counted in a separate run, because counting slows
 the nodes down.
 """
 

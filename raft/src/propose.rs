@@ -178,7 +178,7 @@ impl Queues {
     }
 
     /// Lets requests that the node has received already reach the queues. Each entry costs a sync on every node, and
-    /// without this the first request of a group would get an entry of its own.
+    /// without this the first request of a group would get a separate entry.
     async fn let_others_join(&self) {
         let waiting = || self.beats.len() + self.commands.len();
         for _ in 0..YIELDS_MAX {
