@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use trust::{Expectations, FingerprintHash, Seq, UnixSeconds, verify_session};
 
-use crate::support::{Options, TestServer, text, until};
+use crate::support::{Options, TestServer, free_address, text, until};
 
 const LAPTOP: &str = "laptop-fingerprint";
 const DESKTOP: &str = "desktop-fingerprint";
@@ -424,6 +424,7 @@ async fn a_follower_names_the_leader_unless_they_share_a_url() {
     for (api_url, named) in [("http://127.0.0.1:4600", true), ("http://127.0.0.1:4601", false)] {
         let leader = TestServer::with(Options {
             api_url,
+            peer_address: free_address(),
             ..Options::default()
         })
         .await;
