@@ -1,12 +1,13 @@
 //! Invalid requests are rejected with the name of the field, and change nothing. The requests are generated from the
 //! OpenAPI document, so new operations and fields are tested too.
 
+use licensing::document::Collection;
 use licensing::ledger::Ledger;
 use reqwest::RequestBuilder;
 use serde_json::{Map, Value, json};
 
 use crate::people::{PASSWORD, Person};
-use crate::support::{Answer, Sold, TestServer, text};
+use crate::support::{Answer, Sold, TestServer, text, until};
 
 /// An operation with a body that it accepts.
 struct Operation {
@@ -29,6 +30,15 @@ struct Fixture {
     person: Person,
 }
 
+/// Whether the leader has processed every mail, and has recorded that.
+fn is_outbox_idle(server: &TestServer) -> bool {
+    server.server.node().cluster().ledger(|ledger| {
+        let documents = |name| ledger.documents(Collection::named(name), None);
+        documents("mail_journal").next().is_none()
+            && documents("outbox_progress").all(|progress| progress.body.contains(r#""pending":0"#))
+    })
+}
+
 impl Fixture {
     async fn new() -> Self {
         let server = TestServer::start().await;
@@ -43,6 +53,11 @@ impl Fixture {
         });
         let provider = server.post("/identity-providers", provider).await.expect(201);
         let person = server.person("ann@example.com", "Ann", "auditor", None).await;
+        // The leader processes the invitation's mail in the background, which changes rows.
+        until("the outbox to be idle", || async {
+            is_outbox_idle(&server).then_some(())
+        })
+        .await;
         Self {
             server,
             sold,
@@ -154,9 +169,11 @@ impl Fixture {
                 "self_renewal": true,
             }),
             "NewPool" => json!({"name": "New", "plan": "pro", "seats": 1}),
-            "NewUsageReport" => json!({"from": "2020-01-01"}),
+            "NewUsageReport" => json!({"from": "2020-01-01", "to": "2020-02-01"}),
             "KeyCheck" => json!({"license_key": self.sold.key}),
-            "ImportRequest" => json!({"file": "UmVmZXJlbmNl", "encoding": "windows-1252", "check": true}),
+            "ImportRequest" => json!({
+                "file": "UmVmZXJlbmNl", "encoding": "windows-1252", "check": true, "ignore_unknown_columns": true,
+            }),
             "ExplainRequest" => json!({"link": "why_0000"}),
             "NewJoinToken" | "NewUserToken" => json!({"expires_seconds": 60}),
             "Transfer" => json!({"to": 1}),
