@@ -195,6 +195,9 @@ fn no_circle_of_imports_has_more_than_three_files() {
         "trust/src",
         "storage/src",
         "raft/src",
+        "backup/src",
+        "pasted/src",
+        "spreadsheet/src",
         "chaos-tests/src",
     ] {
         let imports = Imports::of_crate(&root(), directory);
@@ -211,6 +214,6 @@ fn no_circle_of_imports_has_more_than_three_files() {
     }
     none(
         &found,
-        "these files import each other in a circle: move the shared definitions to a file of their own",
+        "these files import each other in a circle: move the shared definitions to a separate file",
     );
 }
