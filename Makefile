@@ -217,6 +217,7 @@ sites: build $(VENV)/.installed ## Test a vendor and its sites in separate netwo
 
 compat: build $(VENV)/.installed ## Check that this build keeps the surface and the data of release 53e2513
 	$(PYTHON) tests/compat/surface.py compare tests/compat/surface-53e2513.json $(USHER)
+	USHER=$(USHER) $(PYTHON) -m pytest --quiet -p no:cacheprovider tests/compat
 	$(PYTHON) tests/compat/store.py check $(USHER) tests/compat/*.tgz
 
 upgrade: build $(VENV)/.installed ## Upgrade a cluster from release 53e2513 to this build under load, and back: QUICK=1 for one way

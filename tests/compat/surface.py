@@ -1,4 +1,4 @@
-"""The surface that programs rely on: commands and flags, the HTTP API, the Python SDK.
+"""The surface that programs rely on: commands, flags, variables and settings, the HTTP API, the Python SDK.
 
 surface.py dump USHER > FILE       writes the surface of this checkout and its binary
 surface.py compare FILE USHER      prints what FILE has and this build lacks; exits with 1 if there is anything
@@ -18,6 +18,8 @@ from typing import Any
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 OPENAPI = CHECKOUT / "docs/openapi.json"
+# The OpenAPI document has no list of server-sent events.
+STREAMS = [CHECKOUT / "server/src/api/sessions/stream.rs"]
 SDK = CHECKOUT / "sdk/python/src/usher_client"
 
 VERBS = ("get", "put", "post", "patch", "delete")
@@ -27,17 +29,32 @@ FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 
 
 def surface(usher: str) -> dict[str, Any]:
-    return {"cli": commands(usher), "api": api(json.loads(OPENAPI.read_text(encoding="utf-8"))), "sdk": sdk()}
+    texts = help_texts(usher)
+    return {
+        "cli": {command: matches(r"(?m)^ +(?:-\w, )?(--[a-z][a-z0-9-]+)", text) for command, text in texts.items()},
+        "variables": {command: variables(text) for command, text in texts.items()},
+        "settings": sorted(json.loads(run(usher, "config", "show", "-o", "json").stdout)),
+        "api": api(json.loads(OPENAPI.read_text(encoding="utf-8"))),
+        "sdk": sdk(),
+    }
 
 
-def commands(usher: str, path: tuple[str, ...] = ()) -> dict[str, list[str]]:
-    """Every command with its flags, from the help texts."""
+def matches(pattern: str, text: str) -> list[str]:
+    return sorted(set(re.findall(pattern, text)))
+
+
+def variables(help_text: str) -> list[str]:
+    return matches(r"USHER_[A-Z_]+", " ".join(matches(r"\[env:[^]]*", help_text)))
+
+
+def help_texts(usher: str, path: tuple[str, ...] = ()) -> dict[str, str]:
+    """The help of every command."""
     text = run(usher, *path, "--help").stdout
-    found = {" ".join(path): sorted(set(re.findall(r"(?m)^ +(?:-\w, )?(--[a-z][a-z0-9-]+)", text)))}
+    found = {" ".join(path): text}
     block = re.search(r"(?s)\nCommands:\n(.*?)\n\n", text)
     for name in re.findall(r"(?m)^  ([a-z][a-z-]*)  ", block[1]) if block else ():
         if name != "help":
-            found.update(commands(usher, (*path, name)))
+            found.update(help_texts(usher, (*path, name)))
     return found
 
 
@@ -59,7 +76,11 @@ def api(document: dict[str, Any]) -> dict[str, Any]:
         for verb in VERBS
         if verb in item
     }
-    return {"calls": calls, "codes": sorted(set(re.findall(r'"([A-Z][A-Z]+(?:_[A-Z]+)+)"', json.dumps(document))))}
+    return {
+        "calls": calls,
+        "codes": matches(r'"([A-Z][A-Z]+(?:_[A-Z]+)+)"', json.dumps(document)),
+        "events": matches(r'event\("(\w+)"', "".join(path.read_text(encoding="utf-8") for path in STREAMS)),
+    }
 
 
 def call(document: dict[str, Any], item: dict[str, Any], operation: dict[str, Any]) -> dict[str, Any]:
@@ -74,6 +95,7 @@ def call(document: dict[str, Any], item: dict[str, Any], operation: dict[str, An
         for mime, media in resolved(document, response).get("content", {}).items()
     }
     return {
+        "id": operation["operationId"],
         "parameters": sorted(f"{parameter['in']} {parameter['name']}" for parameter in parameters),
         "must_parameters": sorted(parameter["name"] for parameter in parameters if parameter.get("required")),
         "body": members(document, body),
@@ -126,7 +148,7 @@ def sdk() -> dict[str, Any]:
             for field in assigned(member):
                 if not field.startswith("_"):
                     names[f"{name}.{field}"] = []
-    return {"names": names, "env": sorted(set(re.findall(r'"((?:USHER|CODITECT)_[A-Z_]+)"', "\n".join(sources))))}
+    return {"names": names, "env": matches(r'"((?:USHER|CODITECT)_[A-Z_]+)"', "\n".join(sources))}
 
 
 def exported(module: Path) -> list[str]:
@@ -166,10 +188,15 @@ def missing(old: dict[str, Any], new: dict[str, Any], usher: str) -> Iterator[st
         for flag in flags:
             if flag not in new["cli"].get(command, []) and not is_known(usher, command, flag):
                 yield f"cli: `usher {command}` {flag}"
+        if command in new["variables"]:
+            lost = lacks(old["variables"][command], new["variables"][command])
+            yield from (f"cli: `usher {command}` variable {variable}" for variable in lost)
+    yield from (f"setting {name}" for name in lacks(old["settings"], new["settings"]))
     for name, before in old["api"]["calls"].items():
         now = new["api"]["calls"].get(name)
         yield from (f"api: {name}{what}" for what in (missing_in_call(before, now) if now else [""]))
     yield from (f"api: code {code}" for code in lacks(old["api"]["codes"], new["api"]["codes"]))
+    yield from (f"api: event {event}" for event in lacks(old["api"]["events"], new["api"]["events"]))
     for name, arguments_before in old["sdk"]["names"].items():
         if name in new["sdk"]["names"]:
             lost = lacks(arguments_before, new["sdk"]["names"][name])
@@ -180,6 +207,7 @@ def missing(old: dict[str, Any], new: dict[str, Any], usher: str) -> Iterator[st
 
 
 def missing_in_call(old: dict[str, Any], new: dict[str, Any]) -> Iterator[str]:
+    yield from (f": operation id {name}" for name in lacks([old["id"]], [new["id"]]))
     yield from (f": parameter {name}" for name in lacks(old["parameters"], new["parameters"]))
     yield from (f": parameter {name} is now required" for name in lacks(new["must_parameters"], old["must_parameters"]))
     yield from (f": member {name} of the body" for name in lacks(old["body"], new["body"]))

@@ -64,7 +64,7 @@ pub(super) struct Run {
     jwt_token_file: Option<PathBuf>,
 
     /// The fingerprint by which this machine's seat is counted [default: derived from the machine's ids] [env:
-    /// USHER_FINGERPRINT]
+    /// USHER_FINGERPRINT, USHER_HARDWARE_ID]
     #[arg(long, visible_alias = "fingerprint", value_name = "ID")]
     hardware_id: Option<String>,
 
