@@ -41,6 +41,12 @@ pub enum Fault {
         /// The separator of the file, in words.
         separator: &'static str,
     },
+    /// A quoted value does not end, so it would swallow the rows below it.
+    #[error("row {row}: a value begins with a quote (\") that is not closed; remove the quote, or close it")]
+    OpenQuote {
+        /// The row.
+        row: u64,
+    },
     /// A value is not what its column expects.
     #[error("row {row}, column {column}: {problem}")]
     Value {

@@ -1,5 +1,6 @@
 //! Finds the headings of a table and reads the rows below them.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use csv::{ReaderBuilder, StringRecord};
@@ -86,27 +87,24 @@ pub fn read(bytes: &[u8], encoding: Option<Encoding>, columns: &[Column]) -> Res
         return Err(Fault::Workbook);
     }
     let text = decode(bytes, encoding)?;
-    let found = SEPARATORS.iter().find_map(|(separator, name)| {
-        let records = records(&text, *separator);
-        let is_heading =
-            |(_, record): &(u64, StringRecord)| record.len() <= COLUMNS_MAX && has_required(record, columns);
-        let heading = records.iter().take(TITLES_MAX + 1).position(is_heading)?;
-        Some((records, heading, *name))
-    });
-    let Some((records, heading, separator)) = found else {
+    let Some((heading, (separator, separator_name))) = find_headings(&text, columns) else {
         let required = columns.iter().filter(|column| column.is_required);
         return Err(Fault::NoHeadings(required.map(|column| column.name).collect()));
     };
-    if records.len() - heading - 1 > ROWS_MAX {
+    let records: Vec<Record> = records(&text, separator).skip(heading).take(ROWS_MAX + 2).collect();
+    if let Some(record) = records.iter().find(|record| record.has_open_quote) {
+        return Err(Fault::OpenQuote { row: record.number });
+    }
+    if records.len() - 1 > ROWS_MAX {
         return Err(Fault::TooLarge);
     }
-    let (number, headings) = &records[heading];
+    let (number, headings) = (records[0].number, &records[0].values);
     let known: Vec<Option<&Column>> = headings.iter().map(|text| column(text, columns)).collect();
     for (at, column) in known.iter().enumerate() {
         let Some(column) = column else { continue };
         if known[..at].iter().flatten().any(|other| other.name == column.name) {
             return Err(Fault::TwoColumns {
-                row: *number,
+                row: number,
                 column: column.name,
             });
         }
@@ -116,9 +114,9 @@ pub fn read(bytes: &[u8], encoding: Option<Encoding>, columns: &[Column]) -> Res
         .zip(&known)
         .filter(|(text, column)| column.is_none() && !text.trim().is_empty());
     let mut rows = Vec::new();
-    for (number, record) in &records[heading + 1..] {
+    for Record { number, values, .. } in &records[1..] {
         let mut cells = BTreeMap::new();
-        for (at, text) in record.iter().enumerate() {
+        for (at, text) in values.iter().enumerate() {
             let value = pasted::trimmed(text);
             let has_heading = headings.get(at).is_some_and(|heading| !heading.trim().is_empty());
             match known.get(at).copied().flatten() {
@@ -131,7 +129,7 @@ pub fn read(bytes: &[u8], encoding: Option<Encoding>, columns: &[Column]) -> Res
                     return Err(Fault::NoHeading {
                         row: *number,
                         value: value.to_owned(),
-                        separator,
+                        separator: separator_name,
                     });
                 }
             }
@@ -152,12 +150,30 @@ fn plain(value: &str) -> &str {
     formula.unwrap_or(value)
 }
 
-fn has_required(record: &StringRecord, columns: &[Column]) -> bool {
-    let is_there = |wanted: &Column| {
-        let mut found = record.iter().filter_map(|text| column(text, columns));
-        found.any(|column| column.name == wanted.name)
-    };
-    columns.iter().filter(|column| column.is_required).all(is_there)
+/// The place of the headings among the rows, and the separator. Punctuation in a heading is ignored, so a whole row can
+/// look like one heading. The reading with the most known headings is right, and then the one with the most columns.
+fn find_headings(text: &str, columns: &[Column]) -> Option<(usize, (u8, &'static str))> {
+    let readings = SEPARATORS.into_iter().flat_map(|separator| {
+        let first = records(text, separator.0).take(TITLES_MAX + 1).enumerate();
+        first.filter_map(move |(at, Record { values, .. })| {
+            let known = count_headings(&values, columns)?;
+            Some(((Reverse(known), at, Reverse(values.len())), (at, separator)))
+        })
+    });
+    readings.min_by_key(|(rank, _)| *rank).map(|(_, found)| found)
+}
+
+/// The number of known headings in a row, if it has the required ones.
+fn count_headings(values: &StringRecord, columns: &[Column]) -> Option<usize> {
+    if values.len() > COLUMNS_MAX {
+        return None;
+    }
+    let known = values.iter().filter_map(|text| column(text, columns));
+    let known: Vec<&str> = known.map(|column| column.name).collect();
+    let mut required = columns.iter().filter(|column| column.is_required);
+    required
+        .all(|column| known.contains(&column.name))
+        .then_some(known.len())
 }
 
 fn column<'a>(heading: &str, columns: &'a [Column]) -> Option<&'a Column> {
@@ -174,27 +190,64 @@ fn column<'a>(heading: &str, columns: &'a [Column]) -> Option<&'a Column> {
     })
 }
 
-/// The rows that have a value, with their numbers, until there are too many. A value can contain line breaks.
-fn records(text: &str, separator: u8) -> Vec<(u64, StringRecord)> {
+/// A row as it is in the file.
+struct Record {
+    /// Its number in the spreadsheet.
+    number: u64,
+    values: StringRecord,
+    has_open_quote: bool,
+}
+
+/// The rows that have a value. A value can contain line breaks.
+fn records(text: &str, separator: u8) -> impl Iterator<Item = Record> {
     let mut reader = ReaderBuilder::new()
         .delimiter(separator)
         .has_headers(false)
         .flexible(true)
         .from_reader(text.as_bytes());
-    let mut number = 0;
-    let mut found = Vec::new();
-    // The text is UTF-8 and rows may have any length, so no record fails.
-    for record in reader.records().flatten() {
-        let start = record.position().and_then(|start| usize::try_from(start.byte()).ok());
-        number += 1 + start.map_or(0, |start| empty_lines(text, start));
-        if !pasted::trimmed(record.as_slice()).is_empty() {
-            found.push((number, record));
+    let (mut number, mut values) = (0, StringRecord::new());
+    std::iter::from_fn(move || {
+        loop {
+            let start = usize::try_from(reader.position().byte()).ok()?;
+            // The text is UTF-8 and rows may have any length, so no record fails.
+            if !reader.read_record(&mut values).ok()? {
+                return None;
+            }
+            let end = usize::try_from(reader.position().byte()).ok()?;
+            number += 1 + empty_lines(text, start);
+            if !pasted::trimmed(values.as_slice()).is_empty() {
+                return Some(Record {
+                    number,
+                    values: values.clone(),
+                    has_open_quote: has_open_quote(&text[start..end], char::from(separator)),
+                });
+            }
         }
-        if found.len() > TITLES_MAX + 1 + ROWS_MAX {
-            break;
+    })
+}
+
+/// Whether a value begins with a quote that is not closed. The reader then takes the rows below as a part of the value,
+/// up to the end of the file or to a quote in the middle of another row.
+fn has_open_quote(record: &str, separator: char) -> bool {
+    let mut rest = record.trim_start_matches(['\r', '\n']);
+    loop {
+        let mut has_lines = false;
+        while let Some(quoted) = rest.strip_prefix('"') {
+            let Some((inside, after)) = quoted.split_once('"') else {
+                return true;
+            };
+            has_lines |= inside.contains(['\r', '\n']);
+            rest = after;
         }
+        let (unquoted, next) = rest.split_once(separator).unwrap_or((rest, ""));
+        if has_lines && !unquoted.trim().is_empty() {
+            return true;
+        }
+        if next.is_empty() {
+            return false;
+        }
+        rest = next;
     }
-    found
 }
 
 /// The number of empty lines from the end of a record on. The reader skips them, but they are rows too.

@@ -129,3 +129,37 @@ fn a_row_that_is_wider_than_any_spreadsheet_has_no_headings() {
     let is_read = |more| read(format!("Reference{}", ",x".repeat(more)).as_bytes(), None, &columns).is_ok();
     assert!(is_read(16_383) && !is_read(16_384));
 }
+
+#[test]
+fn a_quote_that_is_not_closed_does_not_hide_the_rows_below_it() {
+    for rest in ["", "\nC,c,x\n", "\nC,c,x\nD,\"Dee, Inc.\",x\nE,e,x\n", "\"\"\nC,c"] {
+        let text = format!("Reference,Customer,Note\nA,a,\"two\nlines\"\n\nB,b,\"call back{rest}");
+        let fault = table(text.as_bytes()).unwrap_err().to_string();
+        assert!(fault.starts_with("row 4: a value begins with a quote"), "{fault}");
+    }
+    let text = "Reference;Customer\r\nA;27\" screens\r\nB;\"Bee\" Ltd\r\nC;\"\"\"Cee\"\"\nLtd\" \r\n\"D\n\";\"d\"";
+    let expected = [
+        "2: A, 27\" screens, -",
+        "3: B, Bee Ltd, -",
+        "4: C, \"Cee\"\nLtd, -",
+        "5: D, d, -",
+    ];
+    assert_eq!(rows(text.as_bytes()), expected);
+}
+
+#[test]
+fn the_row_and_the_separator_with_the_most_known_headings_count() {
+    let mut columns = COLUMNS;
+    columns[0].also = &["customer reference"];
+    columns[1].is_required = false;
+    for text in [
+        "Customer;Reference\nAcme;A\n",
+        "Customer\tReference\nAcme\tA\n",
+        "Reference;;\nA;;\n",
+        "Customer reference\nReference,Customer\nA,Acme\n",
+    ] {
+        let rows = read(text.as_bytes(), None, &columns).unwrap().rows;
+        let references: Vec<_> = rows.iter().map(|row| row.get("reference")).collect();
+        assert_eq!(references, [Some("A")], "{text:?}");
+    }
+}
