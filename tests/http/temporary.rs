@@ -1,12 +1,16 @@
 //! Extra seats until a date, and key changes with an overlap or with the end of all sessions.
 
+use std::io;
+use std::sync::Arc;
 use std::time::Duration;
 
 use licensing::ledger::Ledger;
+use raft::seams::{BoxFuture, BoxStream, Listener, Net, Tcp};
 use serde_json::{Value, json};
 
+use crate::gate::Gate;
 use crate::refusals::with_clock;
-use crate::support::{Options, TestServer, leap, text, until};
+use crate::support::{Options, TestServer, free_address, leap, text, until};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
@@ -106,6 +110,58 @@ async fn a_leaked_key_ends_with_its_sessions() {
         .acquire(&sold.key, "hardware-of-first")
         .await
         .problem(404, "LICENSE_NOT_FOUND");
+}
+
+/// A gate that lets API calls pass. Only the peer port has a fixed number.
+struct PeersOnly(Arc<Gate>);
+
+impl Net for PeersOnly {
+    fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>> {
+        Tcp.connect(address)
+    }
+
+    fn listen<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {
+        if address.ends_with(":0") {
+            Tcp.listen(address)
+        } else {
+            self.0.listen(address)
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leaked_key_gets_no_seat_from_a_node_that_has_not_learned_of_the_change() {
+    let options = Options {
+        peer_address: free_address(),
+        ..Options::default()
+    };
+    let (ahead, gate) = (TestServer::with(options).await, Gate::open());
+    let (_third, behind) = (
+        ahead.join().await,
+        ahead.join_over(Arc::new(PeersOnly(Arc::clone(&gate)))).await,
+    );
+    let cluster = ahead.server.node().cluster();
+    until("three votes", async || {
+        let members = cluster.status().member_list.members;
+        (members.iter().filter(|member| member.voter).count() == 3).then_some(())
+    })
+    .await;
+    let sold = ahead.sell(json!({"seats": 5})).await;
+    let path = format!("/licenses/{}", sold.license);
+    behind.get(&path).await.expect(200);
+
+    gate.set_open(false);
+    let rotate = format!("{path}/rotate-key");
+    ahead.post(&rotate, json!({"end_sessions": true})).await.expect(200);
+    let license = sold.license.parse().unwrap();
+    let sessions = || cluster.ledger(|ledger| ledger.sessions_of(license, None).count());
+    let opened = async {
+        until("the grant", async || (sessions() == 1).then_some(())).await;
+        gate.set_open(true);
+    };
+    let (answer, ()) = tokio::join!(behind.acquire(&sold.key, "hardware-of-first"), opened);
+    answer.problem(404, "LICENSE_NOT_FOUND");
+    assert_eq!(sessions(), 0);
 }
 
 #[tokio::test]

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use axum::extract::State;
 use axum::response::Response;
 use licensing::command::{Acquire, AcquireByAddress, AcquireByUser, Actor, Command, Proposal};
-use licensing::id::{LicenseId, SessionNo};
+use licensing::id::{LicenseId, SecretHash, Seq, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
 use licensing::session::ClientInfo;
 use pasted::{Fault, LicenseKey};
+use raft::ProposeError;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -107,7 +108,8 @@ pub(in crate::api) async fn acquire_seat(
 }
 
 async fn acquire(api: &Api, source: Source, request: AcquireRequest) -> Result<Seat, ApiError> {
-    let license = license_of(api, source, &request.license_key.0).await?;
+    let key = api.lookup().license_key(request.license_key.0.reveal());
+    let license = license_by_hash(api, source, &request.license_key.0, &key).await?;
     check_certificate(api)?;
     let user = match request.jwt_token.as_ref().and_then(UserToken::reveal) {
         Some(token) => user_of(api, license, token).await?,
@@ -118,7 +120,10 @@ async fn acquire(api: &Api, source: Source, request: AcquireRequest) -> Result<S
     let command = proposal.command.clone();
     let applied = api.propose(proposal).await?;
     match applied.outcome {
-        Outcome::Granted(grant) => seat(api, &call.session, &grant, applied.seq, applied.at),
+        Outcome::Granted(grant) => {
+            confirm_key(api, &key, grant.session, applied.seq).await?;
+            seat(api, &call.session, &grant, applied.seq, applied.at)
+        }
         Outcome::Rejected(ref rejection) => {
             let holder = api.cluster().ledger(|ledger| ledger.asker(&command));
             let url = holder.and_then(|holder| explanation_url(api, license, holder, &applied, rejection));
@@ -130,11 +135,43 @@ async fn acquire(api: &Api, source: Source, request: AcquireRequest) -> Result<S
     }
 }
 
+/// Takes back a seat whose key was replaced between the lookup and the grant. The command names only the license, so the
+/// session would outlive the key.
+async fn confirm_key(api: &Api, key: &SecretHash, session: SessionNo, granted: Seq) -> Result<(), ApiError> {
+    let look = |ledger: &Ledger| (ledger.seq(), ledger.license_by_key(key).is_some());
+    let (applied, mut is_valid) = api.cluster().ledger(look);
+    // A follower can get the outcome before it has applied the commands that came earlier.
+    if applied.get() + 1 < granted.get() {
+        let caught_up = api.cluster().barrier().await;
+        caught_up.map_err(|_| ProposeError::OutcomeUnknown)?;
+        (_, is_valid) = api.cluster().ledger(look);
+    }
+    if is_valid {
+        return Ok(());
+    }
+    let release = Proposal {
+        actor: Actor::Client,
+        request: None,
+        not_after: Some(api.valid_until()),
+        command: Command::Release { session },
+    };
+    api.propose(release).await.map_err(|_| ProposeError::OutcomeUnknown)?;
+    Err(not_found(Kind::License))
+}
+
 pub(super) async fn license_of(api: &Api, source: Source, key: &LicenseKey) -> Result<LicenseId, ApiError> {
-    let hash = api.lookup().license_key(key.reveal());
+    license_by_hash(api, source, key, &api.lookup().license_key(key.reveal())).await
+}
+
+async fn license_by_hash(
+    api: &Api,
+    source: Source,
+    key: &LicenseKey,
+    hash: &SecretHash,
+) -> Result<LicenseId, ApiError> {
     let found = source
         .find(api, |ledger: &Ledger| {
-            ledger.license_by_key(&hash).map(|license| license.id)
+            ledger.license_by_key(hash).map(|license| license.id)
         })
         .await?;
     if found.is_some_and(|license| api.cluster().ledger(|ledger| is_at_site(ledger, license))) {
@@ -157,13 +194,17 @@ fn unknown(api: &Api, key: &str) -> ApiError {
     let (prefix, body) = key.split_once('-').unwrap_or((key, ""));
     let is_cut_off =
         body.split('-').all(|group| group.len() <= 5) && body.rsplit('-').skip(1).all(|group| group.len() == 5);
-    let is_similar = is_cut_off || matches!(fault, Fault::Incomplete { found: 29 | 31 });
-    let is_invalid = |ledger: &Ledger| {
-        let mut prefixes = ledger.products(None).map(|product| &product.key_prefix);
-        // Before version 2 no key is imported, and nodes of version 0.1 refuse all other forms.
-        !ledger.has_reached(2) || (is_similar && prefixes.any(|known| known.eq_ignore_ascii_case(prefix)))
+    let is_similar = is_cut_off || matches!(fault, Fault::Mistyped | Fault::Incomplete { found: 29 | 31 });
+    // If only the prefix is mistyped, the check digits match with the right one.
+    let is_damaged = |known: &str| {
+        (is_similar && known.eq_ignore_ascii_case(prefix))
+            || (fault == Fault::Mistyped && LicenseKey::parse(&format!("{known}-{body}")).is_ok())
     };
-    if fault == Fault::Mistyped || api.cluster().ledger(is_invalid) {
+    let is_invalid = |ledger: &Ledger| {
+        // Before version 2 no key is imported, and nodes of version 0.1 refuse all other forms.
+        !ledger.has_reached(2) || ledger.products(None).any(|product| is_damaged(&product.key_prefix))
+    };
+    if api.cluster().ledger(is_invalid) {
         return ApiError::field("license_key", fault.to_string());
     }
     let detail = "No license has this key. Copy it again, with its upper and lower case, spaces and dashes.";
