@@ -49,6 +49,10 @@ pub(super) struct Import {
     #[arg(long)]
     check: bool,
 
+    /// Ignore columns with unknown headings instead of refusing the table
+    #[arg(long)]
+    ignore_unknown_columns: bool,
+
     /// The file's encoding, such as windows-1252, if it is neither UTF-8 nor UTF-16
     #[arg(long, value_name = "NAME")]
     encoding: Option<String>,
@@ -60,7 +64,12 @@ pub(super) struct Import {
 impl Import {
     pub(super) async fn run(self, output: Output) -> Answered {
         let client = self.connection.client()?;
-        let body = json!({"file": STANDARD.encode(read(&self.file)?), "encoding": self.encoding, "check": self.check});
+        let body = json!({
+            "file": STANDARD.encode(read(&self.file)?),
+            "encoding": self.encoding,
+            "check": self.check,
+            "ignore_unknown_columns": self.ignore_unknown_columns,
+        });
         let mut report = self.send(&client, &body).await?;
         let new = report["new"].take();
         while !self.check && report["remaining"].as_u64() > Some(0) {
@@ -92,6 +101,13 @@ impl Import {
             };
             match invalid["field"].as_str() {
                 Some("file") => anyhow!("{}: {}", self.file.display(), text(invalid, "/problem")).into(),
+                Some("ignore_unknown_columns") => anyhow!(
+                    "{}: {}. Rename those that you need (`usher import --help` shows the headings), and remove the others \
+                     or add --ignore-unknown-columns",
+                    self.file.display(),
+                    text(invalid, "/problem")
+                )
+                .into(),
                 Some("path") => anyhow!("this node is too old to import tables; upgrade it first").into(),
                 _ => {
                     if !self.check

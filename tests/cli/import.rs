@@ -124,6 +124,50 @@ fn a_table_with_a_fault_creates_nothing_and_names_row_and_column() {
 }
 
 #[test]
+fn unknown_columns_stop_an_import_unless_they_are_accepted() {
+    let dev = Dev::start();
+    let directory = directory();
+    let path = directory.path().join("licenses.csv");
+    let import = format!("import {}", shown(&path));
+    std::fs::write(
+        &path,
+        "Reference,Customer,Plan,Expires on,Licenses\nA,Acme,pro,2099-12-31,5\n",
+    )
+    .unwrap();
+    for line in [import.clone(), format!("{import} --check")] {
+        let refused = dev.usher(&line).expect_code(1).err;
+        assert!(
+            refused.contains("Expires on, Licenses") && refused.contains("--ignore-unknown-columns"),
+            "{refused}"
+        );
+    }
+    dev.usher("customer show A").expect_code(1);
+    let accepted = dev.usher(&format!("{import} --ignore-unknown-columns")).expect_code(0);
+    assert!(
+        accepted.err.contains("ignored: Expires on, Licenses"),
+        "{}",
+        accepted.err
+    );
+
+    // The console's lists have columns that are only for reading.
+    let customer = dev.usher("customer show A -o json").json();
+    let license = &dev.usher("license list --customer A -o json").json()["items"][0];
+    for table in [
+        format!(
+            "Name,Reference,Licenses,Seats in use,Seats,Since,Id\nAcme,A,1,0,5,,{}\nBee,B\n",
+            customer["id"]
+        ),
+        format!(
+            "Reference,Plan,Seats in use,Ghosts,Key ends with,Id\nA,pro,0,0,ABCDE,{}\n",
+            license["id"]
+        ),
+    ] {
+        std::fs::write(&path, table).unwrap();
+        dev.usher(&import).expect_code(0);
+    }
+}
+
+#[test]
 fn exported_lists_change_nothing_here_and_are_created_on_another_server() {
     let (here, there) = (Dev::start(), Dev::start());
     let directory = directory();

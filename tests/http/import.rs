@@ -2,6 +2,10 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use licensing::command::{Command, Proposal};
+use licensing::id::{LicenseId, PlanId, ProductId};
+use licensing::site::{GrantedTerms, InstallGrant, Named};
+use licensing::time::At;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, Options, TestServer, text};
@@ -165,4 +169,101 @@ async fn the_check_allows_as_many_entitlements_as_the_ledger() {
         server.post("/licenses", license).await.expect(created);
     }
     server.get("/customers/R101").await.expect(404);
+}
+
+#[tokio::test]
+async fn a_replaced_key_with_as_many_characters_as_ushers_is_not_called_mistyped() {
+    let server = start(2).await;
+    for (at, key) in [
+        "A48310-A4D1B2-4C8CA7-1E5D3F-9B3C21-7F8E90",
+        "A4831-A4D1B-4C8CA-1E5D3-9B3C2-7F8E9-55AB0",
+    ]
+    .iter()
+    .enumerate()
+    {
+        let report = import(&server, &format!("R{at},Acme,pro,{key}")).await.expect(200);
+        let rotate = format!("/licenses/{}/rotate-key", text(&report["licenses"][0]["id"]));
+        server.post(&rotate, json!({})).await.expect(200);
+        let refused = server.acquire(key, "laptop-fingerprint").await;
+        refused.problem(404, "LICENSE_NOT_FOUND");
+    }
+}
+
+#[tokio::test]
+async fn a_status_that_the_dates_contradict_creates_no_active_license() {
+    let server = start(2).await;
+    let table = |row| format!("Reference,Customer,Plan,Status,Starts,Ends\nA,Acme,pro,{row}");
+    for (row, fault) in [
+        ("expired,,", "column ends"),
+        ("expired,,never", "column ends"),
+        ("Expired,2001-01-01,2999-01-01", "column ends"),
+        ("not started,,", "column starts"),
+        ("not_started,,2999-01-01", "column starts"),
+    ] {
+        let refused = import_table(&server, &table(row)).await.expect(400);
+        assert!(text(&refused["detail"]).contains(fault), "{row}: {refused}");
+    }
+    server.get("/customers/A").await.expect(404);
+    // The last two are lists that were exported before a date passed.
+    for row in [
+        "expired,2001-01-01,2002-01-01",
+        "not started,2999-01-01,",
+        "not_started,2001-01-01,",
+        "active,2001-01-01,2002-01-01",
+    ] {
+        import_table(&server, &table(row)).await.expect(200);
+    }
+}
+
+/// A site with a grant of ten seats of `cad:site` until 2100.
+async fn site() -> TestServer {
+    fn named<Id>(new_id: Id, code: &str) -> Named<Id> {
+        let (code, name) = (code.into(), code.into());
+        Named { new_id, code, name }
+    }
+    let server = start(2).await;
+    let cluster = server.server.node().cluster();
+    let mut terms = cluster.ledger(|ledger| ledger.plans(None).next().unwrap().terms.clone());
+    terms.seats = 10;
+    let grant = InstallGrant {
+        serial: 1,
+        file: "a.b.c".into(),
+        licenses: vec![GrantedTerms {
+            id: LicenseId::from_bytes([1; 16]),
+            product: named(ProductId::from_bytes([2; 16]), "cad"),
+            key_prefix: "CAD".into(),
+            plan: named(PlanId::from_bytes([3; 16]), "site"),
+            terms,
+            ends_at: At::from_ms(4_102_444_800_000),
+        }],
+    };
+    let install = Proposal::by_system(Command::InstallGrant(grant));
+    cluster.propose(install).await.unwrap();
+    server
+}
+
+#[tokio::test]
+async fn at_a_site_the_whole_table_is_checked_against_the_grant() {
+    let server = site().await;
+    let table = |rows: &str| format!("Reference;Name;Plan;Seats;Ends;Entitlements\nA;A;site;4\nB;B;site;3\n{rows}");
+    import_table(&server, "Reference,Name,Plan,Seats\nA,A,site,4")
+        .await
+        .expect(200);
+    let many: Vec<String> = (0..255).map(|at| format!("R{at};Name;site;0")).collect();
+    for (rows, fault) in [
+        ("C;C;site;4", "row 4, column seats"),
+        ("C;C;site", "row 4, column seats"),
+        ("C;C;pro;1", "row 4, column plan"),
+        ("C;C;site;1;2101-01-01", "row 4, column ends"),
+        ("C;C;site;1;;{\"gpu\": true}", "row 4, column entitlements"),
+        (&many.join("\n"), "row 258, column plan"),
+    ] {
+        let refused = import_table(&server, &table(rows)).await.expect(400);
+        assert!(text(&refused["detail"]).contains(fault), "{fault}: {refused}");
+    }
+    server.get("/customers/B").await.expect(404);
+    for _ in 0..2 {
+        let report = import_table(&server, &table("C;C;site;3")).await.expect(200);
+        assert_eq!(report["licenses"][2]["expires_at"], "2100-01-01T00:00:00.000Z");
+    }
 }

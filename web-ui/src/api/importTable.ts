@@ -9,8 +9,9 @@ const BYTES_MAX = 8 * 1024 * 1024;
 const invalid = (problem: string) =>
   new Problem({ code: 'INVALID_REQUEST', detail: problem, errors: [{ field: 'file', problem }] });
 
+// The page shows the ignored columns before it offers the import.
 const send = (table: TableFile, check: boolean) =>
-  sendChange(() => api.POST('/api/v1/imports', { body: { ...table, check } }));
+  sendChange(() => api.POST('/api/v1/imports', { body: { ...table, check, ignore_unknown_columns: true } }));
 
 function base64(file: File): Promise<string> {
   return new Promise((resolve, reject) => {

@@ -152,7 +152,7 @@ export function Page() {
 function Summary({ title, report }: { title: string; report: Report }) {
   const { customers, licenses, named_seats } = report.new;
   return (
-    <Callout title={title} alert>
+    <Callout tone={report.notes.length > 0 ? 'warn' : undefined} title={title} alert>
       <div>
         New: {quantity(customers, 'customer')}, {quantity(licenses, 'license')}, {quantity(named_seats, 'named seat')}.
       </div>

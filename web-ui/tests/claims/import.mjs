@@ -19,7 +19,7 @@ export default {
     page.on('request', (request) => addresses.push(request.url(), page.url()));
     const table = (seats) =>
       Buffer.from(
-        `Kunden\r\nReference;Customer;Plan;Seats;Key;User\r\nM-1;Mover Größe;mover:team;${seats};${key};ann@mover.example\r\nM-2;Mover ${'W'.repeat(120)};mover:team\r\n`,
+        `Kunden\r\nReference;Customer;Plan;Seats;Key;User;Remark\r\nM-1;Mover Größe;mover:team;${seats};${key};ann@mover.example\r\nM-2;Mover ${'W'.repeat(120)};mover:team\r\n`,
         'latin1',
       );
     await signIn(page, demo.url, demo.token, '/licenses');
@@ -35,6 +35,7 @@ export default {
       await page.getByText(result).waitFor();
     }
     await page.getByRole('row', { name: /Mover Größe/ }).waitFor();
+    await page.getByText('These columns are ignored: Remark.').waitFor();
     await clean(page);
     await page.getByRole('button', { name: 'Import', exact: true }).click();
     assert.match(
@@ -64,6 +65,7 @@ export default {
       await choose(page, file, name);
       await page.getByText(`${name} is valid`).waitFor();
       await page.getByText('New: 0 customers, 0 licenses, 0 named seats.').waitFor();
+      assert.equal(await page.getByText('These columns are ignored').count(), 0, name);
     }
     await page.goto(`${demo.url}/seats`);
     await page.getByLabel('Computer, customer, product or key').fill(key);

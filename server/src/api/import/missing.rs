@@ -7,8 +7,10 @@ use std::sync::Arc;
 
 use licensing::catalogue::{self, LicenseStatus};
 use licensing::command::{Command, CreateCustomer, CreateLicense};
-use licensing::id::{CustomerId, LicenseId, SecretHash};
+use licensing::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use licensing::ledger::Ledger;
+use licensing::site::POOLS_MAX;
+use licensing::time::At;
 use pasted::LicenseKey;
 use spreadsheet::Fault;
 
@@ -17,6 +19,7 @@ use super::wanted::{Customer, License, LicenseName, Wanted};
 use crate::api::Api;
 use crate::api::catalogue::customers::customer_id;
 use crate::api::http::id::Id;
+use crate::api::http::problem::ApiError;
 use crate::api::http::time::Timestamp;
 use crate::api::licenses::list::by_reference;
 
@@ -40,6 +43,8 @@ pub(super) struct Missing {
     pub(super) report: ImportReport,
     /// The row of each new key.
     keys: BTreeMap<SecretHash, u64>,
+    /// At a site, the seats of the new licenses of each plan.
+    pools: BTreeMap<PlanId, BTreeMap<LicenseId, u32>>,
     /// The rows that each note is about.
     notes: BTreeMap<&'static str, Vec<u64>>,
 }
@@ -123,7 +128,7 @@ impl Missing {
                 .cloned()
         };
         let known = api.cluster().ledger(find);
-        let (id, seats, starts_at, expires_at) = match &known {
+        let (id, seats, starts_at, mut expires_at) = match &known {
             Some(known) => (known.id, known.seats, Some(known.starts_at), known.expires_at),
             None => (id, terms.seats, terms.starts, terms.ends),
         };
@@ -141,8 +146,6 @@ impl Missing {
                 return Ok(());
             }
             None => {
-                api.cluster()
-                    .ledger(|ledger| self.check_new(ledger, license, id, hash))?;
                 let create = CreateLicense {
                     id,
                     plan: plan.id,
@@ -154,6 +157,11 @@ impl Missing {
                     expires_at,
                     entitlements: (*terms.entitlements.0).clone(),
                 };
+                let granted_until = api.cluster().ledger(|ledger| {
+                    self.check_new(ledger, license, id, hash)?;
+                    self.check_grant(ledger, license, &create)
+                })?;
+                expires_at = expires_at.or(granted_until);
                 self.licenses.push((row.number, Command::CreateLicense(create)));
             }
         }
@@ -204,6 +212,52 @@ impl Missing {
             Some(other) => Err(row.fault("key", format!("{other} has the same key; each license needs its own"))),
             None => Ok(()),
         }
+    }
+
+    /// At a site, checks that a new license fits into the grant together with the rows above it, and returns the grant's end.
+    fn check_grant(
+        &mut self,
+        ledger: &Ledger,
+        license: &License<'_>,
+        create: &CreateLicense,
+    ) -> Result<Option<At>, Fault> {
+        let (Some(site), row) = (ledger.site(), license.row) else {
+            return Ok(None);
+        };
+        let verdict = |column| {
+            let checked = ledger.check_grant(&Command::CreateLicense(create.clone()));
+            checked.map_err(|rejection| row.fault(column, ApiError::from(rejection).problem("").detail))
+        };
+        let Some(allotment) = site.allotments.iter().find(|allotment| allotment.plan == create.plan) else {
+            return verdict("plan").map(|()| None);
+        };
+        let new = self.pools.entry(create.plan).or_default();
+        new.insert(create.id, create.seats.unwrap_or(license.plan.seats));
+        // An earlier attempt of this import may have created some of them meanwhile.
+        let stored = allotment.pools.iter().filter(|pool| !new.contains_key(pool));
+        let pools: Vec<u32> = stored
+            .map(|pool| ledger.pooled_seats(*pool))
+            .chain(new.values().copied())
+            .collect();
+        if pools.len() > POOLS_MAX {
+            return Err(row.fault(
+                "plan",
+                format!("a license of the grant can have at most {POOLS_MAX} pools"),
+            ));
+        }
+        let (limit, seats) = (allotment.limit, pools.into_iter().fold(0, u32::saturating_add));
+        if seats > limit {
+            let problem = format!("the grant allows {limit} seats, and with this row the pools have {seats}");
+            return Err(row.fault("seats", problem));
+        }
+        if !allotment.pools.contains(&create.id) {
+            verdict(if create.entitlements.is_empty() {
+                "ends"
+            } else {
+                "entitlements"
+            })?;
+        }
+        Ok(Some(allotment.ends_at))
     }
 
     fn named_seats(

@@ -36,7 +36,7 @@ use super::http::problem::ApiError;
 use missing::{Missing, Step};
 use plans::Plans;
 use report::ImportReport;
-use wanted::{COLUMNS, Wanted};
+use wanted::{COLUMNS, Wanted, unknown_columns};
 
 /// Room for the largest table in base64.
 const BODY_BYTES_MAX: usize = spreadsheet::BYTES_MAX / 2 * 3;
@@ -64,6 +64,9 @@ pub(crate) struct ImportRequest {
     /// Only check the table.
     #[serde(default)]
     check: bool,
+    /// Ignore columns with unknown headings. Otherwise they are an error, because one of them may hold the end dates.
+    #[serde(default)]
+    ignore_unknown_columns: bool,
 }
 
 /// Import customers, licenses and named seats from a table. Nothing is created unless the whole table is valid, and
@@ -112,11 +115,16 @@ fn read(api: &Api, request: &ImportRequest) -> Result<Missing, ApiError> {
         ApiError::field(field, fault.to_string())
     };
     let table = spreadsheet::read(&bytes, encoding, &COLUMNS).map_err(invalid)?;
+    let unknown = unknown_columns(&table).join(", ");
+    if !unknown.is_empty() && !request.ignore_unknown_columns {
+        let problem = format!("these columns are unknown: {unknown}");
+        return Err(ApiError::field("ignore_unknown_columns", problem));
+    }
     let (plans, now) = api.cluster().ledger(|ledger| (Plans::of(ledger), ledger.at()));
     let wanted = Wanted::of(&table.rows, &plans, now).map_err(invalid)?;
     let mut missing = Missing::of(api, &wanted).map_err(invalid)?;
-    if !table.unknown.is_empty() {
-        let note = format!("These columns are ignored: {}.", table.unknown.join(", "));
+    if !unknown.is_empty() {
+        let note = format!("These columns are ignored: {unknown}.");
         missing.report.notes.push(note);
     }
     Ok(missing)

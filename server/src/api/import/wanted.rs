@@ -7,7 +7,7 @@ use licensing::id::{CustomerId, LicenseId};
 use licensing::time::At;
 use pasted::{Edge, KEY_CHARS_MIN, LicenseKey, license_time};
 use serde::de::{DeserializeOwned, value};
-use spreadsheet::{Column, Fault, Row};
+use spreadsheet::{Column, Fault, Row, Table};
 
 use super::plans::{Plan, Plans, json_bytes};
 use crate::api::catalogue::entitlements::EntitlementsBody;
@@ -56,6 +56,19 @@ pub(super) const COLUMNS: [Column; 15] = [
     ),
     column("user", &["named seat", "assign", "user email"], false),
 ];
+
+/// The columns of the console's lists that are only for reading.
+const ONLY_EXPORTED: [&str; 5] = ["Seats in use", "Ghosts", "Key ends with", "Licenses", "Since"];
+
+/// The unknown headings that may be about terms. In a table from another system, `Licenses` can mean seats.
+pub(super) fn unknown_columns(table: &Table) -> Vec<&str> {
+    let is_own = |id: &str| id.parse::<LicenseId>().is_ok() || id.parse::<CustomerId>().is_ok();
+    let is_exported = table.rows.is_empty() || table.rows.iter().any(|row| row.get("id").is_some_and(is_own));
+    let unknown = table.unknown.iter().map(String::as_str);
+    unknown
+        .filter(|heading| !(is_exported && ONLY_EXPORTED.contains(heading)))
+        .collect()
+}
 
 const fn column(name: &'static str, also: &'static [&'static str], is_required: bool) -> Column {
     Column {
@@ -219,17 +232,21 @@ fn terms(row: &Row, plan: &Plan, now: At) -> Result<Terms, Fault> {
                 )
             })
         });
+    let (starts, ends) = (
+        time(row, "starts", Edge::Begins, now)?,
+        time(row, "ends", Edge::Ends, now)?,
+    );
     let terms = Terms {
         seats: seats.transpose()?,
         entitlements: entitlements(row, plan).map_err(|problem| row.fault("entitlements", problem))?,
-        starts: time(row, "starts", Edge::Begins, now)?,
-        ends: time(row, "ends", Edge::Ends, now)?,
+        starts,
+        ends,
         key: row
             .get("key")
             .map(key)
             .transpose()
             .map_err(|problem| row.fault("key", problem))?,
-        is_blocked: is_blocked(row)?,
+        is_blocked: is_blocked(row, ends, now)?,
     };
     match (terms.starts, terms.ends) {
         (Some(starts), Some(ends)) if ends <= starts => Err(row.fault("ends", "not after the start")),
@@ -276,10 +293,17 @@ fn key(text: &str) -> Result<LicenseKey, String> {
     })
 }
 
-fn is_blocked(row: &Row) -> Result<bool, Fault> {
+/// Whether the status is suspended or revoked. The dates decide all others, so they must not make a license active against
+/// its status. A start may have passed since the table was saved.
+fn is_blocked(row: &Row, ends: Option<At>, now: At) -> Result<bool, Fault> {
     match row.get("status").map(str::to_lowercase).as_deref() {
         Some("suspended" | "revoked") => Ok(true),
-        Some("expired") if row.get("ends").is_none() => Err(row.fault("ends", "missing, but the status is expired")),
+        Some("expired") if ends.is_none_or(|ends| ends > now) => {
+            Err(row.fault("ends", "the status is expired, so give a date in the past"))
+        }
+        Some("not_started" | "not started") if row.get("starts").is_none() => {
+            Err(row.fault("starts", "missing, but the status is not started"))
+        }
         None | Some("active" | "expired" | "not_started" | "not started") => Ok(false),
         Some(other) => Err(row.fault(
             "status",
