@@ -2,7 +2,7 @@
 
 BINARY ?=
 SIGNING_KEY ?=
-# Runs only the installation tests whose names match this pytest expression, and not those of the chart.
+# Runs only the installation tests whose names match this pytest expression, without pods and simulation.
 ONLY ?=
 # The systems for which the bundle has the SDK's dependencies.
 WHEEL_PYTHONS ?= 3.9.2 3.10 3.11 3.12 3.13 3.14
@@ -50,6 +50,7 @@ packaged-binary: $(if $(BINARY),web-ui/node_modules/.installed,web-docs)
 install-test: bundle ## Install the packages in containers as docs/install.md says; needs root: BINARY=file ONLY=name
 	$(PACKAGES_PYTHON) -m pytest tests/install --downloads=$(TARGET)/install-test -k '$(ONLY)'
 	$(if $(ONLY),,$(MAKE) --no-print-directory --assume-old=build pods-test USHER=$(PACKAGED) PODS_IMAGE=$(CURDIR)/$(PACKAGE_IMAGE))
+	$(if $(ONLY),,$(MAKE) --no-print-directory bootstraps SEEDS=200)
 
 cargo-install-test: $(PACKAGES_VENV)/.installed ## Test `cargo install --git` of the last commit: QUICK=1 does not optimize
 	$(if $(QUICK),CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off) $(PACKAGES_PYTHON) -m pytest tests/install/cargo_install.py
