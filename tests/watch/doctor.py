@@ -9,6 +9,11 @@ import subprocess
 
 from nodes import Node, Nodes, expect, mount, until
 
+# As under `sudo`, which does not have the variables of the service.
+WITHOUT_BACKUP_SETTINGS = (
+    "env -u USHER_BACKUP__DESTINATION -u USHER_BACKUP__RECOVERY_KEY -u USHER_BACKUP__INTERVAL_SECONDS usher doctor"
+)
+
 
 def finds(node: Node, expected: str, words: str, command: str = "usher doctor") -> None:
     """Checks that there is exactly one problem, such as `fail ports`, with a remedy and the right exit code."""
@@ -33,7 +38,7 @@ def before_it_is_a_node(nodes: Nodes) -> None:
         ("fail dns", "typo.example", "usher doctor --peer-advertise typo.example:4601"),
         ("fail peers", "cannot be resolved", "usher doctor --peer typo.example:4601"),
         ("warn peers", "refuses connections", "usher doctor --peer usher-1.example:4601"),
-        ("warn backup", "no backups", "unset ${!USHER_BACKUP@}; usher doctor"),
+        ("warn backup", "no backups", WITHOUT_BACKUP_SETTINGS),
     ]:
         finds(node, expected, words, command)
     with socket.create_server((node.address, 4600)):
@@ -70,6 +75,22 @@ def while_it_waits_for_peers(nodes: Nodes) -> None:
         finally:
             server.kill()
     node.run("rm -r data/waiting")
+
+
+def asks_the_server_about_backups(nodes: Nodes) -> None:
+    leader = nodes.wait_until_healthy()[0]
+    leader.run("usher backup create")
+    problems = leader.problems(WITHOUT_BACKUP_SETTINGS)
+    expect("backup" not in problems, "the server's backups are found", problems)
+    # Overdue at the server's interval, but not at the default one.
+    (leader.home / "later").write_bytes(bytes(2_000))
+    checks = leader.json(f"TEST_CLOCK_FILE=later {WITHOUT_BACKUP_SETTINGS}")["checks"]
+    (backup,) = (found for found in checks if found["check"] == "backup")
+    expect(backup["result"] == "warn" and " old" in backup["detail"], "the server's interval counts", backup)
+    with nodes.backups_denied():
+        leader.run("! usher backup create")
+        finds(leader, "fail backup", "fail", WITHOUT_BACKUP_SETTINGS)
+    leader.run("usher backup create")
 
 
 def on_a_node(nodes: Nodes) -> None:

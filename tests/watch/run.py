@@ -31,6 +31,7 @@ def main() -> None:
         run(reports.the_manual_is_complete, nodes)
         run(bundle.has_no_secrets, nodes)
         run(doctor.on_a_node, nodes)
+        run(doctor.asks_the_server_about_backups, nodes)
         runbook = Runbook(nodes)
         run(runbook.no_quorum)
         run(runbook.node_behind)

@@ -17,16 +17,20 @@ const OVERDUE_SECONDS: u64 = 30 * 60;
 
 const ASK_STATUS: &str = "`usher status` shows the reason. After the repair, run `usher backup create`.";
 
+const TURN_ON: &str = "Run `usher backup key`, then set backup.recovery_key and backup.destination on every node.";
+
 pub(super) async fn check(machine: &Machine) -> Finding {
-    let Some(destination) = machine.config.backup.destination.get() else {
-        let remedy = "Run `usher backup key`, then set backup.recovery_key and backup.destination on every node.";
-        return Finding::warn("no backups are made", remedy);
-    };
-    // A running server is asked, because it may have credentials that this process does not have.
-    match machine.metric("usher_backup_configured") {
-        Some(0) => Finding::warn("the server was started without backup settings", "Restart it."),
-        Some(_) => as_reported(machine, destination),
-        None => match try_out(destination).await {
+    // A running server is asked first, because it may have settings and credentials that this process does not have.
+    let destination = machine.config.backup.destination.get();
+    match (machine.metric("usher_backup_configured"), destination) {
+        (Some(0), None) => Finding::warn("no backups are made", TURN_ON),
+        (Some(0), Some(_)) => Finding::warn("the server was started without backup settings", "Restart it."),
+        (Some(_), _) => as_reported(machine),
+        (None, None) => Finding::warn(
+            "no backups are configured, unless the service has its own variables",
+            TURN_ON,
+        ),
+        (None, Some(destination)) => match try_out(destination).await {
             Ok(()) => Finding::ok(format!("{destination} is accessible to this user")),
             Err(why) if destination.local().is_none() => Finding::warn(
                 why,
@@ -37,7 +41,10 @@ pub(super) async fn check(machine: &Machine) -> Finding {
     }
 }
 
-fn as_reported(machine: &Machine, destination: &Location) -> Finding {
+fn as_reported(machine: &Machine) -> Finding {
+    let settings = &machine.config.backup;
+    let destination = settings.destination.get();
+    let destination = destination.map_or_else(|| "its destination".to_owned(), ToString::to_string);
     let made = machine
         .metric("usher_backup_last_good_timestamp_seconds")
         .filter(|at| *at > 0);
@@ -50,7 +57,8 @@ fn as_reported(machine: &Machine, destination: &Location) -> Finding {
     };
     let age = (machine.now.ms() / 1_000).saturating_sub(made);
     let detail = format!("the last good one is {} old", seconds_text(age));
-    if age > machine.config.backup.interval_seconds.get() + OVERDUE_SECONDS {
+    let interval = machine.metric("usher_backup_interval_seconds");
+    if age > interval.unwrap_or(settings.interval_seconds.get()) + OVERDUE_SECONDS {
         return Finding::warn(detail, ASK_STATUS);
     }
     Finding::ok(detail)
