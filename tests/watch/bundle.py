@@ -6,9 +6,12 @@ import base64
 import json
 import re
 import secrets
+import time
 from pathlib import Path
 
-from nodes import Nodes, expect
+from cryptography.hazmat.primitives.hashes import SHA1
+from cryptography.hazmat.primitives.twofactor.totp import TOTP
+from nodes import CLOSED_PORT, Node, Nodes, expect, until
 
 # Any piece of a secret with this many bytes counts as a leak.
 PIECE = 12
@@ -29,9 +32,51 @@ def leaks(bundle: bytes, canaries: dict[str, str]) -> set[str]:
     return found
 
 
+def restart(nodes: Nodes, seal_key: str) -> None:
+    nodes.first.stop()
+    nodes.first.wait()
+    nodes.first.run(f"usher server --set seal.key={seal_key}")
+    nodes.wait_until_healthy()
+
+
+def seal(nodes: Nodes) -> dict[str, str]:
+    """Seals the first node. Returns its keys, and a seal key whose form does not give it away."""
+    node, seal_key = nodes.first, "nine.patient.herons.wait.beside.the.frozen.mill"
+    keys = json.loads((node.data / "keys.json").read_bytes())
+    node.run(f"(umask 077; echo {seal_key} > seal.key)")
+    restart(nodes, f"file:{node.home}/seal.key")
+    until(lambda: "sealed" in json.loads((node.data / "keys.json").read_bytes()), "the keys are sealed")
+    return {"seal key": seal_key} | {f"keys.json {name}": key for name, key in keys.items() if name.endswith("_key")}
+
+
+def add_second_factor(node: Node, cookie: str, password: str) -> str:
+    secret = node.call("POST", "/me/totp", {"password": password}, cookie=cookie).body["secret"]
+    code = TOTP(base64.b32decode(secret), 6, SHA1(), 30).generate(time.time()).decode()
+    answer = node.call("POST", "/me/totp", {"password": password, "secret": secret, "code": code}, cookie=cookie)
+    expect(answer.body.get("enabled"), "the second factor is set", answer.body)
+    return str(secret)
+
+
+def use_services(nodes: Nodes, smtp_password: str) -> dict[str, str]:
+    """Connects mail, Stripe and a webhook, lets a call to each fail, and disconnects them. Returns the other secrets."""
+    smtp = {"host": "127.0.0.1", "port": CLOSED_PORT, "tls": "none", "username": "usher", "password": smtp_password}
+    nodes.admin("PUT", "/mail/settings", {"from": "licenses@vendor.test", **smtp})
+    mail = nodes.admin("POST", "/mail/test", {"to": "ops@vendor.test"})
+    key, signing = f"rk_test_{secrets.token_hex(24)}", f"whsec_{secrets.token_hex(16)}"
+    nodes.admin("PATCH", "/billing/settings", {"api_key": key, "webhook_secrets": [signing]})
+    webhook = nodes.admin("POST", "/webhooks", {"url": f"http://127.0.0.1:{CLOSED_PORT}/events"})
+    delivery = nodes.admin("POST", f"/webhooks/{webhook['id']}/test", {})
+    until(lambda: nodes.admin("GET", f"/mails/{mail['id']}")["error"], "the mail fails")
+    until(lambda: nodes.admin("GET", "/billing/settings")["last_error"], "the call to Stripe fails")
+    until(lambda: nodes.admin("GET", f"/webhook-deliveries/{delivery['id']}")["attempts"], "the webhook fails")
+    for path in ("/mail/settings", "/billing/settings", f"/webhooks/{webhook['id']}"):
+        nodes.admin("DELETE", path)
+    return {"Stripe key": key, "Stripe webhook secret": signing, "webhook secret": webhook["secret"]}
+
+
 def plant(nodes: Nodes) -> tuple[dict[str, str], dict[str, str]]:
     """Uses secrets on the first node. Returns those that can be recognised in a text, and those that cannot."""
-    node = nodes.first
+    node, keys, smtp_password = nodes.first, seal(nodes), "pigeons carry every letter"
     person = {"email": "canary-person@vendor.test", "password": "yellow birds sing early"}
     invited = nodes.admin("POST", "/people", {"email": person["email"], "name": "Ada", "role": "operator"})
     invitation = invited["link"].split("#")[1]
@@ -41,9 +86,10 @@ def plant(nodes: Nodes) -> tuple[dict[str, str], dict[str, str]]:
     nodes.admin("POST", "/identity-providers", provider)
     _, key = nodes.sell()
     seat = node.acquire(key, "canary-fingerprint").body
-    keys = json.loads((node.data / "keys.json").read_bytes())
     recognisable = {
-        **{f"keys.json {name}": value for name, value in keys.items() if name.endswith("_key")},
+        **keys,
+        **use_services(nodes, smtp_password),
+        "second factor": add_second_factor(node, cookie.split(";")[0], person["password"]),
         "admin token": nodes.founded["admin_token"],
         "API token": nodes.admin("POST", "/tokens", {"name": "Billing", "scope": "admin"})["token"],
         "join token": nodes.admin("POST", "/cluster/join-tokens", {})["token"],
@@ -59,7 +105,7 @@ def plant(nodes: Nodes) -> tuple[dict[str, str], dict[str, str]]:
         "cloud secret": f"cloud {secrets.token_hex(6)}",
     }
     others = {"provider": provider["client_secret"], "customer": "Canary Customer", "device": "canary-fingerprint"}
-    return recognisable, person | others
+    return recognisable, person | others | {"SMTP password": smtp_password}
 
 
 def has_no_secrets(nodes: Nodes) -> None:
@@ -67,7 +113,8 @@ def has_no_secrets(nodes: Nodes) -> None:
     flags = f"{node.write_certificate(90)} {nodes.bootstrap_flags(node)}"
     recognisable, others = plant(nodes)
     canaries = recognisable | others
-    log = node.log.read_text(encoding="utf-8")
+    # Those of all nodes, because the leader calls the services.
+    log = "".join(member.log.read_text(encoding="utf-8") for member in reversed(nodes.members))
     expect(not leaks(log.encode(), canaries), "the log itself has no secrets", leaks(log.encode(), canaries))
 
     # The worst case: a bug logs secrets, and other output went to the same file.
@@ -88,8 +135,11 @@ def has_no_secrets(nodes: Nodes) -> None:
     expect("cannot be created" in node.run(f"{command} || true"), "an existing file is kept")
     mistaken = node.run(f"{command} --set backup.recovery_key={canaries['recovery key']} --out -")
     expect("backup.recovery_key" in mistaken, "an invalid configuration is reported", mistaken)
-    piped = node.run(f"mv journal piped; {command} --log - --out - < piped")
+    restart(nodes, "off")
+    piped = node.run(f"mv journal piped; USHER_SEAL__KEY=file:$PWD/seal.key {command} --log - --out - < piped")
     expect("the node is up" in piped, "the log is read from standard input")
+    expect(f"seal.key = file:{node.home}/seal.key" in piped, "the place of the seal key is not a secret")
+    expect("--log" in node.run(f"{command} --out without-log"), "it says that it found no log")
     for text in (bundle, mistaken, piped):
         expect(not leaks(text.encode(), canaries), "no secret is in the bundle", leaks(text.encode(), canaries))
     print(f"  none of {len(canaries)} secrets in {len(bundle)} bytes")

@@ -27,6 +27,8 @@ from machine import DIRECTLY, Failed, Machine
 ROOT = Path(__file__).resolve().parents[2]
 NAMES = ["usher-1", "usher-2", "usher-3", "spare"]
 WITHIN = 60.0
+# Stands for Stripe, the mail server and webhook endpoints. Nothing listens there.
+CLOSED_PORT = 9
 
 
 class Answer(NamedTuple):
@@ -91,8 +93,10 @@ class Node(Machine):
         lines = map(json.loads, self.log.read_text(encoding="utf-8").split("\n")[:-1])
         return [line for line in lines if fields.items() <= line.items()]
 
-    def call(self, method: str, path: str, body: object = None, token: str | None = None, wait: float = 20) -> Answer:
-        headers = {"content-type": "application/json", "sec-fetch-site": "same-origin"}
+    def call(
+        self, method: str, path: str, body: object = None, token: str | None = None, wait: float = 20, **more: str
+    ) -> Answer:
+        headers = {"content-type": "application/json", "sec-fetch-site": "same-origin", **more}
         headers |= {"authorization": f"Bearer {token}"} if token else {}
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(f"https://{self.host}:4600/api/v1{path}", data, headers, method=method)
@@ -138,6 +142,8 @@ class Nodes:
             USHER_BACKUP__INTERVAL_SECONDS="3",
             USHER_RAFT__SNAPSHOT_ENTRIES="100",
             USHER_RAFT__LOG_ENTRIES_KEPT="10",
+            USHER_STRIPE__API_URL=f"http://127.0.0.1:{CLOSED_PORT}",
+            USHER_WEBHOOKS__ALLOWED_NETWORKS="127.0.0.1",
         )
 
     def set(self, **variables: str) -> None:

@@ -65,12 +65,19 @@ impl Machine {
             .into_iter()
             .flatten()
             .flatten();
-        let seal_key = match config.seal.key.get() {
-            Some(SealKey::File(file)) => Some(file.clone()),
-            _ => None,
-        };
+        // A sealed node keeps its seal key without the setting.
+        let configured = config.seal.key.get();
+        let in_use = self.keys().map(KeyFile::seal_key).filter(|key| Some(key) != configured);
+        let seal_keys = configured
+            .cloned()
+            .into_iter()
+            .chain(in_use)
+            .filter_map(|key| match key {
+                SealKey::File(file) => Some(file),
+                _ => None,
+            });
         named
-            .chain(seal_key)
+            .chain(seal_keys)
             .chain(credentials.map(|file| file.path()))
             .chain([config.data_dir().join(TOKEN_FILE)])
             .collect()

@@ -10,6 +10,9 @@ use jiff::Timestamp;
 
 const LINES_MAX: usize = 5_000;
 
+/// The first line if the log has none of the server's.
+pub(super) const NOT_FOUND: &str = "(no log was found; name its file with --log)";
+
 /// Reads a file, standard input for `-`, or else the journal.
 pub(super) fn read(file: Option<&Path>) -> io::Result<String> {
     match file {
@@ -41,7 +44,7 @@ fn last_lines(log: impl BufRead) -> io::Result<String> {
         }
     }
     if kept.is_empty() {
-        kept.push_back("(no log was found; name its file with --log)".to_owned());
+        kept.push_back(NOT_FOUND.to_owned());
     }
     if others > 0 {
         kept.push_back(format!("({others} lines in other formats were left out)"));

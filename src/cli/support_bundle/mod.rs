@@ -71,7 +71,12 @@ impl SupportBundle {
                     redaction.add_file(file);
                 }
                 parts.extend(of_node(machine, &resolved.shown).await);
-                parts.push(Part("log", "the last lines that the server logged", log));
+                let about = if log.starts_with(log::NOT_FOUND) {
+                    log::NOT_FOUND
+                } else {
+                    "the last lines that the server logged"
+                };
+                parts.push(Part("log", about, log));
             }
             // Without the log: the node's secrets cannot be found, so they could not be removed from it.
             Err(errors) => {

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::path::Path;
 
 use serde_json::Value;
+use usher::sealing::SealKey;
 
 const MASK: &str = "[redacted]";
 
@@ -29,8 +30,10 @@ impl Redaction {
         let of_service = of_service.map(|(name, value)| (name.into(), pasted::name(value).into()));
         for (name, value) in std::env::vars_os().chain(of_service) {
             let name = name.to_string_lossy().to_uppercase();
-            if SECRET_NAMES.iter().any(|part| name.contains(part)) && !Path::new(&value).exists() {
-                redaction.add(&value.to_string_lossy());
+            let text = value.to_string_lossy();
+            let is_place = Path::new(&value).exists() || SealKey::try_from(text.to_string()).is_ok();
+            if SECRET_NAMES.iter().any(|part| name.contains(part)) && !is_place {
+                redaction.add(&text);
             }
         }
         redaction
