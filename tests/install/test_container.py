@@ -6,6 +6,7 @@ import shutil
 import tarfile
 from pathlib import Path
 
+import doctor
 import podman
 import pytest
 from application import Application, license_key
@@ -56,6 +57,8 @@ def test_three_containers_grant_a_seat_and_can_be_replaced(
             podman.run("healthcheck", "run", node)
             process = podman.run("container", "inspect", "--format={{.State.Pid}}", node)
             assert "Uid:\t10001\t" in Path("/proc", process, "status").read_text()
+        for node in NODES:
+            doctor.wait_for(sh, f"podman exec {node} usher", {"backup": "warn"})
         for name in ("vendor-root.json", "cluster-ca.pem"):
             shutil.copy(tmp_path / name, application.folder)
         key = license_key(sh(block("sudo usher product create", {"sudo": "podman exec usher-1"})))
