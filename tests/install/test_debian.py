@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+import doctor
 import podman
 import pytest
 from application import Application
@@ -112,6 +113,11 @@ def test_manual_pages_and_completions_are_found(hosts: list[Host]) -> None:
     assert hosts[0].type(complete) == "license"
 
 
+def test_doctor_finds_only_that_backups_are_off(hosts: list[Host]) -> None:
+    for host in hosts:
+        doctor.wait_for(host.type, "sudo usher", {"backup": "warn"})
+
+
 def test_a_reload_keeps_the_process(hosts: list[Host]) -> None:
     host = hosts[1]
     process = host.service("MainPID")
@@ -151,6 +157,8 @@ def test_backups_work_with_the_environment_file_and_a_writable_path(hosts: list[
         host.type(block("sudo systemctl restart"))
         host.wait_until_healthy()
     eventually(lambda: any(host.root("find /srv/backups -type f") for host in hosts))
+    # Only the service has the settings, and each machine has a separate directory.
+    eventually(lambda: any(doctor.problems(host.type, "sudo usher") == {} for host in hosts))
 
 
 def test_an_upgrade_restarts_the_server_and_keeps_the_data(hosts: list[Host]) -> None:
@@ -186,9 +194,19 @@ def test_the_first_machine_returns_after_it_was_erased(hosts: list[Host]) -> Non
     files, seat = data_of(first)
     first.root(f"apt-get purge --yes usher; rm -r /etc/usher /var/lib/usher {HOME}/vendor-root")
     first.type(block("sudo apt install"))
+    # The operator first tries the command for a new cluster, which creates another root key.
+    with pytest.raises(RuntimeError, match=r"(?s)another bootstrap secret.*created \./vendor-root, move"):
+        first.type(block("sudo usher setup --peers"))
+    first.root("systemctl stop usher; rm /etc/usher/usher.toml")
     set_up(second, first)
     new_files, same_seat = data_of(first)
     assert new_files != files and same_seat == seat
+
+    with pytest.raises(RuntimeError, match=r"vendor-root\.key\.json is not the root") as refused:
+        first.type(block("sudo usher setup --peers"))
+    assert "/var/lib/usher" not in str(refused.value)
+    first.root(f"mv {HOME}/vendor-root {HOME}/unused-root")
+    assert "The cluster is ready" in first.type(block("sudo usher setup --peers"))
 
 
 def test_an_own_certificate_is_renewed_without_a_restart(hosts: list[Host], tmp_path: Path) -> None:

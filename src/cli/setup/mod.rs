@@ -120,6 +120,14 @@ impl Setup {
             secret: secret()?,
             root: public_root(root.as_ref(), self.root.as_deref())?,
         };
+        // A run on a rebuilt machine creates a key before it learns that the peers have a cluster.
+        let is_found_key = is_repeated && root.is_some() && self.root_key.is_none();
+        ensure!(
+            !is_found_key || has_root_of(&plan)?,
+            "{} is not the root that this machine is set up with; nothing was changed\nnext: move ./{FOLDER} away, or \
+             run this command in another directory",
+            key_file.display()
+        );
         let config = start(&plan, &host)?;
         if plan.hosts.len() > 1 {
             remark(&format!(
@@ -188,6 +196,11 @@ fn public_root(root: Option<&RootKeyFile>, file: Option<&Path>) -> Result<String
     Ok(roots["keys"][0]["x"].as_str().context(ROOT_FILE)?.to_owned())
 }
 
+/// Whether an earlier run has written the plan's root.
+fn has_root_of(plan: &Plan) -> Result<bool> {
+    Ok(vendor_root::read_public(Path::new(ROOT_FILE))?.to_json() == plan.roots()?.to_json())
+}
+
 /// Writes a file that every user can read, whatever the umask is.
 fn publish(path: &Path, text: &str) -> Result<()> {
     private_files::write(path, text.as_bytes())
@@ -205,13 +218,12 @@ fn start(plan: &Plan, host: &str) -> Result<Config> {
         publish(Path::new(DEFAULT_FILE), &plan.config(host))?;
     }
     let config = Settings::default().resolve()?.config;
-    let is_same = config.bootstrap.peers.to_string() == plan.peers()
-        && secret()? == plan.secret
-        && vendor_root::read_public(Path::new(ROOT_FILE))?.to_json() == roots;
+    let peers = config.bootstrap.peers.to_string();
     ensure!(
-        is_same,
-        "this machine is set up with other peers, another secret or another root. To begin again, run `systemctl stop usher`, and \
-         move {DEFAULT_FILE} and the contents of {} away",
+        peers == plan.peers() && secret()? == plan.secret && has_root_of(plan)?,
+        "this machine is set up with other peers, another secret or another root; nothing was changed. Its peers are \
+         {peers}\nnext: check the names or the code. Only to give up this node and begin again, run `systemctl stop \
+         usher`, and move {DEFAULT_FILE} and the contents of {} away",
         config.data_dir().display()
     );
     systemctl(&["enable", "--now", "usher.service"]).context("the service did not start; see `journalctl -u usher`")?;
@@ -240,7 +252,8 @@ async fn wait(config: &Config, root: Option<&RootKeyFile>, is_site: bool) -> Res
         ensure!(
             !state.contains("another bootstrap secret"),
             "{state}\nnext: to join an existing cluster, run `systemctl stop usher`, delete {DEFAULT_FILE}, and run `usher setup` \
-             with the code that `usher setup --peers` prints on one of its nodes"
+             with the code that `usher setup --peers` prints on one of its nodes. If this command created ./{FOLDER}, \
+             move that folder away too: it is not the root of that cluster"
         );
         if state != shown {
             remark(&state);
