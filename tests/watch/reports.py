@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 
 from nodes import ROOT, Nodes, expect, until
 
@@ -20,10 +21,12 @@ def one_request_id_on_all_nodes(nodes: Nodes) -> None:
     refusal = follower.acquire(key, "second-laptop")
     granted, refused = seat.headers["x-request-id"], refusal.body["request_id"]
     expect(granted == retry.headers["x-request-id"] != refused, "only a retry has the same id")
-    beat = other.call("PUT", "/licenses/heartbeat", {"session_id": seat.body["session_id"]})
-    (answered,) = other.logged(message="answered", request_id=beat.headers["x-request-id"])
+    for method, command in (("PUT", "heartbeat"), ("POST", "release")):
+        answer = other.call(method, f"/licenses/{command}", {"session_id": seat.body["session_id"]})
+        (answered,) = other.logged(message="answered", request_id=answer.headers["x-request-id"])
+        for node in nodes.members:
+            until(partial(node.logged, command=command, seq=answered["seq"]), f"{node.name} logs the {command}")
     for node in nodes.members:
-        until(lambda node=node: node.logged(command="heartbeat", seq=answered["seq"]), "the heartbeat is logged")
         expect(node.logged(request_id=granted, rejected=False), f"{node.name} logs the grant")
         expect(node.logged(request_id=refused, rejected=True), f"{node.name} logs the refusal")
 
@@ -42,8 +45,8 @@ def the_manual_is_complete(nodes: Nodes) -> None:
     types = re.findall(r"^# TYPE (\w+) (\w+)", nodes.wait_until_healthy()[0].metrics(), re.MULTILINE)
     served = {name + {"counter": "_total", "info": "_info"}.get(kind, "") for name, kind in types}
     described = set(re.findall(METRIC, manual))
-    # This one appears with the first refused connection.
-    served.add("usher_connections_refused_total")
+    # These appear with the first refused connection, and on a site with a grant.
+    served |= {"usher_connections_refused_total", "usher_grant_expiry_timestamp_seconds"}
     expect(served == described, "the manual lists exactly the metrics", served ^ described)
     queries = rules + text("packaging/monitoring/dashboard.json")
     used = {name.removesuffix("_bucket") for name in re.findall(METRIC, queries)}
