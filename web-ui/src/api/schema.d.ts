@@ -494,6 +494,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/grant/inspect": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Verify a request, grant or usage file and show its contents. Nothing is changed. A file that is damaged, forged,
+         *     expired or under another root is an invalid `file`.
+         */
+        post: operations["inspect_site_file"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/grant/pools": {
         parameters: {
             query?: never;
@@ -3509,6 +3529,8 @@ export interface components {
             encoding?: string | null;
             /** @description The bytes of a CSV file of up to 8 MiB and 50,000 rows, in base64. docs/import.md describes the columns. */
             file: string;
+            /** @description Ignore columns with unknown headings. Otherwise they are an error, because one of them may hold the end dates. */
+            ignore_unknown_columns?: boolean;
         };
         /** @description A customer of a table. */
         ImportedCustomer: {
@@ -3541,6 +3563,17 @@ export interface components {
             starts_at?: components["schemas"]["Timestamp"] | null;
             /** @description The addresses of the named seats in the table. */
             users: string[];
+        };
+        /** @description The contents of a valid file. Exactly one of `request`, `grant` and `usage` is not `null`. */
+        InspectedFile: {
+            grant?: components["schemas"]["SiteGrant"] | null;
+            known?: components["schemas"]["Site"] | null;
+            /** @description Why this cluster would refuse to answer the request, install the grant or import the report. */
+            problem?: string | null;
+            request?: components["schemas"]["SiteRequest"] | null;
+            /** @description The cluster id of the site that the file is from or for. */
+            site: string;
+            usage?: components["schemas"]["UsageSummary"] | null;
         };
         /** @description The grant under which this cluster runs. */
         InstalledGrant: {
@@ -4237,9 +4270,10 @@ export interface components {
             name: components["schemas"]["Name"];
             scope: components["schemas"]["Scope"];
         };
-        /** @description The period of a usage report, which ends now. */
+        /** @description The period of a usage report. */
         NewUsageReport: {
             from?: components["schemas"]["Timestamp"] | null;
+            to?: components["schemas"]["Timestamp"] | null;
         };
         /** @description A request for a user token. */
         NewUserToken: {
@@ -4913,6 +4947,8 @@ export interface components {
                 grant: components["schemas"]["SiteGrant"];
                 /** @description Its cluster id. */
                 id: string;
+                /** @description The last such request for each reason, the newest first. They are kept as evidence. */
+                refusals: components["schemas"]["RefusedRequest"][];
                 refused?: components["schemas"]["RefusedRequest"] | null;
                 /** @description Whether it may fetch renewals. */
                 self_renewal: boolean;
@@ -5621,7 +5657,7 @@ export interface components {
             /** Format: int64 */
             total: number;
         };
-        /** @description A request that needs the vendor's decision. */
+        /** @description A request that may come from a second copy of a site. */
         RefusedRequest: {
             /** @description When it was refused. */
             at: components["schemas"]["Timestamp"];
@@ -6038,6 +6074,8 @@ export interface components {
             grant: components["schemas"]["SiteGrant"];
             /** @description Its cluster id. */
             id: string;
+            /** @description The last such request for each reason, the newest first. They are kept as evidence. */
+            refusals: components["schemas"]["RefusedRequest"][];
             refused?: components["schemas"]["RefusedRequest"] | null;
             /** @description Whether it may fetch renewals. */
             self_renewal: boolean;
@@ -6064,6 +6102,17 @@ export interface components {
             serial: number;
             /** @description The site's cluster id. */
             site: string;
+        };
+        /** @description A site's request for a grant. */
+        SiteRequest: {
+            /** @description The site's key, which has signed the request. */
+            public_key: string;
+            /**
+             * Format: int32
+             * @description The serial of the site's installed grant; 0 without one.
+             */
+            serial: number;
+            state: components["schemas"]["RequestedAt"];
         };
         /** @description A user name or password at an SMTP server. */
         SmtpCredential: string;
@@ -8175,6 +8224,44 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["InstalledGrant"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    inspect_site_file: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SiteFile"];
+            };
+        };
+        responses: {
+            /** @description The contents of the valid file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["InspectedFile"];
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];
@@ -11861,6 +11948,8 @@ export interface operations {
                 customer?: components["schemas"]["Handle"];
                 /** @description Only refusals for this reason. */
                 reason?: components["schemas"]["RefusalReason"];
+                /** @description Only attempts whose reported host name contains this text, ignoring case. */
+                host?: components["schemas"]["Search"];
                 /** @description Only refusals at or after this time. */
                 from?: components["schemas"]["Timestamp"];
                 /** @description Only refusals before this time. */
