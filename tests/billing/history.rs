@@ -12,6 +12,7 @@ use usher::billing::record::Record;
 use usher::billing::settings::{OnDispute, OnRefund, Policy};
 use usher::documents::{self, Transaction};
 
+use crate::fault::Fault;
 use crate::invariants::Watch;
 use crate::model::Model;
 use crate::splitmix::Chance;
@@ -36,10 +37,11 @@ pub(crate) struct History {
     events: Vec<usize>,
     nodes: Vec<Node>,
     fetches: u64,
+    fault: Option<Fault>,
 }
 
 impl History {
-    pub(crate) fn run(seed: u64) -> Self {
+    pub(crate) fn run(seed: u64, fault: Option<Fault>) -> Self {
         let mut chance = Chance(seed);
         let policy = Policy {
             grace_days: [1, 15][chance.below(2)],
@@ -54,6 +56,7 @@ impl History {
             events: Vec::new(),
             nodes: Vec::new(),
             fetches: 0,
+            fault,
         };
         history.buy();
         history.act_for_a_while();
@@ -64,8 +67,10 @@ impl History {
         history.act_for_a_while();
         history.compare();
         history.watch.after_comparison(&mut history.vendor, &history.stripe);
-        history.check_daily_comparison();
-        history.check_figures(halfway, &sales);
+        if fault.is_none() {
+            history.check_daily_comparison();
+            history.check_figures(halfway, &sales);
+        }
         history
     }
 
@@ -195,13 +200,16 @@ impl History {
         self.fetches += 1;
         self.watch.fetched(model);
         let began_at = Record::of(&self.vendor.ledger, &model.id).map(|record| record.revision);
-        let run = Run {
+        let mut run = Run {
             id: self.fetches,
             began_at,
             subscription: model.object(),
             bills: Some(model.bills.clone()),
             policy,
         };
+        if let Some(fault) = self.fault {
+            fault.after_fetch(&mut run, &mut self.vendor);
+        }
         Node {
             subscription,
             run,
@@ -215,7 +223,11 @@ impl History {
             let committed = self.commit(&node.run.subscription.id, transaction);
             return Some(if committed { node } else { self.fetch(node.subscription) });
         }
-        match node.run.step(&self.vendor.ledger, &self.vendor.lookup) {
+        let step = match self.fault {
+            Some(fault) => fault.step(&mut node.run, &self.vendor),
+            None => node.run.step(&self.vendor.ledger, &self.vendor.lookup),
+        };
+        match step {
             Step::Commit(transaction) => {
                 return Some(Node {
                     decided: Some(*transaction),

@@ -95,9 +95,10 @@ impl Watch {
             self.check(Convergence, !model.reversed || model.has_ended());
             let Some(id) = self.licenses.get(&model.id).copied() else {
                 let may_be_replaced = model.keeps.is_some() && model.has_ended();
+                let is_blocked = model.suspends(self.policy) || model.revokes(self.policy);
                 self.check(
                     PaidMeansUsable,
-                    model.end(self.policy) <= vendor.now || model.suspends(self.policy) || may_be_replaced,
+                    model.end(self.policy) <= vendor.now || is_blocked || may_be_replaced,
                 );
                 continue;
             };
@@ -124,6 +125,10 @@ impl Watch {
     fn convergence(&mut self, vendor: &Vendor, model: &Model, license: &License) {
         self.reach(model.status, true);
         self.reach("refunded", model.reversed);
+        self.reach(
+            "paid time after a lost dispute",
+            model.lost.is_some() && model.paid_until > vendor.now,
+        );
         let (plan, _) = model.granted(self.policy, vendor.now);
         self.reach("plan withheld", plan != model.plan);
         self.check(Convergence, license.plan == PLANS[plan].1);

@@ -6,6 +6,7 @@
 //! `HISTORIES=10000` runs more histories, and `SEED=N HISTORIES=1` repeats one.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
+mod fault;
 mod history;
 mod invariants;
 mod model;
@@ -15,20 +16,20 @@ mod splitmix;
 mod vendor;
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
+use fault::Fault;
 use history::History;
 
 fn variable(name: &str, default: u64) -> u64 {
     std::env::var(name).map_or(default, |text| text.parse().unwrap())
 }
 
-#[test]
-#[allow(clippy::print_stdout, reason = "the counts show what the histories reached")]
-fn licenses_follow_subscriptions_whatever_is_lost_repeated_or_reordered() {
-    let (first, count) = (variable("SEED", 0), variable("HISTORIES", 1_000));
-    let (mut reached, mut violated) = (BTreeMap::<_, u64>::new(), BTreeMap::new());
-    for seed in first..first + count {
-        let history = History::run(seed);
+/// Panics with the names of the violated invariants. Returns how many histories reached each case.
+fn check(seeds: Range<u64>, fault: Option<Fault>) -> BTreeMap<&'static str, u64> {
+    let (mut reached, mut violated) = (BTreeMap::new(), BTreeMap::new());
+    for seed in seeds {
+        let history = History::run(seed, fault);
         for invariant in history.watch.violated {
             violated.entry(invariant).or_insert(seed);
         }
@@ -36,10 +37,57 @@ fn licenses_follow_subscriptions_whatever_is_lost_repeated_or_reordered() {
             *reached.entry(case).or_default() += 1;
         }
     }
-    println!("{count} histories reached: {reached:?}");
     assert!(
         violated.is_empty(),
         "violated, with the first seed of each: {violated:?}"
     );
-    assert!(count < 1_000 || reached.len() == 19, "the histories miss a case");
+    reached
+}
+
+#[test]
+#[allow(clippy::print_stdout, reason = "the counts show what the histories reached")]
+fn licenses_follow_subscriptions_whatever_is_lost_repeated_or_reordered() {
+    let (first, count) = (variable("SEED", 0), variable("HISTORIES", 1_000));
+    let reached = check(first..first + count, None);
+    println!("{count} histories reached: {reached:?}");
+    assert!(count < 1_000 || reached.len() == 20, "the histories miss a case");
+}
+
+/// Without a fault, these histories violate nothing: the test above includes them.
+const FAULTY: Range<u64> = 0..100;
+
+#[test]
+#[should_panic(expected = "OneSaleOneLicense: ")]
+fn a_second_license_violates_one_sale_one_license() {
+    check(FAULTY, Some(Fault::ForgetsTheLicense));
+}
+
+#[test]
+#[should_panic(expected = "Convergence: ")]
+fn writing_older_data_violates_convergence() {
+    check(FAULTY, Some(Fault::WritesOlderData));
+}
+
+#[test]
+#[should_panic(expected = "PaidMeansUsable: ")]
+fn a_missed_renewal_violates_paid_means_usable() {
+    check(FAULTY, Some(Fault::MissesRenewals));
+}
+
+#[test]
+#[should_panic(expected = "PaidMeansUsable: ")]
+fn unpaid_time_violates_paid_means_usable() {
+    check(FAULTY, Some(Fault::TrustsOpenInvoices));
+}
+
+#[test]
+#[should_panic(expected = "PeopleWin: ")]
+fn lifting_every_suspension_violates_people_win() {
+    check(FAULTY, Some(Fault::LiftsEverySuspension));
+}
+
+#[test]
+#[should_panic(expected = "Seats: ")]
+fn an_extra_seat_violates_seats() {
+    check(FAULTY, Some(Fault::AddsASeat));
 }

@@ -6,7 +6,7 @@ use licensing::time::At;
 use usher::billing::days;
 use usher::billing::settings::{OnDispute, OnRefund, Policy};
 use usher::billing::stripe::objects::{self, Item, List, Price, Subscription, Time};
-use usher::billing::wanted::{Bill, Payment};
+use usher::billing::wanted::{Bill, Funding, Payment};
 
 use crate::splitmix::Chance;
 use crate::vendor::{CUSTOMER, PLANS};
@@ -23,6 +23,8 @@ pub(crate) struct Model {
     pub(crate) bills: Vec<Bill>,
     pub(crate) paid_until: At,
     pub(crate) reversed: bool,
+    /// The invoice of the first period whose dispute was lost. No later payment makes up for it.
+    pub(crate) lost: Option<usize>,
     created: At,
     by_invoice: bool,
     period_end: At,
@@ -31,6 +33,8 @@ pub(crate) struct Model {
     unpaid: Option<usize>,
     /// The invoice for the last paid period, and what was paid before it.
     last_paid: Option<(usize, At)>,
+    /// The invoice for the paid period before that.
+    earlier_paid: Option<usize>,
     disputed: Option<usize>,
     /// The unpaid changes since the last paid period began, oldest first.
     debts: Vec<Debt>,
@@ -88,6 +92,7 @@ impl Model {
             (12, _) => self.status = "canceled",
             (13..=15, "trialing") => {}
             (13, _) => self.reverse(),
+            (14, _) if self.earlier_paid.is_some() => self.lose_earlier_dispute(),
             (14 | 15, _) => self.open_or_win_dispute(),
             _ => {}
         }
@@ -160,12 +165,13 @@ impl Model {
             seats: Some(self.seats),
             price: Some(PLANS[self.plan].0.to_owned()),
             payable: 0,
+            funding: Funding::Money,
             payment,
         });
     }
 
     fn begin_period(&mut self, start: At) {
-        if self.reversed {
+        if self.reversed && self.lost.is_none() {
             (self.paid_until, self.reversed) = (self.period_end, false);
         }
         self.period_end = start.after(days(30));
@@ -177,8 +183,8 @@ impl Model {
         if let Some(bill) = self.unpaid.take() {
             self.bills[bill].payment = Payment::Paid;
             self.debts.retain(|debt| debt.bill > bill);
-            self.last_paid = Some((bill, self.paid_until));
-            (self.paid_until, self.reversed) = (self.period_end, false);
+            self.earlier_paid = self.last_paid.replace((bill, self.paid_until)).map(|(bill, _)| bill);
+            (self.paid_until, self.reversed) = (self.period_end, self.lost.is_some());
             if !self.has_ended() {
                 self.status = "active";
             }
@@ -194,11 +200,20 @@ impl Model {
     fn reverse(&mut self) {
         if let Some((bill, before)) = self.last_paid.take() {
             self.bills[bill].payment = [Payment::Refunded, Payment::Lost][self.plan];
-            if self.unpaid.is_none() {
+            let is_lost = self.bills[bill].payment == Payment::Lost;
+            self.lost = self.lost.or(is_lost.then_some(bill));
+            if self.unpaid.is_none() || is_lost {
                 (self.paid_until, self.reversed) = (before, true);
             }
             self.disputed.take_if(|disputed| *disputed == bill);
         }
+    }
+
+    fn lose_earlier_dispute(&mut self) {
+        let bill = self.earlier_paid.take().unwrap();
+        self.bills[bill].payment = Payment::Lost;
+        (self.lost, self.reversed) = (self.lost.or(Some(bill)), true);
+        self.disputed.take_if(|disputed| *disputed == bill);
     }
 
     fn open_or_win_dispute(&mut self) {

@@ -150,6 +150,27 @@ def test_figures_count_seats_risks_and_trials(usher: OneNode, stripe: Stripe) ->
     assert usher.must("GET", f"/billing/figures?at={figures['at']}") == figures
 
 
+def test_a_trial_at_stripe_converts_with_its_first_payment(vendor: Vendor, stripe: Stripe) -> None:
+    def converted() -> int:
+        vendor.settle()
+        return int(vendor.usher.must("GET", "/billing/figures")["trials"]["converted"])
+
+    customer = vendor.customer()
+    vendor.usher.must(
+        "POST", "/billing/purchases", {"plan_id": vendor.offer("quick", kind="trial"), "customer_id": customer}
+    )
+    order = {"customer": stripe.call("POST", "/v1/customers", {"name": "Acme"})["id"], "items.0.price": vendor.monthly}
+    order |= {"trial_period_days": 5, "metadata.usher_customer": customer}
+    id = stripe.call("POST", "/v1/subscriptions", order)["id"]
+    stripe.set_card(id, works=False)
+    assert (vendor.subscriptions()[id]["state"], converted()) == ("trial", 0)
+    stripe.advance(6 * DAY)
+    assert (vendor.subscriptions()[id]["state"], converted()) == ("payment_failed", 0)
+    stripe.set_card(id, works=True)
+    stripe.advance(2 * DAY)
+    assert converted() == 1
+
+
 def test_the_command_line_connects_and_offers(binary: Path, tmp_path: Path, usher: OneNode, stripe: Stripe) -> None:
     def run(line: str, code: int = 0) -> str:
         done = try_command(binary, *line.split(), USHER_URL=usher.url, USHER_TOKEN=usher.facts["admin_token"])

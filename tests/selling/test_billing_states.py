@@ -63,6 +63,65 @@ def test_refunding_an_earlier_period_or_added_seats_ends_nothing(vendor: Vendor,
     assert (sale.terms()["seats"]["limit"], sale.end()) == (5, sale.period_end() + GRACE)
 
 
+@pytest.mark.parametrize("how", ["refund", "dispute"])
+def test_periods_paid_with_the_credit_for_a_returned_payment_are_not_paid(
+    vendor: Vendor, stripe: Stripe, how: str
+) -> None:
+    monthly, yearly_again = sales = [vendor.buy(price=vendor.yearly) for _ in range(2)]
+    charges = [stripe.last_charge(sale.subscription) for sale in sales]
+    for sale in sales:
+        sale.change(price=vendor.monthly)
+    stripe.advance(40 * DAY)
+    vendor.settle()
+    yearly_again.change(price=vendor.yearly)
+    assert stripe.last_charge(yearly_again.subscription) not in charges, "the credit pays only most of it"
+    assert monthly.outcome() == ("active", "granted")
+    for sale, charge in zip(sales, charges, strict=True):
+        if how == "refund":
+            stripe.call("POST", "/v1/refunds", {"charge": charge})
+        else:
+            stripe.close_dispute(stripe.open_dispute(charge), won=False)
+        assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
+        assert sale.at_stripe("GET")["status"] == "canceled"
+
+
+def test_a_refund_ends_nothing_if_other_money_or_credit_paid_the_next_period(vendor: Vendor, stripe: Stripe) -> None:
+    upgraded, credited = sales = [vendor.buy() for _ in range(2)]
+    charges = [stripe.last_charge(sale.subscription) for sale in sales]
+    upgraded.change(price=vendor.yearly)
+    stripe.store.get("customer", credited.at_stripe("GET")["customer"])["balance"] = -10_000
+    stripe.advance(40 * DAY)
+    for sale, charge in zip(sales, charges, strict=True):
+        stripe.call("POST", "/v1/refunds", {"charge": charge})
+        assert (sale.outcome(), sale.end()) == (("active", "granted"), sale.period_end() + GRACE)
+
+
+@pytest.mark.parametrize(("policy", "answer"), [("end", "granted"), ("revoke", "LICENSE_REVOKED")])
+def test_a_dispute_that_is_lost_after_the_renewal_ends_the_subscription(
+    usher: OneNode, stripe: Stripe, policy: str, answer: str
+) -> None:
+    sale = Vendor(usher, stripe, on_refund=policy).buy()
+    dispute = stripe.open_dispute(stripe.last_charge(sale.subscription))
+    stripe.advance(40 * DAY)
+    stripe.close_dispute(dispute, won=False)
+    assert (sale.outcome(), sale.end()) == (("refunded", answer), sale.period_end())
+    assert (sale.at_stripe("GET")["status"], sale.seen()["alert"]) == ("canceled", True)
+    assert usher.must("GET", "/billing/figures")["at_risk_total"] == 1
+    kinds = {mail["kind"] for mail in usher.must("GET", "/mails")["items"]}
+    assert kinds == {"key", "cancelled" if policy == "end" else "ended"}
+
+
+def test_a_dispute_about_added_seats_that_is_lost_after_the_renewal_is_shown(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy()
+    sale.change(seats=5)
+    dispute = stripe.open_dispute(stripe.last_charge(sale.subscription))
+    stripe.advance(40 * DAY)
+    stripe.close_dispute(dispute, won=False)
+    assert (sale.outcome(), sale.seen()["alert"]) == (("active", "granted"), True)
+    [at_risk] = vendor.usher.must("GET", "/billing/figures")["at_risk"]
+    assert "dispute" in at_risk["explanation"]
+
+
 def test_disputes_flag_or_suspend_until_they_are_decided(usher: OneNode, stripe: Stripe) -> None:
     vendor = Vendor(usher, stripe, thin=True)
     won, lost = vendor.buy(), vendor.buy()

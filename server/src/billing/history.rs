@@ -83,7 +83,7 @@ impl Fact {
             id: record.id.clone(),
             live: record.live,
             license: record.license,
-            buyer: record.paid_until.and(record.license).and_then(buyer),
+            buyer: record.license.filter(|_| record.has_paid).and_then(buyer),
             state: standing.state,
             seats: standing.seats,
             is_sold: standing.state.is_sold() && matches!(&*standing.status, "active" | "past_due"),

@@ -192,6 +192,13 @@ impl Run {
         let arrears = Arrears::of(&self.subscription, bills, policy, ledger.at());
         let (plan, seats) = paid_for(ledger, &arrears, plan, bought);
         record.paid_until = wanted.paid_until;
+        record.has_paid = wanted.paid_until.is_some() && bills.iter().any(Bill::is_revenue);
+        let lost = bills.iter().filter(|bill| bill.payment == Payment::Lost).count();
+        let seen_at = record
+            .lost
+            .filter(|(known, _)| *known >= lost)
+            .map_or(ledger.at(), |(_, at)| at);
+        record.lost = (lost > 0).then_some((lost, seen_at));
         record.on_credit = record.by_invoice && bills.iter().any(|bill| bill.payment < Payment::Paid);
         record.change_withheld = arrears.before_change.is_some();
         record.in_arrears = arrears.overdue || record.change_withheld;

@@ -28,6 +28,9 @@ const SILENT_MAX: Span = days(3);
 /// How long before the end of its license a subscription that does not renew is at risk.
 const AT_RISK_WITHIN: Span = days(30);
 
+/// How long the vendor is alerted to a lost dispute.
+const LOST_SHOWN: Span = days(30);
+
 /// What Stripe said about a subscription, and what usher made of it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Standing {
@@ -69,6 +72,12 @@ pub struct Record {
     pub(crate) period_end: Option<At>,
     /// The end of the last paid period.
     pub(crate) paid_until: Option<At>,
+    /// Whether an invoice that cost something is paid.
+    #[serde(default)]
+    pub(crate) has_paid: bool,
+    /// How many disputes were lost, and when the last of them was first seen.
+    #[serde(default)]
+    pub(crate) lost: Option<(usize, At)>,
     /// Whether an invoice that was sent is neither paid nor void.
     pub(crate) on_credit: bool,
     /// Whether an invoice is open after its grace period, or a change was not paid for.
@@ -132,6 +141,22 @@ impl Record {
 
     /// Why the vendor should look at it. `compared_at` is the end of the last comparison.
     pub(crate) fn alert(&self, now: At, compared_at: Option<At>) -> Option<&'static str> {
+        let lost = match self.standing.state {
+            State::Refunded => "A dispute was lost. The subscription ends, and only time that is still paid remains.",
+            _ => "A dispute about a change of seats or plan was lost. It does not end the subscription.",
+        };
+        self.problem(now, compared_at)
+            .or(self.lost_shown_until(now).map(|_| lost))
+    }
+
+    /// The end of the alert for a lost dispute, if it is after `now`.
+    fn lost_shown_until(&self, now: At) -> Option<At> {
+        let (_, seen_at) = self.lost?;
+        Some(seen_at.after(LOST_SHOWN)).filter(|until| now < *until)
+    }
+
+    /// What is wrong until Stripe or the vendor changes it.
+    fn problem(&self, now: At, compared_at: Option<At>) -> Option<&'static str> {
         // A comparison confirms it without a fetch, but only until the weekly fetch is due.
         let confirmed_at = compared_at
             .unwrap_or_default()
@@ -157,9 +182,15 @@ impl Record {
     /// When it is at risk, unless it changes.
     pub(crate) fn risk(&self) -> Option<Range<At>> {
         let always = At::default()..At::MAX;
+        let lost_until = self.license.and(self.lost_shown_until(self.checked_at));
         match self.standing.state {
             State::PaymentFailed | State::Unpaid => Some(always),
-            _ if self.license.is_some() && self.alert(self.checked_at, None).is_some() => Some(always),
+            _ if self.license.is_some() && self.problem(self.checked_at, None).is_some() => Some(always),
+            _ if lost_until.is_some() => {
+                // One that has ended is not fetched again, so the range must also cover the end of its license.
+                let end = self.standing.usable_until.filter(|_| self.is_final());
+                Some(At::default()..lost_until.max(end)?)
+            }
             State::Active => self
                 .license
                 .and(self.paid_until)
@@ -263,6 +294,26 @@ mod tests {
             let alerts = |now| record.alert(now, compared.map(day)).is_some();
             assert!(!alerts(day(last_quiet)), "{compared:?}");
             assert!(alerts(day(last_quiet).after(Span::from_secs(1))), "{compared:?}");
+        }
+    }
+
+    #[test]
+    fn a_lost_dispute_is_shown_for_thirty_days() {
+        let day = |nth| At::default().after(days(nth));
+        let record = Record {
+            license: Some(LicenseId::from_bytes([1; 16])),
+            lost: Some((1, day(1))),
+            checked_at: day(1),
+            standing: Standing {
+                status: "canceled".to_owned(),
+                state: State::Refunded,
+                ..Standing::default()
+            },
+            ..Record::default()
+        };
+        for (nth, is_shown) in [(30, true), (31, false)] {
+            assert_eq!(record.alert(day(nth), None).is_some(), is_shown);
+            assert_eq!(record.risk().is_some_and(|risk| risk.contains(&day(nth))), is_shown);
         }
     }
 }

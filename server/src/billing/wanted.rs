@@ -28,6 +28,17 @@ pub enum Payment {
     Lost,
 }
 
+/// What pays for an invoice.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Funding {
+    /// It costs nothing, as in a trial.
+    Nothing,
+    /// A payment covers at least half of it.
+    Money,
+    /// Credit for unused time, or the customer's balance, covers more than half of it.
+    Credit,
+}
+
 /// An invoice that charges for a period.
 #[derive(Debug, Clone)]
 pub struct Bill {
@@ -47,6 +58,40 @@ pub struct Bill {
     pub attempts: u32,
     /// What became of it.
     pub payment: Payment,
+    /// What pays for it.
+    pub funding: Funding,
+}
+
+impl Bill {
+    /// Whether the vendor has received something for it, and still has it.
+    pub(crate) fn is_revenue(&self) -> bool {
+        matches!(self.payment, Payment::Paid | Payment::Disputed) && self.funding != Funding::Nothing
+    }
+
+    fn has_other_item(&self, other: &Self) -> bool {
+        self.price != other.price || self.seats != other.seats
+    }
+
+    /// Whether a change has turned its payment into the credit that pays for the periods of the `later` invoices.
+    fn pays_through_credit(&self, later: &[Self]) -> bool {
+        let is_paid_by = |funding| {
+            firsts(later).any(|(bill, _)| {
+                bill.period_end != self.period_end && bill.payment >= Payment::Paid && bill.funding == funding
+            })
+        };
+        later.iter().any(|bill| bill.has_other_item(self)) && is_paid_by(Funding::Credit) && !is_paid_by(Funding::Money)
+    }
+}
+
+/// The first invoice of each period, which pays for it, with all invoices after it. The others are for changed seats.
+fn firsts(bills: &[Bill]) -> impl Iterator<Item = (&Bill, &[Bill])> {
+    (0..bills.len())
+        .filter(|at| begins_period(bills, *at))
+        .map(|at| (&bills[at], &bills[at + 1..]))
+}
+
+fn begins_period(bills: &[Bill], at: usize) -> bool {
+    at == 0 || bills[at - 1].period_end != bills[at].period_end
 }
 
 /// What usher makes of a subscription.
@@ -85,9 +130,11 @@ impl State {
             Self::Canceling => "The subscription was canceled. The license works until the cancellation takes effect.",
             Self::Paused => "The subscription is paused. The license is suspended until it is resumed.",
             Self::Disputed => {
-                "A payment is disputed. If the bank returns the payment for this period, the license ends."
+                "A payment is disputed. If the bank returns the payment for a period, the subscription ends."
             }
-            Self::Refunded => "The last payment was returned. The subscription and the license end.",
+            Self::Refunded => {
+                "A payment was returned. The subscription ends, and the license works only for time that is still paid."
+            }
             Self::Unpaid => "Stripe has stopped retrying. The same key works again when the invoice is paid.",
             Self::Ended => "The subscription has ended. The license works only for the paid period.",
             Self::UnmappedPrice => {
@@ -161,8 +208,7 @@ impl<'a> Arrears<'a> {
             bill.payment == Payment::Lost || (bill.payment < Payment::Paid && is_late(bill.due.unwrap_or(bill.created)))
         };
         // Later periods count too, because a price with another interval begins one.
-        let begins_period = |at: usize| at == 0 || bills[at - 1].period_end != bills[at].period_end;
-        let last_paid = (0..bills.len()).rfind(|at| begins_period(*at) && bills[*at].payment >= Payment::Paid);
+        let last_paid = (0..bills.len()).rfind(|at| begins_period(bills, *at) && bills[*at].payment >= Payment::Paid);
         let before_unpaid = |differs: fn(&Bill, &Bill) -> bool| {
             let mut pairs = bills[last_paid?..].windows(2);
             pairs
@@ -173,7 +219,7 @@ impl<'a> Arrears<'a> {
             overdue: bills
                 .iter()
                 .any(|bill| bill.payment == Payment::Open && bill.due.is_some_and(is_late)),
-            before_change: before_unpaid(|old, new| old.price != new.price || old.seats != new.seats),
+            before_change: before_unpaid(Bill::has_other_item),
             before_new_price: before_unpaid(|old, new| old.price != new.price),
         }
     }
@@ -183,7 +229,7 @@ impl<'a> Arrears<'a> {
 #[derive(Default)]
 struct Balance {
     paid_until: Option<At>,
-    /// Whether the payment for the latest period was returned.
+    /// Whether the payment for the latest period was returned, or the dispute about any period was lost.
     reversed: bool,
     /// The due date of the first open invoice since the last payment.
     due: Option<At>,
@@ -192,20 +238,18 @@ struct Balance {
 impl Balance {
     fn of(bills: &[Bill]) -> Self {
         let mut balance = Self::default();
-        // The first invoice of a period pays for it. Later ones are for changed seats.
-        let mut firsts = bills
-            .chunk_by(|a, b| a.period_end == b.period_end)
-            .map(|period| &period[0])
-            .peekable();
-        while let Some(bill) = firsts.next() {
+        for (bill, later) in firsts(bills) {
+            let is_last_payment =
+                || later.iter().all(|next| next.period_end == bill.period_end) || bill.pays_through_credit(later);
             match bill.payment {
-                // Returning the payment for an earlier period ends nothing.
-                Payment::Refunded | Payment::Lost if firsts.peek().is_none() => {
-                    balance.reversed = true;
-                    balance.paid_until = balance.paid_until.min(Some(bill.created));
+                Payment::Refunded | Payment::Lost if is_last_payment() => {
+                    balance.reverse(bill);
+                    break;
                 }
+                // Later periods stay paid. A refund for an earlier period is the vendor's choice, and ends nothing.
+                Payment::Lost => balance.reverse(bill),
                 // Not the maximum: after a change from yearly to monthly, the rest of the year is credited.
-                Payment::Paid | Payment::Disputed | Payment::Refunded | Payment::Lost => {
+                Payment::Paid | Payment::Disputed | Payment::Refunded => {
                     (balance.paid_until, balance.due) = (Some(bill.period_end), None);
                 }
                 Payment::Open => balance.due = balance.due.or(bill.due),
@@ -213,6 +257,11 @@ impl Balance {
             }
         }
         balance
+    }
+
+    fn reverse(&mut self, bill: &Bill) {
+        self.reversed = true;
+        self.paid_until = self.paid_until.min(Some(bill.created));
     }
 }
 

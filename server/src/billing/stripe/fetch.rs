@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::client::{Form, Stripe, StripeError};
 use super::objects::{Charge, Dispute, Invoice, InvoicePayment, Subscription, Time};
-use crate::billing::wanted::{Bill, Payment};
+use crate::billing::wanted::{Bill, Funding, Payment};
 
 impl Stripe {
     /// The subscription to which the object of an event belongs, if any.
@@ -65,6 +65,7 @@ impl Stripe {
             let is_payable = payment == Payment::Open || (index == 0 && invoice.status == "draft");
             Some(Bill {
                 payment,
+                funding: funding(&invoice),
                 period_end: line.period.end.at(),
                 seats: line.quantity,
                 price: line.pricing["price_details"]["price"].as_str().map(str::to_owned),
@@ -104,5 +105,18 @@ impl Stripe {
             _ => Payment::Disputed,
         });
         Ok(payments.max().unwrap_or(Payment::Paid))
+    }
+}
+
+fn funding(invoice: &Invoice) -> Funding {
+    let amounts = invoice.lines.data.iter().map(|line| line.amount);
+    let unused_time = amounts.filter(|amount| *amount < 0).fold(0, i64::saturating_sub);
+    let from_balance = invoice.total.saturating_sub(invoice.amount_due).max(0);
+    if unused_time.saturating_add(from_balance) > invoice.amount_due {
+        Funding::Credit
+    } else if invoice.amount_due > 0 {
+        Funding::Money
+    } else {
+        Funding::Nothing
     }
 }

@@ -1,0 +1,72 @@
+//! Deliberate faults between the real reconciler and the real ledger. They show that each invariant can fail.
+
+use licensing::catalogue::LicenseStatus;
+use licensing::command::{LicenseAction, LicenseChange};
+use usher::billing::reconcile::{Run, Step};
+use usher::billing::record::Record;
+use usher::billing::wanted::Payment;
+use usher::documents::Transaction;
+use usher::keyed_hash::LookupKey;
+
+use crate::vendor::Vendor;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Fault {
+    /// A run forgets the subscription's license, and draws a new id instead of deriving it.
+    ForgetsTheLicense,
+    /// A run that was overtaken writes its older data anyway.
+    WritesOlderData,
+    /// Payments after the first are not seen.
+    MissesRenewals,
+    /// An open invoice counts as paid.
+    TrustsOpenInvoices,
+    /// A write also lifts any suspension.
+    LiftsEverySuspension,
+    /// The quantity is read one too high.
+    AddsASeat,
+}
+
+impl Fault {
+    pub(crate) fn after_fetch(self, run: &mut Run, vendor: &mut Vendor) {
+        let bills = run.bills.iter_mut().flatten();
+        match self {
+            Self::ForgetsTheLicense => {
+                if let Some(record) = Record::of(&vendor.ledger, &run.subscription.id) {
+                    let mut forget = Transaction::default();
+                    forget.delete(&record);
+                    vendor.commit(forget).unwrap();
+                }
+                run.began_at = None;
+            }
+            Self::MissesRenewals => bills.skip(1).for_each(|bill| bill.payment = Payment::NotCollected),
+            Self::TrustsOpenInvoices => bills.for_each(|bill| bill.payment = bill.payment.max(Payment::Paid)),
+            Self::AddsASeat => *run.subscription.items.data[0].quantity.as_mut().unwrap() += 1,
+            Self::WritesOlderData | Self::LiftsEverySuspension => {}
+        }
+    }
+
+    pub(crate) fn step(self, run: &mut Run, vendor: &Vendor) -> Step {
+        let ledger = &vendor.ledger;
+        match (self, run.step(ledger, &vendor.lookup)) {
+            (Self::ForgetsTheLicense, _) => run.step(ledger, &LookupKey::from_bytes([run.id.to_le_bytes()[0]; 32])),
+            (Self::WritesOlderData, Step::Overtaken) => {
+                run.began_at = Record::of(ledger, &run.subscription.id).map(|record| record.revision);
+                run.step(ledger, &vendor.lookup)
+            }
+            (Self::LiftsEverySuspension, Step::Commit(mut transaction)) => {
+                let license = vendor
+                    .license_of(&run.subscription.id)
+                    .and_then(|id| ledger.license(id));
+                if let Some(license) = license.filter(|it| matches!(it.status, LicenseStatus::Suspended { .. })) {
+                    transaction.license(LicenseChange::Act {
+                        license: license.id,
+                        if_version: license.version,
+                        action: LicenseAction::Reinstate,
+                    });
+                }
+                Step::Commit(transaction)
+            }
+            (_, step) => step,
+        }
+    }
+}
