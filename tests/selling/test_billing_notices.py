@@ -1,12 +1,16 @@
 """The mails and events of billing, and where secrets must not appear."""
 
 import json
+from datetime import UTC, datetime
 from pathlib import Path
+from typing import Literal
+
+import pytest
 
 from notices.steps import assert_hidden
 from receiver import ALLOW_LOOPBACK, Receiver
 from relay import Relay
-from servers import Usher, one_node
+from servers import Usher, one_node, until
 from stand_in import DAY, Stripe
 from vendor import Vendor, acquire, sign_up
 
@@ -66,6 +70,51 @@ def test_ends_of_trials_and_yearly_renewals_are_announced(binary: Path, tmp_path
             vendor.usher.must("POST", "/billing/sync")
             vendor.settle()
             assert mails(vendor.usher) == ["key"] * 5 + ["renewal", "trial_ending"]
+
+
+@pytest.mark.parametrize("was_scheduled", [False, True])
+def test_the_end_after_an_immediate_cancellation_is_reported_when_it_comes(
+    binary: Path, tmp_path: Path, stripe: Stripe, was_scheduled: bool
+) -> None:
+    with one_node(binary, tmp_path, f"stripe.api_url={stripe.url}") as usher:
+        vendor = Vendor(usher, stripe)
+        ending, running = vendor.buy(), vendor.buy()
+        for sale in (ending, running):
+            if was_scheduled:
+                sale.post("billing/cancel")
+            sale.at_stripe("DELETE")
+        vendor.settle()
+        assert mails(usher) == ["cancelled"] * 2 + ["key"] * 2
+        usher.must("POST", f"/licenses/{ending.license}/extend", {"expires_at": datetime.now(UTC).isoformat()})
+        until(lambda: ending.terms()["status"] == "expired")
+    # Each start begins an hourly round.
+    for _ in range(2):
+        with one_node(binary, tmp_path, f"stripe.api_url={stripe.url}") as vendor.usher:
+            vendor.usher.must("POST", "/billing/sync")
+            vendor.settle()
+            assert mails(vendor.usher) == ["cancelled"] * 2 + ["ended"] + ["key"] * 2
+
+
+@pytest.mark.parametrize("stops_by", ["unpaid", "grace"])
+def test_a_license_that_stops_without_a_payment_is_reported_once_as_ended(
+    usher: Usher, stripe: Stripe, stops_by: Literal["unpaid", "grace"]
+) -> None:
+    vendor = Vendor(usher, stripe, grace_days=90)
+    stripe.store.now -= 60 * DAY
+    stripe.store.after_last_retry = "unpaid"
+    sale = vendor.buy()
+    stripe.set_card(sale.subscription, works=False)
+    stripe.advance(sale.period_end() - stripe.store.now + DAY)
+    vendor.settle()
+    assert mails(usher) == ["key", "payment_failed"]
+    if stops_by == "grace":
+        usher.must("PATCH", "/billing/settings", {"grace_days": 14})
+    stripe.advance((2 if stops_by == "grace" else 15) * DAY)
+    assert sale.outcome() == ("payment_failed" if stops_by == "grace" else "unpaid", "LICENSE_EXPIRED")
+    assert mails(usher) == ["ended", "key", "payment_failed"]
+    sale.at_stripe("DELETE")
+    vendor.settle()
+    assert mails(usher) == ["ended", "key", "payment_failed"]
 
 
 def test_an_address_gets_one_free_or_trial_license(usher: Usher, relay: Relay) -> None:

@@ -8,6 +8,7 @@ use licensing::time::{At, Span};
 use serde_json::json;
 
 use super::record::{LicenseSource, Record, Sale};
+use super::settings::OnRefund;
 use super::wanted::State;
 use super::{days, key};
 use crate::documents::Transaction;
@@ -19,8 +20,11 @@ use crate::webhooks::{self, Event, EventType};
 /// How many days before a yearly renewal the customer is reminded.
 const RENEWAL_DAYS: [u32; 3] = [3, 14, 30];
 
-/// How long before the end of a trial it is announced, and how long afterwards it is still reported.
-const TRIAL_NOTICE: Span = days(3);
+/// How long before the end of a trial it is announced, and how long after the end of a license it is still reported.
+const END_NOTICE: Span = days(3);
+
+/// How long after the end of a license a change at Stripe still reports it. The outbox knows a duplicate for longer.
+const END_RECENT: Span = days(30);
 
 /// The mail for a purchase. The license may be created in the same transaction; one that exists keeps its key.
 pub(crate) fn key_mail(ledger: &Ledger, lookup: &LookupKey, sale: &Sale, plan: PlanId, customer: CustomerId) -> Mail {
@@ -44,66 +48,88 @@ pub(super) fn of_change(ledger: &Ledger, transaction: &mut Transaction, before: 
     // A license that was bought again does not end with its old subscription.
     let has_successor =
         || before.license.is_some() && Sale::of(ledger, license).is_some_and(|sale| sale.value.name() != now.id);
-    for (kind, notice) in changes(before, now, ledger.at()) {
-        // The record's revision guards against repeats. This only keeps two changes of one kind apart.
-        let (object, attempt) = (now.id.clone(), ledger.seq().get());
-        if let Some(notice) = notice.filter(|_| !has_successor()) {
-            mail::queue(
-                ledger,
-                transaction,
-                Mail {
-                    customer,
-                    license,
-                    object: object.clone(),
-                    attempt,
-                    notice,
-                },
-            );
-        }
+    // The record's revision guards against repeats. This only keeps two changes of one kind apart.
+    let attempt = ledger.seq().get();
+    for notice in notices(before, now, ledger.at())
+        .into_iter()
+        .filter(|_| !has_successor())
+    {
+        let mail = Mail {
+            customer,
+            license,
+            object: now.id.clone(),
+            attempt: if notice == Notice::Ended {
+                ended_attempt(now)
+            } else {
+                attempt
+            },
+            notice,
+        };
+        mail::queue(ledger, transaction, mail);
+    }
+    for kind in events(before, now) {
         let data = json!({
             "subscription": now.id, "license": license.to_string(), "customer": customer.to_string(),
             "status": now.standing.status, "state": now.standing.state, "seats": now.standing.seats,
         });
-        webhooks::queue(
-            ledger,
-            transaction,
-            Event {
-                kind,
-                object,
-                attempt,
-                data,
-            },
-        );
+        let event = Event {
+            kind,
+            object: now.id.clone(),
+            attempt,
+            data,
+        };
+        webhooks::queue(ledger, transaction, event);
     }
 }
 
-fn changes(before: &Record, now: &Record, at: At) -> Vec<(EventType, Option<Notice>)> {
-    let ends_at = now.standing.usable_until.unwrap_or(at);
-    let mut changes = Vec::new();
+fn events(before: &Record, now: &Record) -> Vec<EventType> {
+    let mut events = Vec::new();
     if before.license.is_none() {
-        changes.push((EventType::SubscriptionCreated, None));
+        events.push(EventType::SubscriptionCreated);
     } else if (&before.standing, &before.price) != (&now.standing, &now.price) {
-        changes.push((EventType::SubscriptionUpdated, None));
+        events.push(EventType::SubscriptionUpdated);
     }
     if before.failure != now.failure {
-        changes.push((
-            EventType::SubscriptionPaymentFailed,
-            Some(Notice::PaymentFailed { usable_until: ends_at }),
-        ));
+        events.push(EventType::SubscriptionPaymentFailed);
     }
     if now.is_final() && !before.is_final() {
-        // An immediate cancellation leaves the rest of the paid period.
-        let has_time_left = before.cancel_at.is_none() && ends_at > at;
-        let notice = if has_time_left {
-            Notice::Cancelled { ends_at }
-        } else {
-            Notice::Ended
-        };
-        changes.push((EventType::SubscriptionEnded, Some(notice)));
+        events.push(EventType::SubscriptionEnded);
     } else if now.cancel_at.is_some() && before.cancel_at.is_none() {
-        changes.push((EventType::SubscriptionCancelled, Some(Notice::Cancelled { ends_at })));
+        events.push(EventType::SubscriptionCancelled);
     }
-    changes
+    events
+}
+
+fn notices(before: &Record, now: &Record, at: At) -> Vec<Notice> {
+    let is_cancelled = |record: &Record| record.cancel_at.is_some() || record.is_final();
+    let (has_failed, was_cancelled) = (
+        before.failure != now.failure,
+        is_cancelled(now) && !is_cancelled(before),
+    );
+    // Stripe's clock can be ahead when a cancellation takes effect.
+    let time_left = now
+        .standing
+        .usable_until
+        .filter(|end| Some(*end) > now.ended_at.max(Some(at)) && now.on_refund != Some(OnRefund::Revoke));
+    let Some(ends_at) = time_left else {
+        let has_stopped =
+            now.standing.status != before.standing.status && (now.is_final() || now.standing.status == "unpaid");
+        let is_recent = before
+            .standing
+            .usable_until
+            .is_none_or(|end| at.since(end) <= END_RECENT);
+        return Vec::from_iter(((has_failed || was_cancelled || has_stopped) && is_recent).then_some(Notice::Ended));
+    };
+    let failed = has_failed.then_some(Notice::PaymentFailed { usable_until: ends_at });
+    failed
+        .into_iter()
+        .chain(was_cancelled.then_some(Notice::Cancelled { ends_at }))
+        .collect()
+}
+
+/// Several changes and the date can each report the same end. Only another payment makes it a new one.
+fn ended_attempt(record: &Record) -> u64 {
+    record.paid_until.unwrap_or_default().ms()
 }
 
 /// Queues the mail that is due for a license because of the date, unless it was queued before.
@@ -122,7 +148,9 @@ fn due_reminder(ledger: &Ledger, id: LicenseId) -> Option<Mail> {
     let (sale, now) = (Sale::of(ledger, id)?.value, ledger.at());
     let (attempt, notice) = match sale.source() {
         LicenseSource::Trial => trial_reminder(license.expires_at?, now)?,
-        LicenseSource::Subscription => subscription_reminder(&Record::of_license(ledger, id)?, now)?,
+        LicenseSource::Subscription => {
+            subscription_reminder(&Record::of_license(ledger, id)?, license.expires_at, now)?
+        }
         LicenseSource::Manual | LicenseSource::Free => return None,
     };
     Some(Mail {
@@ -140,10 +168,17 @@ fn trial_reminder(ends_at: At, now: At) -> Option<(u64, Notice)> {
     } else {
         Notice::Ended
     };
-    (ends_at.ms().abs_diff(now.ms()) <= TRIAL_NOTICE.ms()).then_some((ends_at.ms(), notice))
+    (ends_at.ms().abs_diff(now.ms()) <= END_NOTICE.ms()).then_some((ends_at.ms(), notice))
 }
 
-fn subscription_reminder(record: &Record, now: At) -> Option<(u64, Notice)> {
+fn subscription_reminder(record: &Record, license_end: Option<At>, now: At) -> Option<(u64, Notice)> {
+    if matches!(
+        record.standing.state,
+        State::Ended | State::Refunded | State::Unpaid | State::PaymentFailed
+    ) {
+        let has_just_ended = license_end.is_some_and(|end| end <= now && now.since(end) <= END_NOTICE);
+        return has_just_ended.then(|| (ended_attempt(record), Notice::Ended));
+    }
     let renews_at = record.period_end.filter(|end| *end > now)?;
     match record.standing.state {
         State::Trial => trial_reminder(renews_at, now),

@@ -135,7 +135,8 @@ impl Kind {
             Self::Ended => Definition {
                 name: "ended",
                 subject: "Your license for {product} has ended",
-                body: "Your license for {product} has ended.\n\nYou can buy it again in the customer portal.",
+                body: "Your license for {product} has ended.\n\nIn the customer portal, you can buy it again or pay an \
+                       open invoice.",
                 action: "Open the portal",
             },
             Self::LicenseFull => Definition {
