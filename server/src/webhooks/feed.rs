@@ -7,8 +7,9 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use anyhow::Result;
-use licensing::audit::AuditLeaf;
+use licensing::audit::{AuditEvent, AuditLeaf, LeafV1};
 use licensing::catalogue::{License, LicenseStatus};
+use licensing::command::Command;
 use licensing::document::Collection;
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
@@ -134,12 +135,30 @@ async fn read_audit(worker: &Worker, range: Range<u64>, found: &mut Vec<Found>) 
         let end = range.end.min(next + u64::from(CHUNK));
         for record in worker.cluster.history().audit(next..end, CHUNK.into()).await? {
             let (leaf, _) = AuditLeaf::decode(&record.leaf)?.into_parts();
-            let new = Occurrence::of(&leaf).filter(|occurrence| seen.insert(*occurrence));
+            let all = Occurrence::of(&leaf).into_iter().chain(near_end(&leaf));
+            let new = all.filter(|occurrence| seen.insert(*occurrence));
             found.extend(new.map(|occurrence| (occurrence, leaf.at, Some(leaf.index))));
         }
         next = end;
     }
     Ok(next)
+}
+
+/// An end that is set when it is already near. [`read_ends`] finds only those that come near with time.
+fn near_end(leaf: &LeafV1) -> Option<Occurrence> {
+    let AuditEvent::Changed { command } = &leaf.event else {
+        return None;
+    };
+    let (license, end) = match command {
+        Command::CreateLicense(new) => (new.id, new.expires_at?),
+        Command::ExtendLicense { license, expires_at } => (*license, (*expires_at)?),
+        _ => return None,
+    };
+    (leaf.at < end && end <= leaf.at.after(SOON)).then_some(Occurrence {
+        kind: EventType::LicenseExpiringSoon,
+        subject: Subject::License(license),
+        number: end.ms(),
+    })
 }
 
 async fn read_ends(worker: &Worker, after: At, until: At, found: &mut Vec<Found>) {

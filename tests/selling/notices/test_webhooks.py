@@ -47,25 +47,40 @@ def test_changes_refusals_and_ends_become_signed_events(node: OneNode, receiver:
         node.must("POST", f"{path}/{action}", body)
     node.must("PATCH", "/customers/EXAMPLE-1", {"name": "Renamed"})
     ending = new_license(node, expires_at=later(seconds=4))
-    soon = new_license(node, expires_at=later(days=7, seconds=4))
     retrying, full = (new_license(node, f"it@{name}.example", seats=0) for name in ("retrying", "full"))
     for license, machine in [(retrying, 0)] * 10 + [(full, machine) for machine in range(10)]:
         ask = {"license_key": license["license_key"], "hardware_id": f"machine-{machine}"}
         assert node.call("POST", "/licenses/acquire", ask).status == 409
 
     subjects = dict.fromkeys(["updated", "suspended", "reinstated", "revoked"], revoked)
-    for kind, license in (subjects | {"expired": ending, "expiring_soon": soon}).items():
+    for kind, license in (subjects | {"expired": ending}).items():
         assert receiver.wait(f"license.{kind}").verified(secret)["data"]["id"] == license["id"]
     data = receiver.wait("license.revoked").verified(secret)["data"]
     assert (data["seats"], data["status"], data["plan"]) == (7, "revoked", "pro")
     assert receiver.wait("customer.updated").verified(secret)["data"]["name"] == "Renamed"
-    until(lambda: [len(receiver.of(f"{noun}.created")) for noun in ("license", "customer")] == [5, 5])
+    until(lambda: [len(receiver.of(f"{noun}.created")) for noun in ("license", "customer")] == [4, 4])
     receiver.wait("license.seat_limit_reached", 1)
     assert len(receiver.of("license.seat_limit_reached")) <= 3, "one per license, and a new hour may have begun"
 
     listed(node, "/mails", kind="license_full")
     assert [mail["to"] for mail in node.must("GET", "/mails")["items"]] == ["it@full.example"]
     assert_hidden(node, secret.removeprefix("whsec_"), revoked["license_key"])
+
+
+def test_each_end_within_seven_days_is_announced_once(node: OneNode, receiver: Receiver) -> None:
+    _, secret = create(node, receiver.url, "license.expiring_soon")
+    new_license(node, expires_at=later(days=8))
+    short, shortened = new_license(node, expires_at=later(days=3)), new_license(node)
+    end = {"expires_at": later(days=2)}
+    for _ in range(2):
+        node.must("POST", f"/licenses/{shortened['id']}/extend", end)
+    reaching = new_license(node, expires_at=later(days=7, seconds=4))
+
+    def announced() -> list[str]:
+        return sorted(request.verified(secret)["data"]["id"] for request in receiver.requests)
+
+    until(lambda: reaching["id"] in announced() and not node.must("GET", "/webhook-deliveries?state=pending")["items"])
+    assert announced() == sorted(license["id"] for license in (short, shortened, reaching))
 
 
 def test_a_failure_is_retried_and_does_not_delay_other_endpoints(node: OneNode, receiver: Receiver) -> None:
