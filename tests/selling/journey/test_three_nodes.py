@@ -1,5 +1,6 @@
 """The life of a subscription, with three nodes behind a load balancer."""
 
+import textwrap
 import time
 from collections.abc import Iterator
 from datetime import datetime
@@ -7,13 +8,22 @@ from pathlib import Path
 
 import pytest
 
+from notices.steps import assert_hidden
+from receiver import ALLOW_LOOPBACK, Receiver
 from relay import Relay
-from servers import ThreeNodes
+from servers import ThreeNodes, three_nodes
 from stand_in import DAY, Stripe
+from stand_in.pages import GOOD_CARD
 
 from .balancer import balancer
 from .shop import Shop, application, create_account, pay
 from .tab import PHONE, Tab
+
+
+@pytest.fixture
+def nodes(binary: Path, tmp_path: Path, stripe: Stripe) -> Iterator[ThreeNodes]:
+    with three_nodes(binary, tmp_path, f"stripe.api_url={stripe.url}", ALLOW_LOOPBACK, "log.level=debug") as started:
+        yield started
 
 
 @pytest.fixture
@@ -57,8 +67,9 @@ def test_a_visitor_holds_a_seat_without_help(shop: Shop, tab: Tab, binary: Path,
 
 
 def test_on_a_phone_with_the_leader_killed_at_each_step(
-    shop: Shop, nodes: ThreeNodes, tab: Tab, binary: Path, tmp_path: Path
+    shop: Shop, nodes: ThreeNodes, tab: Tab, receiver: Receiver, binary: Path, tmp_path: Path
 ) -> None:
+    nodes.must("POST", "/webhooks", {"url": receiver.url, "events": []})
     tab.page.set_viewport_size(PHONE)
     sign_up(shop, nodes, tab)
     key = subscribe(shop, nodes, tab)
@@ -71,6 +82,12 @@ def test_on_a_phone_with_the_leader_killed_at_each_step(
     assert (tab.key(), shop.mailed(key)) == (key, [key])
     assert shop.charged() == [8700, prorated, 14_500, 14_500]
     assert len(shop.stripe.store.all("customer")) == 1
+
+    receiver.wait("subscription.ended")
+    cards = [separator.join(textwrap.wrap(GOOD_CARD, 4)) for separator in ("", " ", "-")]
+    secrets = [*cards, key, key.replace("-", ""), shop.stripe.key, shop.stripe.endpoints[0].secret]
+    assert_hidden(nodes, *secrets)
+    assert not [secret for secret in secrets if secret in str([receiver.requests, shop.stripe.requests])]
 
 
 def sign_up(shop: Shop, nodes: ThreeNodes, tab: Tab) -> None:
