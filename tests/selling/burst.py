@@ -2,9 +2,13 @@
 
     PYTHONPATH=tests/upgrade unshare --net .venv/bin/python tests/selling/burst.py target/release/usher
 
-Eight senders each send the next webhook, on a new connection, as soon as the last one is answered. They and the
-stand-in take the place of Stripe's machines, so they run at idle priority, and the requests are signed in advance.
-The nodes and the clients that take seats run at normal priority.
+The webhooks go to the leader, each on a new connection, in two ways. "in turn": eight senders each wait for an answer,
+so the server sets the pace. "at once": all are sent before the first answer is read.
+
+The senders and the stand-in take the place of Stripe's machines, so they run at idle priority, and the requests are
+signed in advance. The nodes and the clients that take seats run at normal priority.
+
+The exit status is 1 if a p99 is more than 1.5 times that of the calm seconds before the bursts.
 """
 
 import argparse
@@ -16,11 +20,12 @@ import os
 import socket
 import statistics
 import subprocess
+import sys
 import tempfile
 import time
 import uuid
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from functools import partial
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -30,8 +35,13 @@ from vendor import Vendor
 
 CLIENTS, SENDERS = 2, 8
 CALM_SECONDS, PAUSE_SECONDS = 5, 0.005
+RATIO_MAX = 1.5
+
+# Longer than the worker's pauses between two calls to Stripe.
+QUIET_SECONDS = 1
 
 Period = tuple[float, float]
+Sender = Callable[[Endpoint, list[bytes]], list[bytes]]
 
 
 def take_seats(url: str, key: str, samples: Path) -> None:
@@ -67,15 +77,34 @@ def prepare(endpoint: Endpoint, event: Json) -> bytes:
     return head.encode() + body
 
 
-def send(endpoint: Endpoint, request: bytes) -> bytes:
+def send_at_once(endpoint: Endpoint, requests: list[bytes]) -> list[bytes]:
+    """Returns the answers."""
     url = urlsplit(endpoint.urls[0])
-    with socket.socket() as connection, connection.makefile("rb") as answer:
-        connection.connect((url.hostname, url.port))
-        connection.sendall(request)
-        return answer.read()
+    with contextlib.ExitStack() as opened:
+        connections = [opened.enter_context(socket.create_connection((url.hostname, url.port))) for _ in requests]
+        for connection, request in zip(connections, requests, strict=True):
+            connection.sendall(request)
+        return [opened.enter_context(connection.makefile("rb")).read() for connection in connections]
 
 
-def one_round(vendor: Vendor, webhooks: int) -> dict[str, Period]:
+def send_in_turn(endpoint: Endpoint, requests: list[bytes]) -> list[bytes]:
+    with ThreadPoolExecutor(SENDERS) as pool:
+        return list(pool.map(lambda request: send_at_once(endpoint, [request])[0], requests))
+
+
+WAYS: dict[str, Sender] = {"in turn": send_in_turn, "at once": send_at_once}
+
+
+def wait_for_jobs(vendor: Vendor) -> float:
+    """Returns the time of the last call to Stripe. Asking a node is load too, so it waits until the calls stop."""
+    calls = [time.monotonic()]
+    vendor.stripe.before = lambda _: calls.append(time.monotonic())
+    while time.monotonic() - calls[-1] < QUIET_SECONDS or vendor.usher.must("GET", "/billing/settings")["pending"]:
+        time.sleep(QUIET_SECONDS)
+    return calls[-1]
+
+
+def one_round(vendor: Vendor, webhooks: int, send: Sender) -> dict[str, Period]:
     endpoint = vendor.endpoint
     endpoint.mode, endpoint.held = "hold", []
     while len(endpoint.held) < webhooks:
@@ -83,19 +112,19 @@ def one_round(vendor: Vendor, webhooks: int) -> dict[str, Period]:
     requests = [prepare(endpoint, event) for event in endpoint.held[:webhooks]]
     time.sleep(CALM_SECONDS + 1)
     start = time.monotonic()
-    with ThreadPoolExecutor(SENDERS) as pool:
-        assert all(b"accepted" in answer for answer in pool.map(partial(send, endpoint), requests))
+    answers = send(endpoint, requests)
     received = time.monotonic()
-    while vendor.usher.must("GET", "/billing/settings")["pending"]:
-        time.sleep(0.25)
+    refused = [answer for answer in answers if b"accepted" not in answer]
+    assert not refused, f"{len(refused)} webhooks were not accepted, such as {refused[0]!r}"
     return {
         "calm": (start - CALM_SECONDS, start),
         "receiving": (start, received),
-        "until done": (start, time.monotonic()),
+        "until done": (start, wait_for_jobs(vendor)),
     }
 
 
-def report(samples: Path, rounds: list[dict[str, Period]]) -> None:
+def report(way: str, samples: Path, rounds: list[dict[str, Period]]) -> float:
+    """Returns the highest ratio of a p99 to the calm one."""
     calls = [tuple(map(float, line.split())) for line in samples.read_text().splitlines()]
     p99 = {}
     for name in rounds[0]:
@@ -103,9 +132,10 @@ def report(samples: Path, rounds: list[dict[str, Period]]) -> None:
         ms = [(end - start) * 1000 for start, end in calls if any(a <= start < b for a, b in periods)]
         p99[name] = statistics.quantiles(ms, n=100, method="inclusive")[98]
         print(
-            f"{name:<11}{statistics.mean(b - a for a, b in periods):5.1f} s a round, {len(ms):6} acquires, "
+            f"{way}: {name:<11}{statistics.mean(b - a for a, b in periods):5.1f} s a round, {len(ms):6} acquires, "
             f"p50 {statistics.median(ms):.1f} ms, p99 {p99[name]:.1f} ms = {p99[name] / p99['calm']:.2f} x calm"
         )
+    return max(p99.values()) / p99["calm"]
 
 
 def main() -> None:
@@ -123,18 +153,25 @@ def main() -> None:
         three_nodes(options.usher.resolve(), Path(folder), f"stripe.api_url={stripe.url}") as nodes,
     ):
         vendor, samples = Vendor(nodes, stripe), Path(folder) / "samples"
-        arguments = (nodes.cluster.leader().api, vendor.buy().key, samples)
+        leader = nodes.cluster.leader().api
+        arguments = (leader, vendor.buy().key, samples)
         vendor.settle()
+        vendor.endpoint.urls = [f"{leader}/api/v1/billing/webhook"]
         spawn = multiprocessing.get_context("spawn")
         clients = [spawn.Process(target=take_seats, args=arguments, daemon=True) for _ in range(CLIENTS)]
         for client in clients:
             client.start()
         run_at_idle_priority()
-        rounds = [one_round(vendor, options.webhooks) for _ in range(options.rounds)]
+        rounds: dict[str, list[dict[str, Period]]] = {way: [] for way in WAYS}
+        for _ in range(options.rounds):
+            for way, send in WAYS.items():
+                rounds[way].append(one_round(vendor, options.webhooks, send))
         for client in clients:
             assert client.is_alive(), "an acquire failed"
             client.kill()
-        report(samples, rounds)
+        worst = max(report(way, samples, rounds[way]) for way in WAYS)
+    if worst > RATIO_MAX:
+        sys.exit(f"the p99 of an acquire rose to {worst:.2f} x calm; the limit is {RATIO_MAX}")
 
 
 if __name__ == "__main__":
