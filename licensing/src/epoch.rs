@@ -6,9 +6,10 @@ use crate::audit::LeafV1;
 use crate::cluster::Node;
 use crate::command::NewNode;
 use crate::id::{ClusterId, EpochId, NodeId};
-use crate::time::{At, Span};
+use crate::time::{At, SessionTime, Span};
 
-/// How long after the start of an epoch the ledger is expected to lack changes.
+/// How long after the start of an epoch the ledger is expected to lack changes. It is measured in session time, because
+/// the epoch may begin long before its first node starts, or with a clock that is set forward later.
 pub const UNSETTLED_FOR: Span = Span::from_secs(86_400);
 
 /// Why an epoch began.
@@ -50,6 +51,8 @@ pub struct Epoch {
     pub began_at: At,
     /// Its first node.
     pub node: NodeId,
+    /// The end of its first day, in which operators repeat lost changes.
+    pub settles_at: SessionTime,
 }
 
 /// The first command of an epoch.

@@ -9,7 +9,7 @@ use licensing::command::{Command, Entry, Proposal, UpdateLicense};
 use licensing::id::{HolderKey, LicenseId, ProductId, SecretHash, SessionHash, SessionNo};
 use licensing::ledger::{Ledger, SessionState};
 use licensing::row::Row;
-use licensing::time::At;
+use licensing::time::Span;
 
 fn variant_name(value: &impl std::fmt::Debug) -> String {
     format!("{value:?}")
@@ -168,15 +168,23 @@ fn lists_go_on_after_a_cursor() {
 }
 
 #[test]
-fn a_restored_ledger_is_unsettled_for_exactly_a_day() {
+fn a_restored_ledger_is_unsettled_for_exactly_a_day_of_running() {
+    const DAY: Span = Span::from_secs(86_400);
     let mut ledger = ledger(|_| {});
-    let end = At::from_ms(ledger.epoch().unwrap().began_at.ms() + 24 * 3_600_000);
-    for (at, expected) in [(At::from_ms(end.ms() - 1), Some(end)), (end, None)] {
+    let mut pass = |on_the_clock: Span, measured: Span| {
         ledger.apply(&Entry {
-            at,
-            session_time: ledger.session_time(),
+            at: ledger.at().after(on_the_clock),
+            session_time: ledger.session_time().after(measured),
             proposals: vec![Proposal::by_system(Command::Tick)],
         });
-        assert_eq!(ledger.unsettled_until(), expected);
+        ledger.unsettled_until().map(|end| end.since(ledger.at()))
+    };
+    // The node first starts eight days after the epoch began.
+    assert_eq!(pass(Span::from_secs(8 * 86_400), Span::default()), Some(DAY));
+    let (second, ms) = (Span::from_secs(1), Span::from_ms(1));
+    for _ in 1..86_400 {
+        pass(second, second);
     }
+    assert_eq!(pass(second.less(ms), second.less(ms)), Some(ms));
+    assert_eq!(pass(ms, ms), None);
 }

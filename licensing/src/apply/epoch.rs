@@ -1,7 +1,7 @@
 //! Epochs: the ledger continues from a copy, with one node.
 
 use crate::apply::{not_allowed, not_found};
-use crate::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode};
+use crate::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode, UNSETTLED_FOR};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 
@@ -55,6 +55,7 @@ impl Ledger {
                 continues_from: begin.continues_from,
                 began_at: self.meta.at,
                 node,
+                settles_at: self.meta.session_time.after(UNSETTLED_FOR),
             });
         }
         Ok(outcome)

@@ -90,9 +90,11 @@ impl Ledger {
         self.epochs.iter().last()
     }
 
-    /// The end of the first day of the epoch, if it has not passed. Operators have this time to repeat lost changes.
+    /// When the first day of the epoch ends if the cluster keeps running; `None` after it. Operators have this time to repeat
+    /// lost changes.
     pub fn unsettled_until(&self) -> Option<At> {
-        Some(self.epoch()?.began_at.after(crate::epoch::UNSETTLED_FOR)).filter(|end| self.meta.at < *end)
+        let (end, now) = (self.epoch()?.settles_at, self.meta.session_time);
+        (now < end).then(|| self.meta.at.after(end.since(now)))
     }
 
     /// The number of audit leaves.

@@ -888,6 +888,7 @@ pub(crate) fn rows() -> Vec<Row> {
         continues_from: AT,
         began_at: LATER,
         node: NODE,
+        settles_at: NOW.after(licensing::epoch::UNSETTLED_FOR),
     }));
     rows.push(Row::ExtraSeats(EXTRA_SEATS));
     rows.push(Row::PreviousKey(PreviousKey {

@@ -363,7 +363,7 @@ mod tests {
     use licensing::id::{EpochId, NodeId};
     use licensing::meta::Meta;
     use licensing::row::RowKey;
-    use licensing::time::At;
+    use licensing::time::{At, SessionTime};
 
     use super::*;
     use crate::memory::MemoryDisk;
@@ -413,6 +413,7 @@ mod tests {
             continues_from: At::default(),
             began_at: At::default(),
             node: NodeId::new(1),
+            settles_at: SessionTime::default(),
         });
         let meta = Row::Meta(Meta {
             cluster_version: 2,
