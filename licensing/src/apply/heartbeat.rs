@@ -65,6 +65,8 @@ impl Ledger {
             // The license's own reason, as long as it applies.
             EndCause::LicenseEnded => match check_usable(self.catalogue.known_terms(ended.license), self.meta.at) {
                 Err(rejection) => rejection,
+                // The license may have ended only because the epoch lacked a change. Clients take a revocation as final.
+                Ok(()) if self.unsettled_until().is_some() => Rejection::SessionExpired,
                 Ok(()) => Rejection::SessionRevoked {
                     reason: "its license could not be used for a while".into(),
                 },
