@@ -12,6 +12,10 @@ pub struct Manifest {
     pub at: Timestamp,
     /// How often the cluster had been restored or recovered.
     pub epoch: u16,
+    /// The id of that epoch, because two copies of a cluster can reach the same number. The first epoch has none.
+    pub epoch_id: Option<String>,
+    /// When that epoch took over from the one before. A later backup of another epoch shows that both were running.
+    pub epoch_since: Option<Timestamp>,
     /// The node that wrote the backup.
     pub node: u64,
     /// The release of usher that wrote it.
@@ -26,6 +30,17 @@ pub struct Manifest {
     pub audit_missing: u64,
     /// The public half of the key that opens the backup.
     pub recovery_key: String,
+}
+
+impl Manifest {
+    /// Whether it was made in the epoch with this number and id.
+    pub fn is_of_epoch(&self, number: u16, id: Option<&str>) -> bool {
+        (self.epoch, self.epoch_id.as_deref()) == (number, id)
+    }
+
+    pub(crate) fn shares_epoch_with(&self, other: &Self) -> bool {
+        self.is_of_epoch(other.epoch, other.epoch_id.as_deref())
+    }
 }
 
 /// The file that is written beside a backup after it was read back. It marks the backup as good.

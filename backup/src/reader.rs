@@ -42,13 +42,16 @@ impl Sealed {
         self.store.location().join(&self.file)
     }
 
-    /// The epoch of the cluster's newest backup in the same folder. `None` if there is none, or the folder cannot be read.
+    /// The highest epoch among the cluster's newest backups in the same folder. `None` if there is none, or the folder cannot
+    /// be read.
     pub async fn newest_epoch(&self, now: jiff::Timestamp) -> Option<u16> {
-        let names = self.store.newest(now).await.ok()?;
-        let name = names
-            .into_iter()
-            .find(|name| name.cluster.to_string() == self.manifest().cluster)?;
-        Some(self.store.receipt(name).await.ok()?.manifest.epoch)
+        let mut highest = None;
+        for name in self.store.newest(now).await.ok()? {
+            if name.cluster.to_string() == self.manifest().cluster {
+                highest = highest.max(Some(self.store.receipt(name).await.ok()?.manifest.epoch));
+            }
+        }
+        highest
     }
 
     /// The size of the file in bytes.

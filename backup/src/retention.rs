@@ -1,11 +1,12 @@
 //! Which backups are deleted after a new one was made.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
+use std::ops::Bound::{Excluded, Unbounded};
 
 use jiff::SignedDuration;
 
-use crate::{Error, Listed, Name, Store};
+use crate::{Error, Listed, Name, Receipt, Store};
 
 /// No node is still writing a backup of this age.
 const ABANDONED_AFTER: SignedDuration = SignedDuration::from_hours(24);
@@ -21,14 +22,26 @@ pub struct Retention {
 }
 
 impl Retention {
-    /// Deletes the backups that have expired now that `new` is good, except those with data that the next one lacks.
+    /// Deletes the backups that have expired now that `new` is good, except those with audit records that the next one lacks.
+    /// Backups of other epochs neither count nor expire: they may have lost changes, or belong to nodes that still run.
     pub async fn apply(self, store: &Store, new: Name) -> Result<(), Error> {
-        let listed = store.list().await?;
+        let own = store.receipt(new).await?.manifest;
+        let mut listed = store.list().await?;
+        listed.retain(|backup| backup.name.cluster == new.cluster);
+        let mut audit_missing = BTreeMap::new();
+        for backup in listed.iter().filter(|backup| backup.is_good) {
+            if let Ok(Receipt { manifest, .. }) = store.receipt(backup.name).await
+                && manifest.shares_epoch_with(&own)
+            {
+                audit_missing.insert(backup.name, manifest.audit_missing);
+            }
+        }
+        listed.retain(|backup| !backup.is_good || audit_missing.contains_key(&backup.name));
         // The oldest first: a bucket may still protect the newer ones.
         for old in self.expired(&listed, new).iter().rev() {
-            let follows = |next: &&Listed| next.is_good && next.name.cluster == new.cluster && next.name > old.name;
-            let next = listed.iter().rfind(follows).map_or(new, |next| next.name);
-            if !old.is_good || is_superseded(store, old.name, next).await {
+            let mut later = audit_missing.range((Excluded(old.name), Unbounded));
+            let next_lacks = later.next().map_or(own.audit_missing, |(_, missing)| *missing);
+            if audit_missing.get(&old.name).is_none_or(|lacks| *lacks >= next_lacks) {
                 store.remove(old.name).await?;
             }
         }
@@ -58,15 +71,6 @@ impl Retention {
         }
         expired
     }
-}
-
-/// Whether `next` is known to continue `old`. A restore or recovery between them may have lost changes, and a new node may
-/// have lacked audit records.
-async fn is_superseded(store: &Store, old: Name, next: Name) -> bool {
-    let (Ok(old), Ok(next)) = (store.receipt(old).await, store.receipt(next).await) else {
-        return false;
-    };
-    old.manifest.epoch == next.manifest.epoch && old.manifest.audit_missing >= next.manifest.audit_missing
 }
 
 #[cfg(test)]

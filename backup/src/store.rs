@@ -85,17 +85,45 @@ impl Store {
     }
 
     /// The good backup that each cluster made last. One that is dated after `now` gives way to one of a later epoch: the
-    /// cluster clock was set back between them.
+    /// cluster clock was set back between them. If other epochs ran beside that of this backup, their last ones follow it.
     pub async fn newest(&self, now: Timestamp) -> Result<Vec<Name>, Error> {
         let epoch = async |name| self.receipt(name).await.map(|receipt| receipt.manifest.epoch);
+        let mut good = self.list().await?;
+        good.retain(|backup| backup.is_good);
         let mut newest = BTreeMap::new();
-        for backup in self.list().await?.into_iter().filter(|backup| backup.is_good) {
+        for backup in &good {
             let found = newest.entry(backup.name.cluster).or_insert(backup.name);
             if found.at > now && epoch(backup.name).await? > epoch(*found).await? {
                 *found = backup.name;
             }
         }
-        Ok(newest.into_values().collect())
+        good.retain(|backup| backup.name.at <= now);
+        let mut names = Vec::new();
+        for name in newest.into_values() {
+            names.push(name);
+            names.extend(self.rivals(name, &good).await);
+        }
+        Ok(names)
+    }
+
+    /// The last backup of each other epoch that still ran after the epoch of `newest` had begun. A damaged receipt must not
+    /// prevent a restore, so it is skipped.
+    async fn rivals(&self, newest: Name, good: &[Listed]) -> Vec<Name> {
+        let Ok(Receipt { manifest, .. }) = self.receipt(newest).await else {
+            return Vec::new();
+        };
+        let since = manifest.epoch_since.unwrap_or(Timestamp::MIN);
+        let (mut seen, mut rivals) = (vec![manifest], Vec::new());
+        let names = good.iter().map(|backup| backup.name);
+        for name in names.filter(|name| name.cluster == newest.cluster && name.at > since) {
+            if let Ok(Receipt { manifest, .. }) = self.receipt(name).await
+                && !seen.iter().any(|known| known.shares_epoch_with(&manifest))
+            {
+                seen.push(manifest);
+                rivals.push(name);
+            }
+        }
+        rivals
     }
 
     /// The receipt of a good backup.

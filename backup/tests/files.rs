@@ -40,6 +40,8 @@ impl Folder {
             cluster: self.name.cluster.to_string(),
             at: self.name.at,
             epoch: 0,
+            epoch_id: None,
+            epoch_since: None,
             node: 1,
             version: "0.2.0".to_owned(),
             cluster_version: 2,
@@ -54,11 +56,13 @@ impl Folder {
         Writer::begin(&self.store, self.name, self.manifest(recipient)).await
     }
 
-    /// Adds an empty backup of another time.
-    async fn add(&mut self, second: i64, epoch: u16, audit_missing: u64) -> Name {
+    /// Adds an empty backup of another time. An epoch is given by its number and the second at which it began.
+    async fn add(&mut self, second: i64, (epoch, since): (u16, i64), audit_missing: u64) -> Name {
         self.name.at = Timestamp::from_second(second).unwrap();
         let manifest = Manifest {
             epoch,
+            epoch_id: (epoch > 0).then(|| since.to_string()),
+            epoch_since: (epoch > 0).then(|| Timestamp::from_second(since).unwrap()),
             audit_missing,
             ..self.manifest(key(1).public())
         };
@@ -164,7 +168,7 @@ async fn the_last_backup_before_a_restore_or_a_gap_in_the_audit_log_is_kept() {
         (6, 1, 0, vec![6, 3, 2]),
         (7, 1, 0, vec![7, 2]),
     ] {
-        let new = folder.add(second, epoch, audit_missing).await;
+        let new = folder.add(second, (epoch, 2), audit_missing).await;
         retention.apply(&folder.store, new).await.unwrap();
         let listed = folder.store.list().await.unwrap();
         let seconds: Vec<_> = listed.iter().map(|backup| backup.name.at.as_second()).collect();
@@ -176,8 +180,40 @@ async fn the_last_backup_before_a_restore_or_a_gap_in_the_audit_log_is_kept() {
 async fn a_backup_from_before_the_clock_was_set_back_is_not_the_newest() {
     let (mut folder, now) = (Folder::new(), Timestamp::from_second(100).unwrap());
     // The last one follows a restore of an early backup, so its epoch is lower than the one before.
-    for (second, epoch) in [(10, 0), (9_000, 0), (20, 1), (30, 2), (40, 1)] {
+    for (second, epoch) in [
+        (10, (0, 0)),
+        (9_000, (0, 0)),
+        (20, (1, 9_000)),
+        (30, (2, 25)),
+        (40, (1, 35)),
+    ] {
         let last = folder.add(second, epoch, 0).await;
         assert_eq!(folder.store.newest(now).await.unwrap(), [last]);
+    }
+}
+
+#[tokio::test]
+async fn epochs_that_run_side_by_side_keep_their_own_backups_and_neither_is_the_newest() {
+    let retention = Retention {
+        last: 1.try_into().unwrap(),
+        days: 0,
+    };
+    // Two recoveries of one cluster have the same number.
+    for (one, other) in [((0, 0), (1, 15)), ((1, 5), (1, 15))] {
+        let (mut folder, now) = (Folder::new(), Timestamp::from_second(100).unwrap());
+        for (second, epoch, kept, newest) in [
+            (10, one, vec![10], vec![10]),
+            (20, other, vec![20, 10], vec![20]),
+            (30, one, vec![30, 20], vec![30, 20]),
+            (40, other, vec![40, 30], vec![40, 30]),
+        ] {
+            let new = folder.add(second, epoch, 0).await;
+            retention.apply(&folder.store, new).await.unwrap();
+            let listed = folder.store.list().await.unwrap();
+            let seconds: Vec<_> = listed.iter().map(|backup| backup.name.at.as_second()).collect();
+            assert_eq!(seconds, kept);
+            let names = folder.store.newest(now).await.unwrap();
+            assert_eq!(names.iter().map(|name| name.at.as_second()).collect::<Vec<_>>(), newest);
+        }
     }
 }

@@ -41,9 +41,13 @@ impl Place {
 
     /// A server with the directory `data` that makes backups in `backups`.
     fn server(&self, more: &str) -> Dev {
+        self.server_in("data", more)
+    }
+
+    fn server_in(&self, data: &str, more: &str) -> Dev {
         let (place, key) = (shown(self.directory.path()), &self.public_key);
         Dev::start_with(&format!(
-            "--data {place}/data --set backup.destination={place}/backups --set backup.recovery_key={key} {more}"
+            "--data {place}/{data} --set backup.destination={place}/backups --set backup.recovery_key={key} {more}"
         ))
     }
 
@@ -219,6 +223,43 @@ fn an_old_backup_is_restored_in_an_epoch_after_that_of_the_newest() {
     });
     drop(server);
     assert_eq!(restore(), 2);
+}
+
+#[test]
+fn two_epochs_in_one_folder_count_only_their_own_backups_and_a_restore_must_choose() {
+    const KEEP_TWO: &str = "--set backup.keep_last=2 --set backup.keep_days=0";
+    let place = Place::new();
+    let first = create(&place.server(KEEP_TWO));
+    let cluster = place.usher("backup inspect backups -o json").json()["cluster"].clone();
+    fs::create_dir(place.path("mistake")).unwrap();
+    for file in fs::read_dir(place.path("data")).unwrap().map(Result::unwrap) {
+        fs::copy(file.path(), place.path("mistake").join(file.file_name())).unwrap();
+    }
+    let recover = format!("cluster recover --data mistake --confirm {}", cluster.as_str().unwrap());
+    place.usher(&recover).expect_code(0);
+    let (original, recovered) = (place.server(KEEP_TWO), place.server_in("mistake", KEEP_TWO));
+    let made = [&original, &recovered, &original, &recovered].map(|dev| {
+        // Otherwise two backups could have the same time, and either would count as the newer one.
+        dev.usher("customer create Acme").expect_code(0);
+        create(dev)
+    });
+    let listed = place.listed();
+    assert_eq!(listed.len(), 4, "{listed:?}");
+    let exists = |backup: &Value| fs::exists(backup["location"].as_str().unwrap()).unwrap();
+    assert!(made.iter().all(exists) && !exists(&first));
+
+    drop(original);
+    let status = status_shows(&place.server(KEEP_TWO), "last good backup");
+    let [.., own, other] = made.each_ref().map(|backup| backup["location"].as_str().unwrap());
+    assert!(status.contains(own), "{status}");
+    assert_eq!(place.listed(), listed);
+
+    let refused = place.usher("backup restore backups --key-file key --copy --data copy");
+    let is_named = |location: &str| refused.err.contains(location.rsplit('/').next().unwrap());
+    assert!(refused.code == 1 && is_named(own) && is_named(other), "{refused:?}");
+    drop(recovered);
+    let restore = format!("backup restore {own} --key-file key --data new -o json --now {}", now());
+    assert_eq!(place.usher(&restore).expect_code(0).json()["epoch"], 2);
 }
 
 #[test]

@@ -36,10 +36,14 @@ impl Source {
             cluster: self.keys.identity.cluster,
             random: u32::from_le_bytes(random),
         };
+        let epoch = self.cluster.ledger(|ledger| ledger.epoch().cloned());
         let manifest = Manifest {
             cluster: name.cluster.to_string(),
             at: name.at,
             epoch: meta.seq.epoch(),
+            epoch_id: epoch.as_ref().map(|epoch| epoch.id.to_string()),
+            // If the clock was set back, the epoch before has later dates.
+            epoch_since: epoch.map(|epoch| timestamp(epoch.began_at.max(epoch.continues_from))),
             node: self.cluster.me().get(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             cluster_version: meta.cluster_version,

@@ -34,13 +34,25 @@ pub async fn find(location: &Location) -> Result<Sealed> {
 async fn newest(store: &Store) -> Result<String> {
     let names = store.newest(system_time()).await?;
     let folder = store.location();
-    match names.iter().map(ToString::to_string).collect::<Vec<_>>().as_slice() {
+    match names.as_slice() {
         [] => bail!("{folder} contains no good backup. To use a file without its receipt (.json), name the file"),
-        [one] => Ok(one.clone()),
-        several => bail!(
-            "{folder} contains backups of several clusters; name a file. The newest of each cluster:\n{}",
-            several.join("\n")
-        ),
+        [one] => Ok(one.to_string()),
+        several => {
+            let mut lines = Vec::new();
+            for name in several {
+                let epoch = store.receipt(*name).await?.manifest.epoch;
+                lines.push(format!("  epoch {epoch}  {}", folder.join(&name.to_string())));
+            }
+            let what = if several.iter().all(|name| name.cluster == several[0].cluster) {
+                "epochs that ran at the same time; name a file, or move away the backups of the epoch that was given up"
+            } else {
+                "several clusters; name a file"
+            };
+            bail!(
+                "{folder} contains backups of {what}. The newest of each:\n{}",
+                lines.join("\n")
+            )
+        }
     }
 }
 

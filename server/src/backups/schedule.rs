@@ -1,6 +1,7 @@
 //! When a node makes a backup: on request, and as the leader when the last good one has reached the interval.
 //!
-//! The last good backup is read from the destination, so restarts and new leaders neither delay nor repeat a backup.
+//! The last good backup is read from the destination, so restarts and new leaders neither delay nor repeat a backup. Only
+//! those of the node's own epoch count: after a mistaken recovery, another epoch writes to the same destination.
 
 use std::time::Duration;
 
@@ -100,7 +101,7 @@ impl Schedule {
         let cluster = &self.source.cluster;
         let is_current = |Receipt { manifest, .. }: &Receipt| {
             self.now() < cluster_time(manifest.at).after(self.settings.interval)
-                && manifest.epoch == cluster.ledger(|ledger| ledger.seq().epoch())
+                && manifest.audit_missing <= cluster.history().audit_missing()
                 && manifest.recovery_key == self.settings.recovery_key.to_string()
         };
         cluster.known_leader().leader == Some(cluster.me())
@@ -167,14 +168,22 @@ impl Schedule {
         };
         let listed = store.list().await?;
         let (cluster, latest) = (self.source.keys.identity.cluster, self.now().after(AHEAD_MAX));
+        let (epoch, epoch_id) = self
+            .source
+            .cluster
+            .ledger(|ledger| (ledger.seq().epoch(), ledger.epoch().map(|epoch| epoch.id.to_string())));
         let counts = |backup: &&Listed| {
             backup.is_good && backup.name.cluster == cluster && cluster_time(backup.name.at) <= latest
         };
         let mut found = None;
-        if let Some(newest) = listed.iter().find(counts) {
+        for backup in listed.iter().filter(counts) {
             // A damaged receipt must not prevent the next backup.
-            let receipt = store.receipt(newest.name).await.ok();
-            found = Some(newest.name).zip(receipt.filter(|receipt| receipt.bytes == newest.bytes));
+            if let Ok(receipt) = store.receipt(backup.name).await
+                && receipt.manifest.is_of_epoch(epoch, epoch_id.as_deref())
+            {
+                found = (receipt.bytes == backup.bytes).then_some((backup.name, receipt));
+                break;
+            }
         }
         self.set_last_good(found);
         Ok(store)
