@@ -87,10 +87,15 @@ impl Node {
 
     /// The answer to an acquire: a seat or a problem.
     pub(crate) fn ask_for_seat(&self, license_key: &str) -> Option<Value> {
-        let url = self.url("127.0.0.1") + "/api/v1/licenses/acquire";
         let body = serde_json::json!({"license_key": license_key, "hardware_id": "one-laptop"});
+        self.seat_call(reqwest::Method::POST, "acquire", &body)
+    }
+
+    /// The answer to a call of an application.
+    pub(crate) fn seat_call(&self, method: reqwest::Method, name: &str, body: &Value) -> Option<Value> {
+        let url = format!("{}/api/v1/licenses/{name}", self.url("127.0.0.1"));
         let client = self.client().build().unwrap();
-        now(async move { client.post(url).json(&body).send().await?.json().await }).ok()
+        now(async move { client.request(method, url).json(body).send().await?.json().await }).ok()
     }
 
     fn client(&self) -> reqwest::ClientBuilder {

@@ -1,11 +1,13 @@
 //! Lost and copied data directories, with real servers and TLS. The simulation tries many more orders of these events.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use serde_json::Value;
+use reqwest::Method;
+use serde_json::{Value, json};
 
 use crate::node::{Node, token_of};
-use crate::usher::{Ended, usher, wait_for};
+use crate::usher::{Ended, directory, shown, usher, wait_for};
 
 /// Frequent snapshots, so that a node that joins does not get the history through the log.
 const SHORT_LOG: &str = "--set raft.snapshot_entries=100 --set raft.log_entries_kept=10";
@@ -35,8 +37,17 @@ fn refused(line: &str, code: i32, words: &str) {
 
 impl Three {
     fn start() -> Self {
+        let mut three = Self::start_first("");
+        three.join(1, 0, "");
+        three.join(2, 0, "");
+        three.whole()["id"].as_str().unwrap().clone_into(&mut three.id);
+        three
+    }
+
+    /// Only the first node runs, with these settings.
+    fn start_first(more: &str) -> Self {
         let nodes = [Node::new(), Node::new(), Node::new()];
-        let token = token_of(&usher(&format!("init {}", nodes[0].listening())).expect_code(0));
+        let token = token_of(&usher(&format!("init {} {more}", nodes[0].listening())).expect_code(0));
         let mut three = Self {
             nodes,
             token,
@@ -44,10 +55,7 @@ impl Three {
             key: String::new(),
             license: String::new(),
         };
-        three.serve(0, "");
-        three.join(1, 0, "");
-        three.join(2, 0, "");
-        three.whole()["id"].as_str().unwrap().clone_into(&mut three.id);
+        three.serve(0, more);
         for line in [
             "product create app --name App",
             "plan create app pro --name Pro --seats 5",
@@ -73,6 +81,11 @@ impl Three {
 
     /// Deletes the data of a node, and lets it join through another.
     fn join(&mut self, node: usize, through: usize, more: &str) {
+        self.admit(node, through, more);
+        self.serve(node, "");
+    }
+
+    fn admit(&self, node: usize, through: usize, more: &str) {
         let _ = fs::remove_dir_all(self.nodes[node].data());
         let token = self.ask(through, "cluster join-token").json();
         let (peer, own) = (self.nodes[through].peer(), self.nodes[node].listening());
@@ -81,7 +94,31 @@ impl Three {
             token["token"].as_str().unwrap()
         ))
         .expect_code(0);
-        self.serve(node, "");
+    }
+
+    /// Groups of one to seven applications hold seats together. The sixth is refused, and the seventh runs on the machine
+    /// of the first.
+    fn use_seats(&self) {
+        let call = |method: &Method, name: &str, body: Value| {
+            let is_final = |answer: &Value| answer["status"].as_u64().is_none_or(|status| status < 500);
+            wait_for(name, || {
+                self.nodes[0].seat_call(method.clone(), name, &body).filter(is_final)
+            })
+        };
+        for (round, size) in (1..=7).cycle().take(21).enumerate() {
+            let acquire = |application: usize| {
+                let machine = format!("laptop-{}", round + application % 6);
+                call(
+                    &Method::POST,
+                    "acquire",
+                    json!({"license_key": self.key, "hardware_id": machine}),
+                )
+            };
+            let answers: Vec<Value> = (0..size).map(acquire).collect();
+            for session in answers.iter().filter_map(|answer| answer.get("session_id")) {
+                call(&Method::DELETE, "release", json!({"session_id": session}));
+            }
+        }
     }
 
     /// The cluster, once it has three voters with the whole history.
@@ -173,22 +210,12 @@ fn a_copy_of_a_node_starts_neither_beside_it_nor_in_its_place() {
 #[test]
 fn the_history_survives_the_replacement_of_every_node() {
     let mut three = Three::start();
-    for _ in 0..150 {
-        wait_for("a seat", || three.nodes[0].acquire(&three.key));
-    }
+    three.use_seats();
     let history = |three: &Three, node| {
         three
             .ask(node, &format!("audit list --about {} --all", three.license))
             .expect_code(0)
             .json()
-    };
-    let peak = |three: &Three, node| {
-        let usage = three
-            .ask(node, &format!("license usage {}", three.license))
-            .expect_code(0)
-            .json();
-        assert_eq!(usage["idle"]["complete"], true, "{usage}");
-        usage["idle"]["max"].as_u64().unwrap()
     };
     // Records are listed about a second after their commands, in order.
     three
@@ -205,6 +232,99 @@ fn the_history_survives_the_replacement_of_every_node() {
     }
     for node in 0..3 {
         assert_eq!(history(&three, node), before);
-        assert_eq!(peak(&three, node), 1);
+        let usage = three.ask(node, &format!("license usage {}", three.license));
+        check_usage(&usage.expect_code(0).json(), before["items"].as_array().unwrap());
     }
+}
+
+/// Compares the figures with a recount from the audit records.
+fn check_usage(usage: &Value, records: &[Value]) {
+    let time = |text: &Value| text.as_str().unwrap().parse::<jiff::Timestamp>().unwrap();
+    let mut records: Vec<&Value> = records.iter().collect();
+    records.sort_by_key(|record| record["index"].as_u64());
+    let (mut sessions, mut peak, mut seat_seconds) = (BTreeMap::new(), 0, 0.0);
+    for (record, next) in records.iter().zip(&records[1..]) {
+        match record["event"].as_str().unwrap() {
+            "granted" => sessions.insert(record["subject"].as_str(), record["holder"].as_str()),
+            "ended" => sessions.remove(&record["subject"].as_str()),
+            _ => None,
+        };
+        let in_use = u32::try_from(sessions.values().collect::<BTreeSet<_>>().len()).unwrap();
+        peak = peak.max(in_use);
+        seat_seconds += f64::from(in_use) * time(&next["at"]).duration_since(time(&record["at"])).as_secs_f64();
+    }
+    let refused = records.iter().filter(|record| record["event"] == "refused").count();
+    assert!(sessions.is_empty() && peak == 5 && refused >= 6, "{records:?}");
+
+    let idle = &usage["idle"];
+    assert_eq!(
+        (&idle["complete"], &idle["max"]),
+        (&true.into(), &peak.into()),
+        "{idle}"
+    );
+    // The figure has three decimals.
+    let mean = seat_seconds / time(&idle["to"]).duration_since(time(&idle["from"])).as_secs_f64();
+    assert!((idle["mean"].as_f64().unwrap() - mean).abs() < 0.001, "{mean} {idle}");
+    let hours = usage["peaks"]["items"].as_array().unwrap().iter();
+    let counted: u64 = hours.map(|hour| hour["refused"].as_u64().unwrap()).sum();
+    assert_eq!(counted, refused as u64);
+}
+
+#[test]
+fn nodes_and_backups_that_lack_history_say_so_until_it_is_copied() {
+    // The first node reaches the others, but they cannot connect to it, so they get a snapshot and no history.
+    let mut three = Three::start_first(&format!("--set peer.advertise={}", Node::new().peer()));
+    three.use_seats();
+    wait_for("a snapshot", || {
+        (three.ask(0, "status").json()["cluster"]["snapshot"] != 0).then_some(())
+    });
+    for node in [1, 2] {
+        three.admit(node, 0, "");
+        let no_election = "--set raft.election_min_ms=59000 --set raft.election_max_ms=60000";
+        let line = format!("{} {no_election}", server(&three.nodes[node]));
+        three.nodes[node].serve(&line);
+    }
+    let [second, third] = [1, 2].map(|node| three.number(node));
+    wait_for("three voters, of which two are incomplete", || {
+        let status = three.nodes[0].ask("status", &three.token).out;
+        let is_named = |node| status.contains(&format!("The history of node {node} is incomplete"));
+        (status.contains("one node may fail") && is_named(&second) && is_named(&third)).then_some(())
+    });
+    wait_for("the refusal to stop the first", || {
+        let ended = three.ask(0, "cluster can-stop 1").expect_code(2);
+        ended.out.contains("no other running node has").then_some(())
+    });
+    wait_for("the permission to stop another", || {
+        (three.ask(0, &format!("cluster can-stop {second}")).code == 0).then_some(())
+    });
+
+    let folder = directory();
+    let [key, backups, unused] = ["key", "backups", "unused"].map(|name| shown(&folder.path().join(name)));
+    let made = usher(&format!("backup key --out {key} -o json")).expect_code(0).json();
+    let public = made["recovery_key"].as_str().unwrap();
+    let settings = format!("--set backup.destination={backups} --set backup.recovery_key={public}");
+    kill(&mut three.nodes[0]);
+    for node in [1, 2] {
+        let line = format!("{} {settings}", server(&three.nodes[node]));
+        three.nodes[node].serve(&line);
+    }
+    let missing = || {
+        let newest = Some(usher(&format!("backup inspect {backups} -o json"))).filter(|ended| ended.code == 0)?;
+        newest.json()["audit_missing"].as_u64()
+    };
+    let lacks = format!("lacks {} audit records", wait_for("a backup", missing));
+    let restore = format!("backup restore {backups} --key-file {key} --data {unused}");
+    let told = [
+        usher(&restore).err,
+        usher(&format!("{restore} --copy")).expect_code(0).err,
+    ];
+    assert!(told.iter().all(|text| text.contains(&lacks)), "{told:?}");
+
+    let reachable = format!("--set peer.advertise={}", three.nodes[0].peer());
+    three.serve(0, &format!("{settings} {reachable}"));
+    three.whole();
+    wait_for("the permission to stop the first", || {
+        (three.ask(0, "cluster can-stop 1").code == 0).then_some(())
+    });
+    wait_for("a complete backup", || missing().filter(|missing| *missing == 0));
 }

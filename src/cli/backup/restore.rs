@@ -62,6 +62,9 @@ impl Restore {
         self.now.map(confirm_time).transpose().context("--now")?;
         let location = files::or_destination(self.choice.location, &self.settings)?;
         let mut reader = load::open(&location, &self.key_file).await?;
+        if let Some(warning) = missing_history(reader.file().manifest()) {
+            remark(&format!("warning: {warning}\n"));
+        }
         let purpose = if self.copy { Purpose::Copy } else { Purpose::Replacement };
         if purpose == Purpose::Replacement {
             remark(&consequences(reader.file().manifest()));
@@ -151,6 +154,9 @@ pub(in crate::cli) async fn by_settings(config: &Config) -> Answered {
     let seal = seal::first_key(config).await?;
     let mut reader = load::open(from, key_file.as_path()).await?;
     tracing::warn!(backup = %reader.file().location(), "{}", consequences(reader.file().manifest()));
+    if let Some(warning) = missing_history(reader.file().manifest()) {
+        tracing::warn!("{warning}");
+    }
     let mut progress = progress::lines(|line| tracing::info!("restoring: {line}"));
     let restored = restore(
         &mut reader,
@@ -185,14 +191,24 @@ fn consequences(Manifest { cluster, at, .. }: &Manifest) -> String {
     )
 }
 
+fn missing_history(Manifest { audit_missing, .. }: &Manifest) -> Option<String> {
+    (*audit_missing > 0).then(|| {
+        format!(
+            "This backup lacks {audit_missing} audit records that its node had not copied yet, so the history and usage \
+             figures stay incomplete. Another backup may have them: check with `usher backup inspect`."
+        )
+    })
+}
+
 fn next_steps(restored: &Restored) -> String {
     let nodes = restored.former_nodes.iter();
     let nodes: Vec<_> = nodes
         .map(|node| format!("  {} ({})", node.name, node.api_url))
         .collect();
     format!(
-        "Add the other nodes with `usher join`; with [bootstrap] settings, empty nodes join automatically.\nDelete the old data of the former nodes; if they start with it and cannot\n\
-         reach the new ones, they grant seats too:\n\n{}",
+        "Add the other nodes with `usher join`; with [bootstrap] settings, empty nodes join automatically.\n\
+         Delete the old data of the former nodes; if they start with it and cannot reach the new ones,\n\
+         they grant seats too:\n\n{}",
         nodes.join("\n")
     )
 }
