@@ -26,6 +26,11 @@ fn difference(ours: &[(u64, Digest)], theirs: &[(u64, Digest)]) -> Option<u64> {
     })
 }
 
+/// The last position at which the digests of two nodes are equal.
+fn agreement(ours: &[(u64, Digest)], theirs: &[(u64, Digest)]) -> Option<u64> {
+    ours.iter().rfind(|our| theirs.contains(our)).map(|(index, _)| *index)
+}
+
 /// Compares digests while the node runs. Returns the reason when this node must stop.
 pub(crate) async fn watch(peers: Arc<Peers>, machine: Machine) -> String {
     loop {
@@ -35,6 +40,9 @@ pub(crate) async fn watch(peers: Arc<Peers>, machine: Machine) -> String {
         let mut heard = Vec::new();
         for other in &others {
             if let Some(theirs) = ask(&peers, *other).await {
+                if let Some(index) = agreement(&machine.digests(), &theirs) {
+                    tracing::debug!(node = %other, index, "two ledgers are equal");
+                }
                 heard.push((*other, theirs));
             }
         }

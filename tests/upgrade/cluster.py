@@ -19,6 +19,8 @@ from typing import Any
 READY_WITHIN = 60.0
 STOPS_WITHIN = 30.0
 ANSWERS_WITHIN = 20.0
+# Also logs the result of each comparison of two ledgers.
+LOG_FILTER = "info,raft::compare_ledgers=debug"
 DIRECTLY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 Facts = dict[str, Any]
@@ -57,7 +59,7 @@ class Node:
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(
                 [usher, "server", "--config", self.config, *(f"--set={setting}" for setting in settings)],
-                env=environment(),
+                env={**environment(), "USHER_LOG": LOG_FILTER},
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -81,8 +83,16 @@ class Node:
             return True
         return False
 
+    def logged(self) -> str:
+        return self.log.read_text(encoding="utf-8", errors="replace")
+
     def last_words(self) -> str:
-        return "\n".join(self.log.read_text(encoding="utf-8", errors="replace").splitlines()[-8:])
+        return "\n".join(self.logged().splitlines()[-8:])
+
+    def equal_up_to(self, other: Node) -> int:
+        """The last entry at which this node found the same digest on another. The release does not log this."""
+        entries = re.findall(rf"two ledgers are equal node={other.id} index=(\d+)", self.logged())
+        return max(map(int, entries), default=0)
 
 
 class Cluster:
@@ -135,6 +145,18 @@ class Cluster:
             return answer if status == 200 else {}
         return {}
 
+    def audit_of(self, node: Node) -> list[Facts]:
+        """All audit records that a node has on its disk."""
+        records: list[Facts] = []
+        headers, path = {"authorization": f"Bearer {self.token}"}, "/audit?limit=200"
+        while True:
+            status, page = ask(node.api, "GET", path, None, headers)
+            expect(status == 200, f"{node.name} lists its audit records: {page}")
+            records += page["items"]
+            if page["next_after"] is None:
+                return records
+            path = f"/audit?limit=200&after={page['next_after']}"
+
     def leader(self) -> Node:
         """The node that leads, once all nodes agree on it."""
         found: list[Node] = []
@@ -179,6 +201,8 @@ class Cluster:
             return same_size and all(view.get("tolerance") == 1 and view.get("voters") == 3 for view in seen)
 
         until(is_whole, "three nodes that agree", READY_WITHIN)
+        for node in self.nodes:
+            expect("two ledgers differ" not in node.logged(), f"{node.name} found no different digest")
         return agreed[0]
 
 

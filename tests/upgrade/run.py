@@ -7,8 +7,9 @@ release seats the whole time. After each step every kind of refusal is caused, a
 audit. No application may lose its seat or see an error.
 
 The nodes are upgraded with the leader first, and all return to the release. A node of each release joins from a snapshot of
-the other. The rest is upgraded with the leader last, and the upgrade finishes automatically. The leader is killed after each
-step. `--quick` starts at the snapshots and kills no leader.
+the other, and the two releases compare their digests. The rest is upgraded with the leader last. When the joined nodes have
+copied the history, all return to the release once more. After a last upgrade, it finishes automatically. The leader is killed
+after each step. `--quick` only joins the nodes, upgrades and finishes, and kills no leader.
 """
 
 from __future__ import annotations
@@ -84,12 +85,42 @@ class Upgrade:
 
     def check(self, step: str) -> None:
         refused = Refusals(self._cluster, next(self._rounds)).provoke()
-        self._seats.pause()
+        self._seats.passing.pause()
         audit = self._cluster.check_whole()
-        self._seats.go_on()
+        self._seats.passing.go_on()
         self._seats.check()
-        seconds = time.monotonic() - self._began
-        print(f"{seconds:5.0f} s  {step}: {refused} refusals, {audit['size']} audit records on each node", flush=True)
+        self.report(f"{step}: {refused} refusals, {audit['size']} audit records on each node")
+
+    def report(self, line: str) -> None:
+        print(f"{time.monotonic() - self._began:5.0f} s  {line}", flush=True)
+
+    def compare_digests(self, upgraded: Node) -> None:
+        """Waits until the only upgraded node has compared everything so far with both others. Nodes do so every 10 s."""
+        cluster = self._cluster
+        applied = cluster.seen_by(cluster.leader())["applied"]
+        others = [node for node in cluster.nodes if node.usher != self._usher]
+        expect(len(others) == 2 and upgraded not in others, "two nodes run the release")
+        until(lambda: min(map(upgraded.equal_up_to, others)) >= applied, "equal digests", READY_WITHIN)
+        self.check(f"both releases have equal digests at entry {min(map(upgraded.equal_up_to, others))}")
+
+    def audit_missing(self, node: Node) -> int | None:
+        """The number of audit records that an upgraded node lacks."""
+        members = self._cluster.seen_by(node).get("nodes", [])
+        return next((member["audit_missing"] for member in members if member["id"] == node.id), None)
+
+    def return_with_copied_history(self, released: Path, label: str) -> None:
+        """Lets the release open directories whose history was filled in after a snapshot, and read all of it."""
+        cluster = self._cluster
+        until(lambda: all(self.audit_missing(node) == 0 for node in cluster.nodes), "the history", READY_WITHIN)
+        for node in cluster.nodes:
+            fetched = "fetched audit records" in node.logged()
+            expect(fetched == (node.name in self._received), f"{node.name} copied history only if it joined")
+        history = [record["leaf"] for record in cluster.audit_of(cluster.nodes[0])]
+        self.run_on_all(released, label, leader_first=True)
+        for node in cluster.nodes:
+            leaves = [record["leaf"] for record in cluster.audit_of(node)]
+            expect(leaves[: len(history)] == history, f"the release reads the whole history on {node.name}")
+        self.report(f"the release reads the first {len(history)} audit records on each node")
 
     def finish(self, usher: Path, released: Path) -> None:
         """Finishes the upgrade. From then on the release must refuse to start, without a change to the data."""
@@ -137,10 +168,15 @@ def upgrade(released: Path, usher: Path, quick: bool) -> None:
         first, second, third = cluster.nodes
         steps.join_from_snapshot(second, usher, source=first)
         steps.join_from_snapshot(third, released, source=second)
+        if not quick:
+            steps.compare_digests(second)
         cluster.let_lead(first)
         steps.run_on_all(usher, new, leader_first=False)
+        if not quick:
+            steps.return_with_copied_history(released, old)
+            steps.run_on_all(usher, new, leader_first=False)
         steps.finish(usher, released)
-        print(f"no seat was lost; {seats.passed} seats were acquired and released")
+        print(f"no seat was lost; {sum(seats.passing.passed.values())} seats were acquired and released")
 
 
 def main() -> int:
