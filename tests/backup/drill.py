@@ -2,9 +2,9 @@
 
     PYTHONPATH=tests/upgrade drill.py USHER
 
-Three nodes make backups on a schedule while applications hold seats. All nodes are killed and their data is deleted. A new
-node restores the last backup by its settings, and two more join. Everything in the backup must work, and no application
-may have to stop.
+Three nodes make backups on a schedule while applications hold seats, and others acquire and release them. All nodes are
+killed and their data is deleted. By its settings, a new node restores the last backup in the folder, and two more join.
+Everything in the backup must work, and no application that holds a seat may have to stop.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from pathlib import Path
 
 from applications import Applications
 from cluster import DIRECTLY, READY_WITHIN, Cluster, Facts, Failed, command, expect, try_command, until
+from seats import Passing
 from usher_client import Seat, State
 
 PERSON = {"email": "ada@vendor.example", "password": "a sentence that is long"}
@@ -28,6 +29,12 @@ FIRST_SEAT_WITHIN = 300
 
 def now() -> str:
     return datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="seconds")
+
+
+def wait_for_seats(passing: Passing) -> None:
+    """Waits until each of these applications has released a seat and acquired another."""
+    before = dict(passing.passed)
+    until(lambda: all(passing.passed[name] > count + 1 for name, count in before.items()), "new seats", READY_WITHIN)
 
 
 class Drill:
@@ -52,25 +59,43 @@ class Drill:
         license_key = self.sell()
         for number in range(5):
             applications.start(license_key, f"machine-{number}")
+        with Passing(applications, self.sell(), (f"passing-{number}" for number in range(3))) as passing:
+            self.lose_and_restore(license_key, passing)
+
+    def lose_and_restore(self, license_key: str, passing: Passing) -> None:
+        cluster, applications = self._cluster, self._applications
         token = cluster.must("POST", "/tokens", {"name": "Billing", "scope": "admin"})["token"]
         link = cluster.must("POST", "/people", {"email": PERSON["email"], "name": "Ada", "role": "operator"})["link"]
         cluster.must("POST", "/setup", {"secret": link.split("#")[1], "password": PERSON["password"]})
         cookie = self.sign_in()
-        self.wait_for_backup()
-        audit = self.audit()
+        wait_for_seats(passing)
         self.wait_for_backup()
         self.restore_too_early()
 
-        # Later backups are not used, so that the next two applications are unknown after the restore.
-        backup = self.backups()["last_good"]["location"]
+        # The next backup is an hour away, so that the next two applications are unknown after the restore.
+        for node in cluster.nodes:
+            cluster.run(node, self._usher, *self._settings, "backup.interval_seconds=3600")
+        listed = command(self._usher, "backup", "list", self._destination)["items"]
+        backup = command(self._usher, "backup", "inspect", next(item["location"] for item in listed if item["good"]))
+        until(lambda: len(self.audit()) >= backup["audit_records"], "the records of the backup", READY_WITHIN)
+        audit = self.audit()[: backup["audit_records"]]
         applications.start(license_key, "started-later")
         self._bought_later = applications.start(self.sell(), "bought-later", nodes=1)
+        passing.check()
         for node in cluster.nodes:
             node.kill()
             shutil.rmtree(node.data)
         until(lambda: applications.are(State.GRACE), "the applications to run offline", READY_WITHIN)
 
-        self.restore(backup, license_key)
+        self.restore(license_key)
+        expect(backup["location"] in cluster.nodes[0].logged().split("A restore returns")[1], "the last backup is used")
+        # Applications that started during the outage got no seat.
+        wait_for_seats(passing)
+        passing.errors.clear()
+        wait_for_seats(passing)
+        passing.pause()
+        cluster.check_whole()
+        passing.check()
         applications.check()
         expect(self._bought_later.state is State.GRACE, "a license that the backup lacks keeps its grace")
         expect(cluster.send("GET", "/licenses", authorization=f"Bearer {token}")[0] == 200, "the API token works")
@@ -81,7 +106,8 @@ class Drill:
         verified = command(self._usher, "backup", "verify", self._destination, "--key-file", self._key_file)
         expect(verified["epoch"] == 1, "the restored cluster makes backups")
         print(
-            f"{len(applications.seats)} applications kept running; keys, tokens, logins and {len(audit)} records are back"
+            f"{len(applications.seats)} applications kept running, and {sum(passing.passed.values())} seats were acquired "
+            f"and released; keys, tokens, logins and {len(audit)} records are back"
         )
 
     def turn_on_backups(self) -> None:
@@ -104,9 +130,9 @@ class Drill:
         refused = try_command(self._usher, *words).stderr
         expect(all(node.peer in refused for node in self._cluster.nodes), f"running nodes prevent a restore: {refused}")
 
-    def restore(self, backup: str, license_key: str) -> None:
+    def restore(self, license_key: str) -> None:
         first, *others = self._cluster.nodes
-        restore = {"from": backup, "key_file": self._key_file, "node": first.name, "now": now()}
+        restore = {"from": self._destination, "key_file": self._key_file, "node": first.name, "now": now()}
         settings = [*self._settings, *(f"restore.{name}={value}" for name, value in restore.items())]
         begun = time.monotonic()
         first.start(self._usher, *settings)
@@ -125,7 +151,6 @@ class Drill:
         for node in others:
             self._cluster.join(node, self._usher, first)
             node.start(self._usher, *settings)
-        self._cluster.check_whole()
 
     def wait_for_applications(self) -> None:
         def is_back(seat: Seat) -> bool:
@@ -146,7 +171,7 @@ class Drill:
             return "; ".join(line.split(";")[0] for line in answer.headers.get_all("set-cookie"))
 
     def audit(self) -> list[Facts]:
-        return list(self._cluster.must("GET", "/audit?limit=200")["items"])
+        return self._cluster.audit_of(self._cluster.nodes[0])
 
     def backups(self) -> Facts:
         return dict(self._cluster.must("GET", "/cluster/backups"))
