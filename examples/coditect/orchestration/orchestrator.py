@@ -176,10 +176,13 @@ class ProjectOrchestrator:
         return "There is no change to undo."
 
     def resume(self, name: str = "") -> Journal | None:
-        """Continue an earlier session. Raises `InUse` if another program has it open."""
-        self.journal.close()
-        found = self.state.load(name)
-        if found is not None:
+        """Continue an earlier session. Raises `InUse` if another program has it open.
+
+        The current session stays open unless another one takes its place.
+        """
+        found = self.state.load(name, self.journal)
+        if found is not None and found is not self.journal:
+            self.journal.close()
             self.journal = self._reporting(found)
         return found
 

@@ -77,9 +77,14 @@ class StateManager:
         """The files of all sessions, the latest first."""
         return sorted(self.folder.glob("*.jsonl"), reverse=True) if self.folder.is_dir() else []
 
-    def load(self, name: str = "") -> Journal | None:
-        """A session by the beginning of its name. Without one, the latest that no other program has open."""
+    def load(self, name: str = "", current: Journal | None = None) -> Journal | None:
+        """A session by the beginning of its name. Without one, the latest that no other program has open.
+
+        Returns `current` itself if that is the session.
+        """
         for file in self.sessions():
+            if current is not None and file == current.session.file and file.stem.startswith(name):
+                return current
             if file.stem.startswith(name) and (name or not marked(file)):
                 journal = Journal(read(file))
                 journal.hold()

@@ -14,6 +14,7 @@ from llm_abstractions import wire
 from llm_abstractions.conversation import ModelTurn, UserTurn
 from llm_abstractions.errors import AnswerCut, ProviderError
 from orchestration import export, one_answer
+from orchestration.in_use import InUse
 from orchestration.library import Library
 from orchestration.loop import OverBudget
 from orchestration.orchestrator import ProjectOrchestrator
@@ -172,12 +173,38 @@ def test_a_cut_answer_is_kept_shown_and_asked_again(
         one = make(server)
         with pytest.raises(ProviderError, match=reason):
             one.ask("Hi")
+        one.close()
+        one = make(server)
         assert one.resume() is not None
         assert "Half of\n\n[This answer was cut off.]" in export.markdown(one.journal.session)
         assert one.again() == "Whole."
         # The second question does not end with a part of its answer, but the session still shows that part.
         assert [message["role"] for message in server.questions[1]["messages"]] == ["user"]
         assert [type(turn) for turn in one.journal.session.turns] == [UserTurn, ModelTurn, ModelTurn]
+
+
+def test_a_session_stays_open_until_another_one_is_resumed(make: Make) -> None:
+    with StandIn([Reply("One."), Reply("Two.")]) as server:
+        one, other = make(server), make(server)
+        one.ask("Hi")
+        other.ask("Hello")
+    own, others = one.journal.session.id, other.journal.session.id
+
+    def is_still_open() -> None:
+        assert one.journal.session.id == own
+        with pytest.raises(InUse):
+            one.state.load(own)
+
+    assert one.resume("a typing error") is None
+    is_still_open()
+    with pytest.raises(InUse):
+        one.resume(others)
+    is_still_open()
+    assert one.resume(own) is not None
+    is_still_open()
+    other.close()
+    assert one.resume(others) is not None
+    assert other.resume(own) is not None
 
 
 def test_after_a_cut_the_conversation_can_go_on(make: Make) -> None:
