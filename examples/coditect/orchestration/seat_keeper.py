@@ -159,6 +159,8 @@ class SeatKeeper:
                 self._error = error
             finally:
                 self._settled.set()
+        # The answer may come after the prompt, and a failure is no change of the seat's state.
+        self._on_change("")
 
     def _prepare(self) -> Seat:
         import usher_client

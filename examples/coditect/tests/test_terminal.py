@@ -171,6 +171,11 @@ def test_it_starts_without_a_network_with_the_kept_token(model: StandIn, usher: 
         user.see(r"I will change it\.")
 
 
+def test_a_late_first_answer_is_shown_without_a_key_press(model: StandIn, usher: FakeUsher, project: Path) -> None:
+    with usher.cut_off(), Terminal(project, variables(model, usher)) as user:
+        user.shows("· no seat")
+
+
 def test_a_seat_that_is_lost_during_an_answer_lets_it_end(model: StandIn, usher: FakeUsher, project: Path) -> None:
     with Terminal(project, variables(model, usher)) as user:
         user.see("Licensed")
