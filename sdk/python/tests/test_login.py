@@ -12,6 +12,7 @@ import urllib.error
 import urllib.request
 from base64 import urlsafe_b64encode
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any, Callable, Dict, Iterator, List, Optional
 
 import pytest
@@ -100,12 +101,18 @@ def test_the_browser_is_started_with_an_address_that_works_once(
     eventually(lambda: statuses == [303, 410, 404, 200])
 
 
-def test_without_a_desktop_no_browser_is_started(users: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("platform", "browsers"), [("linux", 0), ("darwin", 1), ("win32", 1)])
+def test_without_a_display_a_browser_is_started_only_on_macos_and_windows(
+    users: FakeUsher, monkeypatch: pytest.MonkeyPatch, platform: str, browsers: int
+) -> None:
+    started: List[str] = []
     for name in ("DISPLAY", "WAYLAND_DISPLAY", "BROWSER"):
         monkeypatch.delenv(name, raising=False)
-    monkeypatch.setattr("sys.platform", "linux")
-    monkeypatch.setattr("webbrowser.open", lambda _: pytest.fail("a browser was started"))
+    monkeypatch.setattr("webbrowser.open", started.append)
+    # Only for this module: `ssl` would look for the certificate store of Windows.
+    monkeypatch.setattr("usher_client._login.sys", SimpleNamespace(platform=platform))
     usher_client.login(on_page=in_the_browser(users))
+    assert len(started) == browsers
 
 
 def test_a_login_accepts_the_last_address_of_a_browser_on_another_device(users: FakeUsher) -> None:
