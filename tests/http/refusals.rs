@@ -106,7 +106,7 @@ async fn retries_within_ten_minutes_are_one_refusal_and_later_ones_are_not() {
 }
 
 #[tokio::test]
-async fn refusals_are_found_by_license_customer_reason_and_time() {
+async fn refusals_are_found_by_license_customer_reason_host_and_time() {
     let (server, clock) = with_clock().await;
     let sold = full(&server).await;
     let suspended = server
@@ -144,6 +144,11 @@ async fn refusals_are_found_by_license_customer_reason_and_time() {
         ("?customer=crm-9".to_owned(), &[]),
         (format!("?customer=crm-2&license={}", sold.license), &[]),
         ("?reason=license_suspended".to_owned(), &[1]),
+        ("?host=ECON".to_owned(), &[1, 2]),
+        ("?host=second&reason=seat_limit_reached".to_owned(), &[2]),
+        ("?host=second&customer=crm-2".to_owned(), &[]),
+        ("?host=first".to_owned(), &[]),
+        ("?host=".to_owned(), &[0, 1, 2]),
         (format!("?from={}", text(&all[1]["at"])), &[0, 1]),
         (format!("?to={}", text(&all[1]["at"])), &[2]),
         (
@@ -156,6 +161,7 @@ async fn refusals_are_found_by_license_customer_reason_and_time() {
     for (query, field) in [
         ("?reason=none", "reason"),
         ("?cursor=x", "cursor"),
+        ("?host=a%00b", "host"),
         ("?from=monday", "from"),
         ("?why=1", "why"),
     ] {
@@ -165,6 +171,39 @@ async fn refusals_are_found_by_license_customer_reason_and_time() {
             .problem(400, "INVALID_REQUEST");
         assert_eq!(problem["errors"][0]["field"], field, "{query}");
     }
+}
+
+#[tokio::test]
+async fn a_host_is_found_on_a_later_page_although_its_holder_tried_again_under_another_name() {
+    let (server, _clock) = with_clock().await;
+    let sold = full(&server).await;
+    for (machine, host) in [
+        ("renamed", "lab-1"),
+        ("other", "lab-2"),
+        ("renamed", "office"),
+        ("third", "lab-3"),
+    ] {
+        let body = json!({
+            "license_key": sold.key, "hardware_id": format!("hardware-of-{machine}"), "client": {"hostname": host},
+        });
+        server
+            .public("POST", "/licenses/acquire", &body)
+            .await
+            .problem(409, "SEAT_LIMIT_REACHED");
+    }
+    let (mut hosts, mut cursor) = (Vec::new(), String::new());
+    loop {
+        let page = server
+            .get(&format!("/refusals?host=lab&limit=1{cursor}"))
+            .await
+            .expect(200);
+        hosts.extend(page["items"].as_array().unwrap().iter().map(|row| text(&row["host"])));
+        let Some(next) = page["next_cursor"].as_str() else {
+            break;
+        };
+        cursor = format!("&cursor={next}");
+    }
+    assert_eq!(hosts, ["lab-3", "lab-2", "lab-1"]);
 }
 
 #[tokio::test]

@@ -17,7 +17,7 @@ use crate::api::http::extract::Query;
 use crate::api::http::id::{self, Id};
 use crate::api::http::page::{Limit, PastPage, read_cursor};
 use crate::api::http::problem::ApiError;
-use crate::api::http::text::{Handle, digits};
+use crate::api::http::text::{Handle, Search, digits};
 use crate::api::http::time::{Timestamp, end, since};
 
 /// Filters for the list of refusals.
@@ -38,6 +38,8 @@ pub(crate) struct RefusalQuery {
     customer: Option<Handle>,
     /// Only refusals for this reason.
     reason: Option<RefusalReason>,
+    /// Only attempts whose reported host name contains this text, ignoring case.
+    host: Option<Search>,
     /// Only refusals at or after this time.
     #[param(value_type = Option<Timestamp>)]
     from: Option<Timestamp>,
@@ -92,7 +94,11 @@ pub(crate) async fn list_refusals(
     let start = index(kept, 0).await?;
     let end = index(query.to, i64::MAX.unsigned_abs()).await?;
     let range = start..before.map_or(end, |before| before.min(end));
-    let found = walk::rows(file, topics, range, query.reason.map(Reason::from), query.limit.get()).await?;
+    let filter = walk::Filter {
+        reason: query.reason.map(Reason::from),
+        host: query.host.as_deref().unwrap_or_default(),
+    };
+    let found = walk::rows(file, topics, range, filter, query.limit.get()).await?;
     let shown = |ledger: &Ledger| found.rows.iter().filter_map(|row| Refusal::of(ledger, row)).collect();
     Ok(Answer(PastPage {
         items: api.cluster().ledger(shown),

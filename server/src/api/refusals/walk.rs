@@ -10,6 +10,7 @@ use storage::checkpoint::{Order, StateFile};
 
 use super::{Refused, Who};
 use crate::analytics::retries::{RETRY_WITHIN, is_retry};
+use crate::api::http::page::contains;
 use crate::api::http::problem::ApiError;
 
 /// The maximum number of records that one call reads in each direction.
@@ -47,11 +48,26 @@ pub(super) struct Found {
     pub(super) next: Option<u64>,
 }
 
+/// Selects attempts.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Filter<'a> {
+    pub(super) reason: Option<Reason>,
+    /// A part of the host name; an empty one selects all attempts.
+    pub(super) host: &'a str,
+}
+
+impl Filter<'_> {
+    fn selects(self, refused: &Refused) -> bool {
+        self.reason
+            .is_none_or(|reason| Reason::of(&refused.rejection) == reason)
+            && contains(refused.host.as_deref().unwrap_or_default(), self.host)
+    }
+}
+
 /// Combines attempts into rows, from the newest attempt on. The position of a row is that of its latest attempt.
 #[derive(Debug)]
 struct Folding {
     wanted: usize,
-    reason: Option<Reason>,
     /// The time of each holder's next attempt, among those already read.
     later: BTreeMap<Who, At>,
     rows: Vec<Row>,
@@ -64,12 +80,6 @@ struct Folding {
 impl Folding {
     /// Adds the next attempt, which is earlier than all previous ones.
     fn take(&mut self, refused: Refused) {
-        if self
-            .reason
-            .is_some_and(|reason| Reason::of(&refused.rejection) != reason)
-        {
-            return;
-        }
         let who = refused.who();
         let later = self.later.insert(who.clone(), refused.at);
         if later.is_some_and(|later| is_retry(refused.at, later)) {
@@ -102,12 +112,11 @@ pub(super) async fn rows(
     file: &StateFile,
     topics: Vec<Topic>,
     range: Range<u64>,
-    reason: Option<Reason>,
+    filter: Filter<'_>,
     wanted: usize,
 ) -> Result<Found, ApiError> {
     let mut folding = Folding {
         wanted,
-        reason,
         later: BTreeMap::new(),
         rows: Vec::new(),
         open: BTreeMap::new(),
@@ -118,7 +127,7 @@ pub(super) async fn rows(
     loop {
         let part = read(file, &topics, rest.clone(), Order::NewestFirst).await?;
         if let (true, Some(newest)) = (is_first, part.first()) {
-            folding.later = later(file, &topics, newest).await?;
+            folding.later = later(file, &topics, filter, newest).await?;
         }
         is_first = false;
         let is_last = part.len() < READ_AT_ONCE;
@@ -127,7 +136,9 @@ pub(super) async fn rows(
             if folding.is_done(refused.at) {
                 return Ok(folding.found(None));
             }
-            folding.take(refused);
+            if filter.selects(&refused) {
+                folding.take(refused);
+            }
         }
         if is_last {
             return Ok(folding.found(None));
@@ -152,7 +163,12 @@ impl Folding {
 }
 
 /// The next attempts of holders who were refused within ten minutes after a refusal, and in or before it.
-async fn later(file: &StateFile, topics: &[Topic], newest: &Refused) -> Result<BTreeMap<Who, At>, ApiError> {
+async fn later(
+    file: &StateFile,
+    topics: &[Topic],
+    filter: Filter<'_>,
+    newest: &Refused,
+) -> Result<BTreeMap<Who, At>, ApiError> {
     let mut found = BTreeMap::new();
     let mut rest = newest.index + 1..i64::MAX.unsigned_abs();
     let end = newest.at.after(RETRY_WITHIN);
@@ -164,7 +180,9 @@ async fn later(file: &StateFile, topics: &[Topic], newest: &Refused) -> Result<B
                 return Ok(found);
             }
             rest.start = refused.index + 1;
-            found.entry(refused.who()).or_insert(refused.at);
+            if filter.selects(&refused) {
+                found.entry(refused.who()).or_insert(refused.at);
+            }
         }
         if is_last {
             break;
@@ -302,7 +320,6 @@ mod tests {
         }
         let mut folding = Folding {
             wanted,
-            reason: None,
             later,
             rows: Vec::new(),
             open: BTreeMap::new(),
