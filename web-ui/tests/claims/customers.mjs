@@ -34,4 +34,24 @@ export default {
     await page.getByRole('table', { name: 'Refusals' }).getByText('Every seat was in use').waitFor();
     await clean(page);
   },
+
+  async an_invoice_has_no_seats_of_licenses_that_were_not_valid({ page, demo }) {
+    const revoked = await demo.sell({ product: 'Ledger', customer: 'Ledger Ltd', seats: 50 });
+    const customer = revoked.customer.id;
+    const sell = (more) => demo.call('POST', '/licenses', { plan: 'ledger:team', customer, ...more });
+    const ended = await sell({ starts_at: '2020-01-01', expires_at: '2020-12-31' });
+    const future = await sell({ starts_at: '2090-01-01' });
+    const current = await sell({ seats: 7 });
+    await demo.call('POST', `/licenses/${revoked.id}/revoke`, { reason: 'Refunded' });
+    await signIn(page, demo.url, demo.token, `/customers/${customer}`);
+    await page.getByRole('button', { name: 'Usage for invoice' }).click();
+    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('menuitem').first().click()]);
+    const text = readFileSync(await file.path(), 'utf8');
+    // The revoked license was valid for a part of this month.
+    const seats = [ended, future, current, revoked].map(
+      ({ key_hint }) => new RegExp(`${key_hint},(\\d*),`).exec(text)[1],
+    );
+    assert.deepEqual(seats, ['0', '0', '7', '50']);
+    assert.match(text, /Total,,57,/);
+  },
 };
