@@ -1,5 +1,5 @@
 // Finds everything that a pasted text may mean: keys, ids, refusal links, names, addresses and computers.
-import { cleaned, keyHint, pastedId, refusalLink, searchTerm } from '../format/pasted';
+import { keyCandidates, keyHint, pastedId, refusalLink, searchTerm } from '../format/pasted';
 import { api, body, Problem, type Schemas } from './client';
 import type { Customer, License, Person, Product } from './queries';
 import type { Refusal } from './refusals';
@@ -66,10 +66,13 @@ async function refusedComputers(search: string) {
   return data?.items.filter(({ host }) => host?.toLowerCase().includes(search.toLowerCase())).slice(0, FEW) ?? [];
 }
 
-/** The license whose whole key is this text. Only the server can tell a key from another system from a name. */
-async function licensesOfKey(text: string): Promise<License[]> {
-  const key = cleaned(text).replace(/[\r\n\t]/g, '');
-  if (!/^[ -~]{8,256}$/.test(key)) return [];
+/** The license whose whole key is in this text. Only the server can tell a key from another system from a name. */
+async function licensesOfKeyIn(text: string): Promise<License[]> {
+  const found = await Promise.all(keyCandidates(text).map(licensesOfKey));
+  return found.find((licenses) => licenses.length > 0) ?? [];
+}
+
+async function licensesOfKey(key: string): Promise<License[]> {
   const answer = api.GET('/api/v1/licenses', {
     // An unsorted page can be empty although a later one has the license.
     params: { header: { 'License-Key': key }, query: { search: key.slice(-2), sort: 'created' } },
@@ -80,11 +83,12 @@ async function licensesOfKey(text: string): Promise<License[]> {
   return items.filter((license) => [license, license.previous_key].some((one) => one && key.endsWith(one.key_hint)));
 }
 
-/** A search text that may appear in addresses, which are logged. A whole key is replaced by a member of its license. */
+/** A search text that may appear in addresses, which are logged. One with a whole key is replaced by a member of its license. */
 export async function withoutKey(text: string, member: 'id' | 'key_hint'): Promise<string> {
-  const [license] = await licensesOfKey(text);
+  const [license] = await licensesOfKeyIn(text);
+  const term = searchTerm(text);
   // A whole key with a typing error finds no license, and is still nearly the secret.
-  return license?.[member] ?? (text.length > 30 ? keyHint(text) : null) ?? text;
+  return license?.[member] ?? (term.length > 30 ? keyHint(term) : null) ?? text;
 }
 
 /** Searches everywhere. Parts that the reader may not see are left out. */
@@ -96,7 +100,7 @@ export async function find(text: string): Promise<Found> {
   }
   const id = pastedId(text);
   if (id) return byId(id);
-  const ofKey = await licensesOfKey(text);
+  const ofKey = await licensesOfKeyIn(text);
   if (ofKey.length > 0) return { ...NOTHING, licenses: ofKey };
   const search = searchTerm(text);
   const hint = keyHint(search);

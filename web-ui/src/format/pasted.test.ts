@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { keyHint, pastedId, refusalLink, searchTerm } from './pasted';
+import { keyCandidates, keyHint, pastedId, refusalLink, searchTerm } from './pasted';
 
 const KEY = 'STUDIO-7K3QD-02M9X-ZZ81A-4RTFH-CY5W0-WA5FE';
 
@@ -31,8 +31,16 @@ test('refusal links and ids are found in a text', () => {
   expect(pastedId('prefix_x')).toBe(null);
 });
 
+test('words that may be a key are looked up without their punctuation', () => {
+  expect(keyCandidates(`My key is ${KEY}.`)).toEqual([KEY]);
+  expect(keyCandidates('It is (ab1cd-2oil3).')).toEqual(['It is (ab1cd-2oil3).', 'ab1cd-2oil3']);
+  expect(keyCandidates('Analytical Engines')).toEqual(['Analytical Engines']);
+  expect(keyCandidates('Ada')).toEqual([]);
+});
+
 test('a key or an address is taken out of the text around it', () => {
   expect(searchTerm(`ann@example.com wrote: my key is ${KEY}.`)).toBe(KEY);
+  expect(searchTerm(`Use _${KEY.replace('-ZZ', '- ZZ')}_`)).toBe(KEY);
   expect(searchTerm('Ann Lee <ann@example.com>')).toBe('ann@example.com');
   expect(searchTerm('…WA5FE')).toBe('WA5FE');
   expect(searchTerm('Ada Ltd.')).toBe('Ada Ltd.');

@@ -22,12 +22,26 @@ export function keyHint(text: string): string | null {
   return compact.slice(-5).toUpperCase().replaceAll('O', '0').replace(/[IL]/g, '1');
 }
 
+/** Texts that may be a whole key: all of the text, and a few of its words. Keys from other systems have any form. */
+export function keyCandidates(text: string): string[] {
+  const line = cleaned(text).replace(/[\r\n\t]/g, '');
+  const words = cleaned(text)
+    .split(/\s+/)
+    .map((word) => word.replace(/^[^a-z0-9]+|[^a-z0-9]+$/gi, ''))
+    .filter((word) => /[\d-]/.test(word) && !word.includes('@'));
+  const candidates = new Set([keyIn(line) ?? line, ...words]);
+  return [...candidates].filter((key) => /^[ -~]{8,256}$/.test(key)).slice(0, 4);
+}
+
+/** The first of usher's keys in a text. A line break in it may have become a space. */
+const keyIn = (line: string) =>
+  /(?<![a-z0-9])[a-z0-9]{1,16}((\s?-\s?[a-z0-9]{5}){6}|-[a-z0-9]{30})(?![a-z0-9])/i.exec(line)?.[0].replace(/\s/g, '');
+
 /** What to search for in a line from a mail: its license key, else its first address, else all of it. */
 export function searchTerm(text: string): string {
   const line = cleaned(text);
-  const key = /\b[a-z0-9]{1,16}(-[a-z0-9]{5}){6}\b/i.exec(line)?.[0];
   // Lists show the end of a key after an ellipsis.
-  return key ?? addressesIn(line)[0] ?? line.replace(/^(…|\.{3})(?=.)/, '');
+  return keyIn(line) ?? addressesIn(line)[0] ?? line.replace(/^(…|\.{3})(?=.)/, '');
 }
 
 /** The secret of a refusal link, or null. */

@@ -50,7 +50,6 @@ export function Page() {
         actions={
           <SearchBox
             label="Computer, customer, product or key"
-            keyAs="key_hint"
             value={search}
             onChange={(search) => navigate({ to: '/seats', search: { search }, replace: true })}
           />

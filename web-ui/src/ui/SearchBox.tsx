@@ -8,13 +8,13 @@ interface Props {
   label: string;
   value: string | undefined;
   onChange: (text: string) => void;
-  /** What to report in place of a whole license key, if the list can be searched by key. */
+  /** What to report in place of a whole license key, which is secret. Default: its last characters. */
   keyAs?: 'id' | 'key_hint';
 }
 
 /** A search box for a text that is kept elsewhere, such as in the address. It reports changes shortly after the last key. */
 export function SearchBox(props: Props) {
-  const { label, value = '', onChange, keyAs } = props;
+  const { label, value = '', onChange, keyAs = 'key_hint' } = props;
   const [text, setText] = useState(value);
   const reported = useRef(value);
   useEffect(() => {
@@ -31,8 +31,8 @@ export function SearchBox(props: Props) {
     const page = location.pathname;
     setError(undefined);
     try {
-      const search = keyAs ? await withoutKey(text.trim(), keyAs) : text.trim();
-      if (keyAs && (latest.current.text !== text || location.pathname !== page)) return;
+      const search = await withoutKey(text.trim(), keyAs);
+      if (latest.current.text !== text || location.pathname !== page) return;
       reported.current = search;
       latest.current.onChange(search);
     } catch {

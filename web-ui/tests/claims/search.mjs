@@ -1,5 +1,6 @@
 // The search finds whatever was pasted.
-import { clean, settled, signIn } from '../page.mjs';
+import assert from 'node:assert/strict';
+import { clean, settled, signIn, signInByPassword } from '../page.mjs';
 
 export default {
   async the_search_finds_any_pasted_text_and_enter_opens_the_first_hit({ page, demo }) {
@@ -56,5 +57,42 @@ export default {
     await page.route(/api\/v1\/licenses/, (route) => route.abort());
     await page.getByRole('textbox', { name: 'Search' }).fill('findable');
     await page.getByText('The search failed').waitFor();
+  },
+
+  async a_key_in_a_pasted_sentence_appears_in_no_address({ page, demo, another }) {
+    const own = await demo.sell({ product: 'Hush', customer: 'Hush Ltd', seats: 1 });
+    const { license_key: key, key_hint } = own;
+    await demo.acquire(key, 'hush-desk');
+    const boss = await demo.person('boss@hush.example', 'Boss', 'member-admin', own.customer.id);
+    const portal = await another();
+    await signIn(page, demo.url, demo.token);
+    await signInByPassword(portal, demo.url, boss);
+    const addresses = [];
+    for (const tab of [page, portal]) tab.on('request', (request) => addresses.push(request.url()));
+    const mistyped = key.replace(/-./, (start) => (start === '-2' ? '-3' : '-2'));
+    for (const [tab, path, label, pasted, search] of [
+      [page, '/licenses', 'Customer, e-mail or key', `My key is ${key}.`, own.id],
+      [page, '/licenses', 'Customer, e-mail or key', `${mistyped}.`, key_hint],
+      [page, '/customers', 'Name, e-mail or reference', key, key_hint],
+      [page, '/seats', 'Computer, customer, product or key', `${key}.`, key_hint],
+      [portal, '/portal/seats', 'Computer, application or product', `My key is ${key}.`, key_hint],
+    ]) {
+      await tab.goto(demo.url + path);
+      await tab.getByLabel(label).fill(pasted);
+      await tab.waitForURL(/search=/);
+      // The router quotes a text that looks like a number.
+      assert.equal(new URL(tab.url()).searchParams.get('search').replaceAll('"', ''), search, path);
+    }
+    await portal.getByRole('row', { name: /hush-desk/ }).waitFor();
+    await page.goto(`${demo.url}/usage`);
+    const found = page.waitForRequest((request) => request.url().includes(`search=${own.id}`));
+    await page.getByRole('combobox', { name: 'License' }).click();
+    await page.keyboard.insertText(`My key is ${key}.`);
+    await found;
+    await page.getByRole('option', { name: /Hush Ltd/ }).waitFor();
+    assert.deepEqual(
+      addresses.filter((address) => address.includes(key.slice(-17))),
+      [],
+    );
   },
 };
