@@ -5,6 +5,8 @@ import type { Customer, License, Person, Product } from './queries';
 import type { Refusal } from './refusals';
 
 const FEW = 5;
+/** How many pages of refusals are searched. For each one, the server reads at most 10,000 attempts. */
+const REFUSAL_PAGES = 5;
 /** A text of this length may be most of a license key, which must not appear in an address. */
 const SECRET_LENGTH = 18;
 
@@ -60,10 +62,15 @@ async function liveSessions(search: string) {
   return data?.items ?? [];
 }
 
-/** Those of the latest refusals whose computer has this in its name. Such a computer may never have had a session. */
-async function refusedComputers(search: string) {
-  const { data } = await api.GET('/api/v1/refusals', { params: { query: { limit: 200 } } });
-  return data?.items.filter(({ host }) => host?.toLowerCase().includes(search.toLowerCase())).slice(0, FEW) ?? [];
+/** The latest refusals of computers with this in their name. Such a computer may never have had a session. */
+async function refusedComputers(host: string) {
+  let cursor: string | undefined;
+  for (let count = 0; count < REFUSAL_PAGES; count++) {
+    const [page] = await orNone(body(api.GET('/api/v1/refusals', { params: { query: { host, limit: FEW, cursor } } })));
+    if (!page?.next_cursor || page.items.length > 0) return page?.items ?? [];
+    cursor = page.next_cursor;
+  }
+  return [];
 }
 
 /** The license whose whole key is in this text. Only the server can tell a key from another system from a name. */

@@ -95,4 +95,21 @@ export default {
       [],
     );
   },
+
+  async a_computer_is_found_after_many_other_refusals({ page, demo }) {
+    const own = await demo.sell({ product: 'Queue', customer: 'Queue Ltd', seats: 1 });
+    await demo.acquire(own.license_key, 'holder');
+    const refuse = (host) => demo.acquire(own.license_key, host, {}, 'SEAT_LIMIT_REACHED');
+    await refuse('early-bird');
+    const [refusal] = (await demo.call('GET', `/refusals?license=${own.id}`)).items;
+    // More than the largest page.
+    for (let round = 0; round < 21; round++)
+      await Promise.all(Array.from({ length: 10 }, (_, place) => refuse(`late-${round}-${place}`)));
+    await signIn(page, demo.url, demo.token, '/cluster');
+    await settled(page);
+    await page.keyboard.press('Control+k');
+    await page.getByRole('textbox', { name: 'Search' }).fill('Early-Bird');
+    await page.keyboard.press('Enter');
+    await page.waitForURL((url) => url.pathname === `/refusals/${refusal.id}`);
+  },
 };
