@@ -161,7 +161,13 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
       onClose={props.onClose}
     >
       <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
-        <TextInput label="Name" placeholder="Pro" data-autofocus {...form.getInputProps('name')} />
+        <TextInput
+          label="Name"
+          description={plan && 'Shown to customers'}
+          placeholder="Pro"
+          data-autofocus
+          {...form.getInputProps('name')}
+        />
         {!plan && (
           <SuggestedInput
             label="Code"
@@ -221,13 +227,25 @@ function Advanced({ form, plan }: { form: UseFormReturnType<Values>; plan?: Plan
           min={0}
           {...form.getInputProps('overage_max')}
         />
-        <NumberInput
-          label="Copies one user or device may run"
-          description={isLow ? 'Default for new plans: 10,000' : 'Each copy is a session'}
-          min={1}
-          thousandSeparator=","
-          {...form.getInputProps('sessions_per_holder_max')}
-        />
+        <div>
+          <NumberInput
+            label="Copies one user or device may run"
+            description="Each copy is a session"
+            min={1}
+            thousandSeparator=","
+            {...form.getInputProps('sessions_per_holder_max')}
+          />
+          {isLow && (
+            <Button
+              variant="subtle"
+              size="compact-xs"
+              mt={4}
+              onClick={() => form.setFieldValue('sessions_per_holder_max', SESSIONS_PER_HOLDER)}
+            >
+              Allow {SESSIONS_PER_HOLDER.toLocaleString('en')}, as new plans do
+            </Button>
+          )}
+        </div>
         <NumberInput
           label="App reports every"
           description="Interval of heartbeats"

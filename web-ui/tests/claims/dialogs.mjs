@@ -54,6 +54,29 @@ export default {
     assert.equal(await dialog.getByLabel('Seats', { exact: true }).inputValue(), '8');
   },
 
+  async a_plan_with_few_sessions_per_holder_is_offered_the_new_default({ page, demo }) {
+    const { product, plan } = await demo.sell({
+      product: 'Elder',
+      customer: 'Elder Ltd',
+      seats: 2,
+      sessions_per_holder_max: 16,
+    });
+    await signIn(page, demo.url, demo.token, `/products/${product.id}`);
+    const dialog = page.getByRole('dialog');
+    const offer = dialog.getByRole('button', { name: 'Allow 10,000, as new plans do' });
+    await page.getByRole('button', { name: 'Edit Team' }).click();
+    await offer.click();
+    await clean(page);
+    await dialog.getByRole('button', { name: 'Review changes' }).click();
+    await dialog.getByRole('button', { name: 'Save these changes' }).click();
+    await dialog.waitFor({ state: 'detached' });
+    assert.equal((await demo.call('GET', `/plans/${plan.id}`)).sessions_per_holder_max, 10_000);
+    await page.reload();
+    await page.getByRole('button', { name: 'Edit Team' }).click();
+    await dialog.getByLabel('Copies one user or device may run').waitFor();
+    assert.equal(await offer.count(), 0);
+  },
+
   async back_does_not_lose_a_key_that_was_not_copied({ page, demo }) {
     await demo.sell({ product: 'Keeper', customer: 'Keeper Ltd', seats: 1 });
     await signIn(page, demo.url, demo.token, '/customers');
