@@ -32,7 +32,7 @@ export function AboutSelect({ value, onChange }: { value?: string; onChange: (ab
       w={190}
       clearable
       searchable
-      placeholder="Any customer or license"
+      placeholder="Customer or key"
       aria-label="About"
       nothingFoundMessage={asked.length > 1 && !found.isFetching ? 'Nothing found' : 'Type a name or key'}
       filter={({ options }) => options}

@@ -77,8 +77,8 @@ function Shown({ license }: { license: License }) {
           facts={{
             Status: <LicenseStatus status={license.status} />,
             'Seats in use': <SeatUsage inUse={license.seats.in_use} limit={license.seats.limit} />,
-            Ends: <EndDate time={license.expires_at} />,
             Starts: dateText(license.starts_at),
+            Ends: <EndDate time={license.expires_at} />,
             'Key ends with': <span className="mono">{license.key_hint}</span>,
             Id: <ShortId value={license.id} />,
             ...Object.fromEntries(
