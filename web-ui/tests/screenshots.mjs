@@ -1,4 +1,4 @@
-// Screenshots of every page, light and dark, desktop and phone: node tests/screenshots.mjs USHER DIRECTORY [SCENE OR PAGE]
+// Screenshots of every page, light and dark, desktop and phone: node tests/screenshots.mjs USHER DIRECTORY [SCENES,PAGES]
 import { mkdirSync } from 'node:fs';
 import { Demo } from './demo.mjs';
 import { launch, open, settled, signIn, signInByPassword, stands, violations } from './page.mjs';
@@ -62,7 +62,8 @@ const SAID_TO_TOKENS = {
   'state-refusals-none': '/refusals?reason=license_revoked',
 };
 
-const [usher, directory, only] = process.argv.slice(2);
+const [usher, directory, names] = process.argv.slice(2);
+const only = names?.split(',');
 mkdirSync(directory, { recursive: true });
 const demo = new Demo(usher);
 const browser = await launch();
@@ -106,10 +107,10 @@ async function camera(colorScheme, screen) {
   return { page, url: demo.url, shoot, visit, close };
 }
 
-/** All pages, or the requested one. */
+/** All pages, or the requested ones. */
 const asked = (places) =>
-  Object.fromEntries(Object.entries(places).filter(([name]) => !only || only === 'pages' || name === only));
-const isAsked = (scene) => !only || only === scene;
+  Object.fromEntries(Object.entries(places).filter(([name]) => !only || only.includes('pages') || only.includes(name)));
+const isAsked = (scene) => !only || only.includes(scene);
 
 try {
   const made = await demo.fill();
