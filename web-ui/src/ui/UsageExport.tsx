@@ -31,8 +31,8 @@ async function hourlySeats({ id, created_at }: License, query: { from: string; t
     )) as Peaks;
     return peaks.complete ? peaks.items : undefined;
   } catch (error) {
-    // The license has too many records since then.
-    if (error instanceof Problem && error.fields.some(({ field }) => field === 'from')) return undefined;
+    // The license has too many records in the period, or after it.
+    if (error instanceof Problem && error.fields.some(({ field }) => ['from', 'to'].includes(field))) return undefined;
     throw error;
   }
 }
