@@ -10,9 +10,11 @@ use licensing::outcome::Applied;
 use licensing::time::{At, SessionTime};
 use openraft::ServerState;
 use openraft::rt::WatchReceiver;
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
 use crate::clock::{ClusterClock, Reached, Reading};
+use crate::identity::Authority;
 use crate::machine::{Machine, Raft};
 use crate::peers::Peers;
 use crate::seams::Seams;
@@ -37,18 +39,27 @@ pub(crate) struct Leadership {
     machine: Machine,
     peers: Arc<Peers>,
     seams: Seams,
+    /// Shows whether this node is sealed.
+    authority: watch::Receiver<Authority>,
     clock: Mutex<Option<(u64, ClusterClock)>>,
     /// Held while a step of the clock is written.
     stepping: tokio::sync::Mutex<()>,
 }
 
 impl Leadership {
-    pub(crate) fn new(raft: Raft, machine: Machine, peers: Arc<Peers>, seams: Seams) -> Arc<Self> {
+    pub(crate) fn new(
+        raft: Raft,
+        machine: Machine,
+        peers: Arc<Peers>,
+        seams: Seams,
+        authority: watch::Receiver<Authority>,
+    ) -> Arc<Self> {
         Arc::new(Self {
             raft,
             machine,
             peers,
             seams,
+            authority,
             clock: Mutex::new(None),
             stepping: tokio::sync::Mutex::default(),
         })
@@ -137,7 +148,14 @@ impl Leadership {
             Some(led) if led.0 == term => led,
             slot => slot.insert((term, ClusterClock::start(reached.at, &walls, boot_ms))),
         };
-        (clock.read(boot_ms, &walls, reached), clock.session_time())
+        let reading = clock.read(boot_ms, &walls, reached);
+        // A sealed node leads only until another one is unsealed. Until then no heartbeat is accepted, so session time
+        // stands still, as it does without a leader.
+        if self.authority.borrow().key.is_empty() {
+            clock.lose();
+            return (reading, reached.session_time);
+        }
+        (reading, clock.session_time())
     }
 
     /// Writes a batch with an owner's confirmation of the time, and steps the clock to that time.

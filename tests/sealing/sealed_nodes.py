@@ -115,10 +115,12 @@ class Node(Machine):
         return str(self.json("usher license create --plan cad:pro --new-customer Acme")["license_key"])
 
     def acquire(self, key: str) -> tuple[int, Any]:
-        trusted = ssl.create_default_context(cafile=self.data / "cluster-ca.pem")
-        body = json.dumps({"license_key": key, "hardware_id": secrets.token_hex()})
+        return self.call("POST", "acquire", license_key=key, hardware_id=secrets.token_hex())
+
+    def call(self, method: str, name: str, **members: str) -> tuple[int, Any]:
+        trusted, body = ssl.create_default_context(cafile=self.data / "cluster-ca.pem"), json.dumps(members)
         with closing(HTTPSConnection(self.address, 4600, context=trusted, timeout=60)) as connection:
-            connection.request("POST", "/api/v1/licenses/acquire", body, {"content-type": "application/json"})
+            connection.request(method, f"/api/v1/licenses/{name}", body, {"content-type": "application/json"})
             answer = connection.getresponse()
             return answer.status, json.load(answer)
 

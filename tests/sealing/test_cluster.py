@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import shutil
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -61,6 +62,37 @@ def test_sealed_nodes_vote_pass_the_lead_on_and_unseal_without_a_restart(nodes: 
     for node in nodes:
         node.kill()
         assert not exposed({**with_line(node.stored(), keys[node]), "seal key": keys[node].encode()}, node.data)
+
+
+def test_no_session_expires_while_all_nodes_are_sealed(nodes: list[Node]) -> None:
+    first, ttl = nodes[0], 20
+    configure_bootstrap(nodes)
+    keys = {node: node.use_key_file() for node in nodes}
+    for node in nodes:
+        node.start()
+    until(lambda: first.json("usher status").get("state") == "healthy")
+    license_key = first.sell()
+    first.run(f"usher plan update cad:pro --ttl {ttl}s --heartbeat 5s")
+    held, silent = (first.acquire(license_key)[1] for _ in range(2))
+
+    for node in nodes:
+        node.kill()
+        node.key_file.unlink()
+    for node in nodes:
+        node.start()
+    until(lambda: "usher_raft_has_majority 1" in first.ops("/metrics"))
+    sealed_until = time.monotonic() + ttl + 2
+    while time.monotonic() < sealed_until:
+        assert first.call("PUT", "heartbeat", session_id=held["session_id"])[1]["code"] == "NODE_SEALED"
+        time.sleep(1)
+
+    for node in nodes:
+        node.write_keys(keys[node])
+    first.wait_until_ready()
+    status, answer = first.call("PUT", "heartbeat", session_id=held["session_id"])
+    assert status == 200, answer
+    # Session time has begun to pass again.
+    until(lambda: first.json(f"usher session show {silent['session']}").get("status") == "expired")
 
 
 def test_no_call_fails_and_no_certificate_is_lost_while_the_seal_key_is_rotated(node: Node) -> None:

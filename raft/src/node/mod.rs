@@ -129,7 +129,14 @@ impl Node {
             .map_err(|error| StartError::Raft(error.to_string()))?;
         peers.watch(raft.metrics());
 
-        let leadership = Leadership::new(raft.clone(), machine.clone(), Arc::clone(&peers), seams.clone());
+        let authority = tokio::sync::watch::Sender::new(identity.authority.clone());
+        let leadership = Leadership::new(
+            raft.clone(),
+            machine.clone(),
+            Arc::clone(&peers),
+            seams.clone(),
+            authority.subscribe(),
+        );
         let carrier = Carrier::new(Arc::clone(&leadership), Arc::clone(&peers));
         let (proposer, queues) = Proposer::new();
         let (reads, waiters) = Reads::new();
@@ -151,7 +158,6 @@ impl Node {
             leading: Mutex::default(),
         });
         let secrets = tokio::sync::watch::Sender::new(config.secrets);
-        let authority = tokio::sync::watch::Sender::new(identity.authority.clone());
         let port = PeerPort {
             member: Arc::clone(&member),
             seams: seams.clone(),
