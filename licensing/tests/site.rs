@@ -324,3 +324,28 @@ fn a_renewal_does_not_free_the_seats_of_a_revoked_pool() {
         Some(Rejection::SeatLimitReached { in_use: 2, .. })
     ));
 }
+
+#[test]
+fn a_pool_that_a_person_suspended_gets_the_end_of_the_grant_that_covers_it_again() {
+    let mut world = World::new([seats(2), seats(2)]);
+    let (license, reason) = (license_id(1), "on leave".into());
+    let both = || [(0, seats(4)), (1, seats(2))];
+    world.command(grant(1, both(), Span::from_secs(60)));
+    world.command(Command::SuspendLicense { license, reason });
+    let suspended = world.ledger.license(license).unwrap().status.clone();
+    world.command(grant(2, [(0, seats(4))], Span::from_secs(120)));
+    world.command(grant(3, both(), DAY));
+    let pool = world.ledger.license(license).unwrap();
+    assert_eq!((&pool.status, pool.expires_at), (&suspended, Some(START.after(DAY))));
+}
+
+#[test]
+fn a_pool_keeps_an_earlier_end_that_the_site_chose() {
+    let mut world = World::new([seats(2), seats(2)]);
+    let expires_at = Some(START.after(Span::from_secs(30)));
+    for (serial, license) in [(1, license_id(0)), (2, license_id(2))] {
+        world.command(Command::ExtendLicense { license, expires_at });
+        world.command(grant(serial, [(0, seats(4))], DAY));
+        assert_eq!(world.ledger.license(license).unwrap().expires_at, expires_at);
+    }
+}

@@ -48,7 +48,12 @@ impl Ledger {
             self.run_for_grant(Command::EndExtraSeats { license: license.id });
             let former = old.as_ref().and_then(|old| old.allotment_of(license.id));
             match self.place_of(&license, former, &allotments) {
-                Some(place) => self.fit_pool(&license, former, &mut allotments[place]),
+                Some(place) => {
+                    // An end before that of the old grant was chosen by the site. A pool that the old grant left out
+                    // has the end of a still older one.
+                    let is_chosen = |end: &At| old.is_none() || former.is_some_and(|former| *end < former.ends_at);
+                    self.fit_pool(&license, license.expires_at.filter(is_chosen), &mut allotments[place]);
+                }
                 None => self.exclude(license.id),
             }
         }
@@ -175,7 +180,8 @@ impl Ledger {
         self.end_seats_beyond(0, &[license].into());
     }
 
-    fn fit_pool(&mut self, pool: &License, former: Option<&Allotment>, allotment: &mut Allotment) {
+    /// The pool keeps `chosen_end` if it is before the end of the allotment.
+    fn fit_pool(&mut self, pool: &License, chosen_end: Option<At>, allotment: &mut Allotment) {
         let license = pool.id;
         allotment.pools.insert(license);
         if is_revoked(pool) {
@@ -192,12 +198,9 @@ impl Ledger {
         if was_excluded {
             self.run_for_grant(Command::ReinstateLicense { license });
         }
-        // A pool keeps an earlier end that the site chose for it.
-        let is_chosen = |end: &At| !was_excluded && former.is_none_or(|former| *end < former.ends_at);
-        let chosen = pool.expires_at.filter(is_chosen);
         self.set_pool_end(
             license,
-            chosen.map_or(allotment.ends_at, |end| end.min(allotment.ends_at)),
+            chosen_end.map_or(allotment.ends_at, |end| end.min(allotment.ends_at)),
         );
     }
 
