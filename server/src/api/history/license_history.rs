@@ -18,6 +18,7 @@ use storage::checkpoint::{Order, StateFile};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 
+use super::period_records::{Bounds, PeriodRecords};
 use crate::analytics::history::{Event, Held, History, Limits, Period, What, granted_before, open_before};
 use crate::api::Api;
 use crate::api::http::problem::ApiError;
@@ -30,8 +31,14 @@ pub(crate) const PERIOD_MAX: Span = Span::from_secs(366 * 86_400);
 /// The default period.
 const PERIOD_DEFAULT: Span = Span::from_secs(30 * 86_400);
 
-/// The maximum number of records that a call reads.
+/// The maximum number of records that a call keeps in memory.
 pub(crate) const RECORDS_MAX: usize = 500_000;
+
+/// Records after a period are read but not kept, so there may be more of them.
+const BOUNDS: Bounds = Bounds {
+    within: RECORDS_MAX,
+    later: 10 * RECORDS_MAX,
+};
 
 /// How many records are read at a time, so that other reads do not wait long.
 const RECORDS_AT_ONCE: usize = 5_000;
@@ -188,7 +195,7 @@ fn glimpse(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) -> Re
     api.cluster().ledger(look).ok_or_else(|| not_found(Kind::License))
 }
 
-fn live(ledger: &Ledger, license: LicenseId) -> Vec<Held> {
+pub(super) fn live(ledger: &Ledger, license: LicenseId) -> Vec<Held> {
     let held = |session: &licensing::session::Session| Held {
         no: session.no,
         holder: session.holder,
@@ -219,16 +226,8 @@ async fn read(api: &Api, glimpse: &Glimpse, (from, to): (Option<At>, Option<At>)
     };
     let (period, has_rest) = whole(file, kept).await?;
     let complete = has_rest && kept.from == wanted;
-    let start = file.audit_index_at(period.from).await.map_err(ApiError::internal)?;
-    let range = start..glimpse.audit_size;
-    let topics = vec![Topic::Seats(license), Topic::RefusalsOf(license)];
-    let leaves = leaves(file, topics, range).await?;
-    let seats: Vec<LeafV1> = leaves
-        .iter()
-        .filter(|(_, leaf)| is_of_seats(leaf))
-        .map(|(_, leaf)| leaf.clone())
-        .collect();
-    let opening = opening(file, &seats, glimpse.live.iter().copied()).await?;
+    let PeriodRecords { leaves, opening } =
+        PeriodRecords::read(file, license, period, (glimpse.audit_size, &glimpse.live), BOUNDS).await?;
     let (limit, limits) = limits(file, license, period, glimpse).await?;
     let recorded = leaves
         .iter()
@@ -246,10 +245,6 @@ async fn read(api: &Api, glimpse: &Glimpse, (from, to): (Option<At>, Option<At>)
         complete,
         kept_from: Some(kept_from).filter(|from| *from > At::default()),
     })
-}
-
-fn is_of_seats(leaf: &LeafV1) -> bool {
-    matches!(leaf.event, AuditEvent::Granted { .. } | AuditEvent::Ended { .. })
 }
 
 /// The part of a period for which this node has the complete history, and whether that is the whole period.
@@ -276,21 +271,22 @@ async fn leaves(file: &StateFile, topics: Vec<Topic>, range: Range<u64>) -> Resu
         let problem = format!("more than {RECORDS_MAX} records for this license since then; choose a later time");
         ApiError::field("from", problem)
     };
-    leaves_up_to(file, topics, range, RECORDS_MAX)
+    leaves_up_to(file, topics, range, RECORDS_MAX, |_| true)
         .await?
         .ok_or_else(problem)
 }
 
-/// Like [`leaves`], but returns `None` if there are more than `records_max`.
-async fn leaves_up_to(
+/// Like [`leaves`], but returns only those that `keep` accepts, and `None` if it would read more than `records_max`.
+pub(super) async fn leaves_up_to(
     file: &StateFile,
     topics: Vec<Topic>,
     range: Range<u64>,
     records_max: usize,
+    mut keep: impl FnMut(&LeafV1) -> bool,
 ) -> Result<Option<Vec<(u64, LeafV1)>>, ApiError> {
     let mut found: Vec<(u64, LeafV1)> = Vec::new();
     let corrections = file.clock_corrections().await.map_err(ApiError::internal)?;
-    let mut rest = range;
+    let (mut rest, mut count) = (range, 0);
     loop {
         let part = file
             .audit_about(topics.clone(), rest.clone(), Order::OldestFirst, RECORDS_AT_ONCE)
@@ -298,10 +294,13 @@ async fn leaves_up_to(
             .map_err(ApiError::internal)?;
         for record in &part {
             let leaf = decode(record)?;
-            let at = corrections.time_of(&leaf);
-            found.push((record.index, LeafV1 { at, ..leaf }));
+            if keep(&leaf) {
+                let at = corrections.time_of(&leaf);
+                found.push((record.index, LeafV1 { at, ..leaf }));
+            }
         }
-        if found.len() > records_max {
+        count += part.len();
+        if count > records_max {
             return Ok(None);
         }
         match part.last() {
@@ -318,8 +317,8 @@ pub(crate) fn decode(record: &AuditRecord) -> Result<LeafV1, ApiError> {
 }
 
 /// The sessions that held seats before the first record of `since`, which contains all later records about the
-/// license's seats.
-async fn opening(
+/// license's seats. A session may be left out of both `since` and `live` if it was granted later.
+pub(super) async fn opening(
     file: &StateFile,
     since: &[LeafV1],
     live: impl IntoIterator<Item = Held>,
@@ -402,7 +401,15 @@ pub(crate) async fn held_at(
     let look = |ledger: &Ledger| (ledger.audit_size(), live(ledger, license));
     let (audit_size, live) = api.cluster().ledger(look);
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
-    let Some(since) = leaves_up_to(file, vec![Topic::Seats(license)], index..audit_size, records_max).await? else {
+    let Some(since) = leaves_up_to(
+        file,
+        vec![Topic::Seats(license)],
+        index..audit_size,
+        records_max,
+        |_| true,
+    )
+    .await?
+    else {
         return Ok(None);
     };
     let since: Vec<LeafV1> = since.into_iter().map(|(_, leaf)| leaf).collect();

@@ -2,6 +2,7 @@
 
 pub(crate) mod license_history;
 pub(crate) mod past_hours;
+mod period_records;
 pub(crate) mod retention;
 pub(crate) mod summary;
 

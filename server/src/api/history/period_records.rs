@@ -1,0 +1,212 @@
+//! Reads the records of a license in a period, and the sessions at its start.
+//!
+//! A session from before the period may end after it. The later records are therefore read too, but only such ends are
+//! kept.
+
+use licensing::audit::{AuditEvent, LeafV1, Topic};
+use licensing::id::{LicenseId, SessionNo};
+use storage::checkpoint::StateFile;
+
+use super::license_history::{leaves_up_to, opening};
+use crate::analytics::history::{Held, Period};
+use crate::api::http::problem::ApiError;
+
+/// The maximum numbers of records to read.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Bounds {
+    /// In the period.
+    pub(super) within: usize,
+    /// After it.
+    pub(super) later: usize,
+}
+
+pub(super) struct PeriodRecords {
+    /// The records about seats and refusals, each with its index.
+    pub(super) leaves: Vec<(u64, LeafV1)>,
+    /// The sessions that held seats at the start.
+    pub(super) opening: Vec<Held>,
+}
+
+impl PeriodRecords {
+    /// `live` are the sessions that held seats when the audit log had `audit_size` records.
+    pub(super) async fn read(
+        file: &StateFile,
+        license: LicenseId,
+        period: Period,
+        (audit_size, live): (u64, &[Held]),
+        bounds: Bounds,
+    ) -> Result<Self, ApiError> {
+        let start = file.audit_index_at(period.from).await.map_err(ApiError::internal)?;
+        let end = file.audit_index_at(period.to).await.map_err(ApiError::internal)?;
+        let end = end.min(audit_size);
+        let topics = vec![Topic::Seats(license), Topic::RefusalsOf(license)];
+        let leaves = leaves_up_to(file, topics, start.min(end)..end, bounds.within, |_| true).await?;
+        let leaves = leaves.ok_or_else(|| too_many("from", bounds.within, "in the period"))?;
+
+        let mut earlier = Earlier::default();
+        let own = leaves.iter().map(|(_, leaf)| leaf);
+        let mut ends: Vec<LeafV1> = own.filter(|leaf| earlier.is_ended_by(leaf)).cloned().collect();
+        let keep = |leaf: &LeafV1| earlier.is_ended_by(leaf);
+        let later = leaves_up_to(file, vec![Topic::Seats(license)], end..audit_size, bounds.later, keep).await?;
+        let later = later.ok_or_else(|| too_many("to", bounds.later, "since then"))?;
+        ends.extend(later.into_iter().map(|(_, leaf)| leaf));
+        let live: Vec<Held> = live.iter().copied().filter(|held| earlier.includes(held.no)).collect();
+        let opening = opening(file, &ends, live).await?;
+        Ok(Self { leaves, opening })
+    }
+}
+
+fn too_many(field: &str, max: usize, when: &str) -> ApiError {
+    let problem = format!("more than {max} records for this license {when}; choose a later time");
+    ApiError::field(field, problem)
+}
+
+/// The sessions from before a period. Sessions are numbered in order, so they are those below the first one granted since.
+#[derive(Default)]
+struct Earlier {
+    first_since: Option<SessionNo>,
+}
+
+impl Earlier {
+    fn includes(&self, no: SessionNo) -> bool {
+        self.first_since.is_none_or(|first| no < first)
+    }
+
+    /// Whether a record ends one of them. It must be called for each record since the start of the period, in order.
+    fn is_ended_by(&mut self, leaf: &LeafV1) -> bool {
+        match leaf.event {
+            AuditEvent::Granted { no, .. } => {
+                self.first_since.get_or_insert(no);
+                false
+            }
+            AuditEvent::Ended { no, .. } => self.includes(no),
+            _ => false,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use std::sync::Arc;
+
+    use licensing::command::{
+        Acquire, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal,
+    };
+    use licensing::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash};
+    use licensing::ledger::Ledger;
+    use licensing::time::At;
+    use storage::MemoryDisk;
+    use storage::checkpoint::Checkpoint;
+
+    use super::*;
+    use crate::api::catalogue::plan_terms::TermsChange;
+    use crate::api::history::license_history::live;
+
+    const LICENSE: LicenseId = LicenseId::from_bytes([1; 16]);
+
+    const fn second(number: u64) -> At {
+        At::from_ms(1_800_000_000_000 + number * 1_000)
+    }
+
+    fn catalogue() -> Vec<Command> {
+        let (product, plan) = (ProductId::from_bytes([1; 16]), PlanId::from_bytes([1; 16]));
+        let customer = CustomerId::from_bytes([1; 16]);
+        vec![
+            Command::CreateProduct(CreateProduct {
+                id: product,
+                code: "cad".into(),
+                name: "CAD".into(),
+                key_prefix: "CAD".into(),
+                renewal_url: None,
+            }),
+            Command::CreatePlan(CreatePlan {
+                id: plan,
+                product,
+                code: "pro".into(),
+                name: "Pro".into(),
+                terms: TermsChange::default().make(),
+            }),
+            Command::CreateCustomer(CreateCustomer {
+                id: customer,
+                name: "Acme".into(),
+                email: None,
+                reference: None,
+            }),
+            Command::CreateLicense(CreateLicense {
+                id: LICENSE,
+                plan,
+                customer,
+                key: SecretHash::from_bytes([1; 32]),
+                key_hint: "HINT".into(),
+                seats: Some(10),
+                starts_at: None,
+                expires_at: None,
+                entitlements: [].into(),
+            }),
+        ]
+    }
+
+    /// Releases the holder's seat, or acquires one if it has none.
+    fn toggle(ledger: &Ledger, holder: u8) -> Command {
+        let key = HolderKey::from_bytes([holder; 16]);
+        match ledger.sessions_of(LICENSE, None).find(|session| session.holder == key) {
+            Some(session) => Command::Release { session: session.no },
+            None => Command::Acquire(Acquire {
+                license: LICENSE,
+                session: SessionHash::from_bytes([holder; 32]),
+                by_fingerprint: key,
+                by_instance: None,
+                fingerprint: FingerprintHash::from_bytes([holder; 32]),
+                replaces: None,
+                client: None,
+            }),
+        }
+    }
+
+    #[tokio::test]
+    async fn later_records_have_their_own_bound_and_complete_the_opening() {
+        let mut ledger = Ledger::new();
+        ledger.apply(&Entry::at(
+            second(0),
+            catalogue().into_iter().map(Proposal::by_system).collect(),
+        ));
+        // One record per second. Holder 1 leaves before the period, 2 in it, 3 after it, and 4 stays.
+        let (before, within, later) = ([1, 2, 3, 4, 1], [2, 5], [6, 3, 5, 6, 7]);
+        for (number, holder) in (1..).zip([&before[..], &within, &later].concat()) {
+            let proposal = Proposal::by_system(toggle(&ledger, holder));
+            ledger.apply(&Entry::at(second(number), vec![proposal]));
+        }
+        let file = StateFile::open(Arc::new(MemoryDisk::new().unwrap())).await.unwrap();
+        let checkpoint = Checkpoint {
+            changes: ledger.take_changes(),
+            applied_index: 1,
+            applied: Vec::new(),
+            membership: Vec::new(),
+            digest: ledger.digest(),
+        };
+        file.write(checkpoint).await.unwrap();
+        let live = live(&ledger, LICENSE);
+        let read = |from, within, later| {
+            let period = Period {
+                from: second(from),
+                to: second(8),
+            };
+            PeriodRecords::read(
+                &file,
+                LICENSE,
+                period,
+                (ledger.audit_size(), &live),
+                Bounds { within, later },
+            )
+        };
+        let holders =
+            |read: &PeriodRecords| -> Vec<u8> { read.opening.iter().map(|held| held.holder.as_bytes()[0]).collect() };
+
+        let period = read(6, 2, 5).await.unwrap();
+        assert_eq!((period.leaves.len(), holders(&period)), (2, vec![2, 3, 4]));
+        assert_eq!(holders(&read(8, 0, 5).await.unwrap()), [3, 4, 5]);
+        assert!(read(6, 1, 5).await.is_err() && read(6, 2, 4).await.is_err());
+    }
+}
