@@ -51,7 +51,7 @@ impl Health {
             free_bytes: probes.seams.disk.free_bytes().ok(),
             snapshot: cluster.last_snapshot(),
             certified_until: probes.signer.certified_until(),
-            granted_until: cluster.ledger(crate::sites::expiry::first_end),
+            granted_until: cluster.ledger(crate::sites::expiry::next_end),
             api_certified_until: api_tls.and_then(|tls| x509::expiry(&tls.certificate())),
         }
     }
@@ -120,7 +120,7 @@ impl Health {
             time(
                 encoder,
                 "grant_expiry_timestamp",
-                "When the first license of this site's grant expires",
+                "When the next license of this site's grant expires",
                 at,
             )?;
         }

@@ -6,34 +6,39 @@ use licensing::time::{At, Span};
 use crate::api::http::time::Timestamp;
 
 /// How many days before the end a new warning is given.
-const WARNING_DAYS: [u64; 4] = [0, 3, 14, 30];
+const WARNING_DAYS: [u64; 3] = [3, 14, 30];
 
-/// When the first license of the grant ends, if this cluster is a site.
-pub(crate) fn first_end(ledger: &Ledger) -> Option<At> {
-    ledger
-        .site()?
-        .allotments
-        .iter()
-        .map(|allotment| allotment.ends_at)
-        .min()
+/// When the licenses of the grant end. It is empty unless this cluster is a site.
+fn ends(ledger: &Ledger) -> impl Iterator<Item = At> {
+    let allotments = ledger.site().into_iter().flat_map(|site| &site.allotments);
+    allotments.map(|allotment| allotment.ends_at)
 }
 
-/// The current warning. Its text changes only when the next one is due.
+/// When the next license of the grant ends, or else when the last one ended.
+pub(crate) fn next_end(ledger: &Ledger) -> Option<At> {
+    let coming = ends(ledger).filter(|end| *end > ledger.at());
+    coming.min().or_else(|| ends(ledger).max())
+}
+
+/// The current warning, about the latest end that has passed and the next one. Its text changes only when the next
+/// warning is due.
 pub(crate) fn warning(ledger: &Ledger) -> Option<String> {
-    let end = first_end(ledger)?;
-    let is_due = |days: &u64| end.since(ledger.at()) <= Span::from_secs(days * 86_400);
-    let when = match WARNING_DAYS.into_iter().find(is_due)? {
-        0 => "has expired".to_owned(),
-        days => format!("expires within {days} days"),
+    let (now, last) = (ledger.at(), ends(ledger).max()?);
+    let sentence = |end: At, when: &str| {
+        let what = if end == last {
+            "The grant"
+        } else {
+            "A license of the grant"
+        };
+        format!("{what} {when}: its seats end at {}. ", Timestamp(end))
     };
-    let is_all = ledger
-        .site()?
-        .allotments
-        .iter()
-        .all(|allotment| allotment.ends_at == end);
-    let what = if is_all { "The grant" } else { "A license of the grant" };
-    Some(format!(
-        "{what} {when}: its seats end at {}. Send the vendor a new request, from the console or with `usher grant renew`.",
-        Timestamp(end)
-    ))
+    let passed = ends(ledger).filter(|end| *end <= now).max();
+    let passed = passed.map(|end| sentence(end, "has expired"));
+    let coming = next_end(ledger).filter(|end| *end > now).and_then(|end| {
+        let is_due = |days: &u64| end.since(now) <= Span::from_secs(days * 86_400);
+        let days = WARNING_DAYS.into_iter().find(is_due)?;
+        Some(sentence(end, &format!("expires within {days} days")))
+    });
+    let text: String = passed.into_iter().chain(coming).collect();
+    (!text.is_empty()).then(|| text + "Send the vendor a new request, from the console or with `usher grant renew`.")
 }
