@@ -12,6 +12,7 @@ use std::time::Duration;
 use futures::{Stream, TryStreamExt};
 use licensing::command::{Command, Proposal};
 use licensing::digest::Digest;
+use licensing::id::Seq;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Applied, Outcome};
 use licensing::time::At;
@@ -219,6 +220,15 @@ impl Machine {
         let mut applied = self.shared.applied.subscribe();
         // The sender is in `self`, so the wait cannot fail.
         let _ = applied.wait_for(|at| *at >= index).await;
+    }
+
+    /// Waits until the command with this number is applied here.
+    pub(crate) async fn wait_for_command(&self, seq: Seq) {
+        let mut applied = self.shared.applied.subscribe();
+        while self.ledger(Ledger::seq) < seq {
+            // The sender is in `self`, so the wait cannot fail.
+            let _ = applied.changed().await;
+        }
     }
 
     /// Waits for an error that stops the checkpoints. The node must then stop.

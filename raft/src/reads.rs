@@ -22,7 +22,7 @@ use crate::propose::Carrier;
 const QUEUE_MAX: usize = 16_384;
 
 /// How long a round may look for a leader.
-const READ_WITHIN: Duration = Duration::from_secs(3);
+pub(crate) const READ_WITHIN: Duration = Duration::from_secs(3);
 
 /// How long to wait before looking again.
 const RETRY_AFTER: Duration = Duration::from_millis(25);

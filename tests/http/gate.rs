@@ -11,7 +11,7 @@ use tokio::sync::watch;
 /// The buffer size between the gate and the node.
 const BUFFER_BYTES: usize = 64 << 10;
 
-/// A TCP network with a gate for incoming connections. The node's own connections are not delayed.
+/// A TCP network with a gate for connections from peers. The node's own connections are not delayed.
 pub(crate) struct Gate(watch::Sender<bool>);
 
 impl Gate {
@@ -30,6 +30,10 @@ impl Net for Gate {
     }
 
     fn listen<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {
+        // Only the peer port has a fixed number.
+        if address.ends_with(":0") {
+            return Tcp.listen(address);
+        }
         Box::pin(async move {
             let listener = Tcp.listen(address).await?;
             Ok(Box::new(Gated(listener, self.0.subscribe())) as Box<dyn Listener>)

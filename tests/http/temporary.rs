@@ -1,11 +1,9 @@
 //! Extra seats until a date, and key changes with an overlap or with the end of all sessions.
 
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
 use licensing::ledger::Ledger;
-use raft::seams::{BoxFuture, BoxStream, Listener, Net, Tcp};
 use serde_json::{Value, json};
 
 use crate::gate::Gate;
@@ -112,23 +110,6 @@ async fn a_leaked_key_ends_with_its_sessions() {
         .problem(404, "LICENSE_NOT_FOUND");
 }
 
-/// A gate that lets API calls pass. Only the peer port has a fixed number.
-struct PeersOnly(Arc<Gate>);
-
-impl Net for PeersOnly {
-    fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>> {
-        Tcp.connect(address)
-    }
-
-    fn listen<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {
-        if address.ends_with(":0") {
-            Tcp.listen(address)
-        } else {
-            self.0.listen(address)
-        }
-    }
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leaked_key_gets_no_seat_from_a_node_that_has_not_learned_of_the_change() {
     let options = Options {
@@ -136,10 +117,7 @@ async fn a_leaked_key_gets_no_seat_from_a_node_that_has_not_learned_of_the_chang
         ..Options::default()
     };
     let (ahead, gate) = (TestServer::with(options).await, Gate::open());
-    let (_third, behind) = (
-        ahead.join().await,
-        ahead.join_over(Arc::new(PeersOnly(Arc::clone(&gate)))).await,
-    );
+    let (_third, behind) = (ahead.join().await, ahead.join_over(Arc::<Gate>::clone(&gate)).await);
     let cluster = ahead.server.node().cluster();
     until("three votes", async || {
         let members = cluster.status().member_list.members;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use licensing::command::Proposal;
-use licensing::id::NodeId;
+use licensing::id::{NodeId, Seq};
 use licensing::ledger::Ledger;
 use licensing::outcome::Applied;
 use licensing::time::At;
@@ -25,7 +25,7 @@ use crate::log::Log;
 use crate::machine::{Machine, Raft};
 use crate::peers::Peers;
 use crate::propose::{Beats, Carrier, Proposer};
-use crate::reads::Reads;
+use crate::reads::{READ_WITHIN, Reads};
 use crate::recovery::Recovery;
 use crate::status::{ClusterStatus, KnownLeader};
 use crate::types::LogId;
@@ -80,6 +80,12 @@ impl Cluster {
     /// Waits until [`ledger`](Self::ledger) includes everything that was acknowledged on any node before this call.
     pub async fn barrier(&self) -> Result<(), ProposeError> {
         self.reads.barrier().await
+    }
+
+    /// Waits until [`ledger`](Self::ledger) includes a command that was committed. Unlike a barrier, it asks no other node.
+    pub async fn wait_for_command(&self, seq: Seq) -> Result<(), ProposeError> {
+        let applied = timeout(READ_WITHIN, self.machine.wait_for_command(seq)).await;
+        applied.map_err(|_| ProposeError::OutcomeUnknown)
     }
 
     /// Whether a majority confirms the leader now. A leader that is cut off still considers itself the leader.

@@ -138,15 +138,9 @@ async fn acquire(api: &Api, source: Source, request: AcquireRequest) -> Result<S
 /// Takes back a seat whose key was replaced between the lookup and the grant. The command names only the license, so the
 /// session would outlive the key.
 async fn confirm_key(api: &Api, key: &SecretHash, session: SessionNo, granted: Seq) -> Result<(), ApiError> {
-    let look = |ledger: &Ledger| (ledger.seq(), ledger.license_by_key(key).is_some());
-    let (applied, mut is_valid) = api.cluster().ledger(look);
     // A follower can get the outcome before it has applied the commands that came earlier.
-    if applied.get() + 1 < granted.get() {
-        let caught_up = api.cluster().barrier().await;
-        caught_up.map_err(|_| ProposeError::OutcomeUnknown)?;
-        (_, is_valid) = api.cluster().ledger(look);
-    }
-    if is_valid {
+    api.cluster().wait_for_command(granted).await?;
+    if api.cluster().ledger(|ledger| ledger.license_by_key(key).is_some()) {
         return Ok(());
     }
     let release = Proposal {
