@@ -37,6 +37,8 @@ class UserTurn:
     results: tuple[ToolResult, ...] = ()
     hint: str = ""
     """What the program adds for the model. It is not shown as the user's words."""
+    wants_answer: bool = True
+    """False for context that the model sees with the next request, such as the output of a shell command."""
 
     @property
     def said(self) -> str:

@@ -134,7 +134,7 @@ class ProjectOrchestrator:
     def shell(self, command: str) -> str:
         """A command that the user runs. The model sees it with the next request."""
         output = Bash(self.workspace, self.environment).run({"command": command})
-        self.journal.turn(UserTurn(f"I ran `{command}`:\n{output}"))
+        self.journal.turn(UserTurn(f"I ran `{command}`:\n{output}", wants_answer=False))
         return output
 
     def again(self) -> str:
@@ -149,7 +149,7 @@ class ProjectOrchestrator:
         talk = Aside([*map(briefly, self.journal.session.turns), UserTurn(_SUMMARY)], self._count)
         summary = self._loop(None, "", quiet=True).run(talk, "", Limits(tools=()))
         self.journal.forget()
-        self.journal.turn(UserTurn(f"Summary of our conversation so far:\n\n{summary}"))
+        self.journal.turn(UserTurn(f"Summary of our conversation so far:\n\n{summary}", wants_answer=False))
         return summary
 
     def undo(self) -> str:

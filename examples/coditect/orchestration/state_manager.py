@@ -228,7 +228,8 @@ def _apply(session: Session, event: dict[str, Any]) -> None:
 
 def _turn(by: str, kept: dict[str, Any]) -> Turn:
     if by == "user":
-        return UserTurn(kept["text"], tuple(ToolResult(**result) for result in kept["results"]), kept["hint"])
+        results = tuple(ToolResult(**result) for result in kept["results"])
+        return UserTurn(kept["text"], results, kept["hint"], kept.get("wants_answer", True))
     return ModelTurn(**{**kept, "calls": tuple(ToolCall(**call) for call in kept["calls"])})
 
 

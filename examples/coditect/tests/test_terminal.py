@@ -66,6 +66,26 @@ def test_an_hour_in_short(model: StandIn, usher: FakeUsher, project: Path) -> No
     assert usher.seats_in_use == 0
 
 
+def test_a_shell_command_is_not_taken_for_an_unanswered_request(
+    model: StandIn, usher: FakeUsher, project: Path
+) -> None:
+    with Terminal(project, variables(model, usher)) as user:
+        user.see(r"Licensed")
+        user.type("Say hi")
+        user.see("in this session")
+        user.press("y")
+        user.see(r"2,400 tokens in")
+        user.type("!echo $((40 + 2))")
+        user.see("42")
+        user.kill()
+    with Terminal(project, variables(model, usher)) as user:
+        user.see(r"/resume continues it")
+        user.type("/resume")
+        user.see(r"Continuing 'Say hi'\.")
+        user.type("/retry")
+        user.see("The last answer is complete")
+
+
 def test_a_session_continues_after_a_crash_and_gets_its_seat_back(
     model: StandIn, usher: FakeUsher, project: Path
 ) -> None:
