@@ -23,15 +23,30 @@ pub(crate) struct SiteRecord {
     pub(crate) life: Span,
     /// Whether the site may fetch renewals.
     pub(crate) self_renewal: bool,
-    /// The last request that was refused as that of a copy, until the vendor issues a grant.
-    pub(crate) refused: Option<Refused>,
+    /// The evidence of copies: the last refused request for each reason, the newest first.
+    pub(crate) refusals: Vec<Refused>,
+    /// Whether the newest of them was refused after the vendor last issued a grant.
+    pub(crate) is_undecided: bool,
     /// How many such requests the vendor has allowed.
     pub(crate) allowed: u32,
     /// The last imported usage report.
     pub(crate) usage: Option<UsageSummary>,
 }
 
-/// A request that needs the vendor's decision.
+impl SiteRecord {
+    /// The refused request that waits for the vendor's decision.
+    pub(crate) fn undecided(&self) -> Option<&Refused> {
+        self.refusals.first().filter(|_| self.is_undecided)
+    }
+
+    pub(crate) fn refuse(&mut self, refused: Refused) {
+        self.refusals.retain(|earlier| earlier.divergence != refused.divergence);
+        self.refusals.insert(0, refused);
+        self.is_undecided = true;
+    }
+}
+
+/// A request that was refused because it may come from a second copy.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Refused {
     pub(crate) divergence: Divergence,

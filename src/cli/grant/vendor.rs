@@ -19,6 +19,7 @@ const SITES: Kind = Kind {
         ("EXPIRES", |site| minute(site, "/grant/expires_at")),
         ("USAGE UNTIL", |site| minute(site, "/usage/to")),
         ("REFUSED AS", |site| cell(site, "/refused/reason")),
+        ("LAST REFUSAL", |site| minute(site, "/refusals/0/at")),
     ],
     lines: &[],
     order: |site| text(site, "/grant/customer"),

@@ -30,6 +30,8 @@ use crate::sites::terms;
 const NOT_FOR_SITES: &str = "this cluster's certificate does not allow it to issue grants; create one with `usher key \
     certify --sites` where the root key is, and install it with `usher key install`";
 
+pub(super) const OWN_REQUEST: &str = "it is this cluster's own request; create the request at the site";
+
 /// A first grant or a renewal.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
@@ -78,7 +80,7 @@ pub(super) async fn issue_grant(
         record.life = new.expires_at.map_or(record.life, |Timestamp(end)| end.since(case.now));
         record.self_renewal = new.self_renewal.unwrap_or(record.self_renewal);
         record.allowed += u32::from(case.divergence.is_some());
-        (record.call, record.refused) = (call, None);
+        (record.call, record.is_undecided) = (call, false);
         let licenses = (!new.licenses.is_empty()).then(|| new.licenses.iter().map(|id| id.0).collect());
         caller.commit(&api, &body.bytes, case.grant(record, licenses)?).await?;
     }
@@ -127,9 +129,7 @@ pub(super) async fn fetch_renewal(
 fn verified(api: &Api, file: &str) -> Result<Request, ApiError> {
     let request = Request::verify(file, seconds(api.cluster().ledger(Ledger::at))).map_err(invalid)?;
     if request.claims.cluster == api.signer().cluster() {
-        return Err(invalid(
-            "it is this cluster's own request; create the request at the site",
-        ));
+        return Err(invalid(OWN_REQUEST));
     }
     Ok(request)
 }
@@ -196,8 +196,8 @@ impl<'a> Case<'a> {
         };
         let mut record = self.record();
         let request = crate::sites::file_text(file);
-        if self.known.is_some() && record.refused.as_ref().is_none_or(|refused| refused.request != request) {
-            record.refused = Some(Refused {
+        if self.known.is_some() && record.undecided().is_none_or(|refused| refused.request != request) {
+            record.refuse(Refused {
                 divergence,
                 request,
                 at: self.now,

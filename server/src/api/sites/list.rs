@@ -18,7 +18,7 @@ use crate::api::http::request_body::Nothing;
 use crate::api::http::time::Timestamp;
 use crate::documents::{self, Document, Stored, Transaction};
 use crate::sites::lineage::Divergence;
-use crate::sites::record::{SiteRecord, mark, site_id};
+use crate::sites::record::{Refused, SiteRecord, mark, site_id};
 use crate::sites::view::{SiteGrant, UsageSummary};
 
 /// A customer's cluster that got a grant from this one.
@@ -32,15 +32,17 @@ pub(crate) struct Site {
     file: String,
     /// Whether it may fetch renewals.
     self_renewal: bool,
-    /// A request that was refused because it may come from a second copy.
+    /// A request that was refused because it may come from a second copy, until the vendor issues the next grant.
     refused: Option<RefusedRequest>,
+    /// The last such request for each reason, the newest first. They are kept as evidence.
+    refusals: Vec<RefusedRequest>,
     /// How many such requests were allowed.
     allowed: u32,
     /// The last imported usage report.
     usage: Option<UsageSummary>,
 }
 
-/// A request that needs the vendor's decision.
+/// A request that may come from a second copy of a site.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct RefusedRequest {
     reason: Divergence,
@@ -50,6 +52,17 @@ pub(crate) struct RefusedRequest {
     at: Timestamp,
     /// The request file. To allow it, issue a grant for it with `allow`.
     file: String,
+}
+
+impl RefusedRequest {
+    fn of(refused: &Refused) -> Self {
+        Self {
+            reason: refused.divergence,
+            detail: refused.divergence.to_string(),
+            at: Timestamp(refused.at),
+            file: refused.request.clone(),
+        }
+    }
 }
 
 /// The record of a site, with its last grant decoded.
@@ -78,14 +91,10 @@ impl Known {
         Site {
             id: self.grant.cluster.to_string(),
             grant: SiteGrant::of(&self.grant),
+            refused: record.undecided().map(RefusedRequest::of),
+            refusals: record.refusals.iter().map(RefusedRequest::of).collect(),
             file: record.grant,
             self_renewal: record.self_renewal,
-            refused: record.refused.map(|refused| RefusedRequest {
-                reason: refused.divergence,
-                detail: refused.divergence.to_string(),
-                at: Timestamp(refused.at),
-                file: refused.request,
-            }),
             allowed: record.allowed,
             usage: record.usage,
         }
