@@ -83,6 +83,12 @@ class Cluster:
     def get(self, url: str) -> str:
         return self.run(f'curl -fsS --cacert "$USHER_CACERT" -H "Authorization: Bearer $USHER_TOKEN" {url}')
 
+    def inspect(self, file: str) -> Any:
+        """What the API says about a file."""
+        Path("body").write_text(json.dumps({"file": Path(file).read_text()}))
+        post = f"-H 'Content-Type: application/json' -d @body {self.url()}/api/v1/grant/inspect"
+        return json.loads(self.run(f'curl -sS --cacert "$USHER_CACERT" -H "Authorization: Bearer $USHER_TOKEN" {post}'))
+
     def found(self, init: str) -> None:
         made = json.loads(self.run(f"USHER_OUTPUT=json {init}"))
         self.environment |= {

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from pathlib import Path
 from typing import Any
 
 from conftest import World
@@ -51,7 +52,13 @@ def test_a_clone_is_exposed_and_a_lost_grant_is_not(world: World) -> None:
         "grant issue request --root-key vendor-root.key.json --terms <(echo {}) --previous grant", "copied"
     )
     clone.usher("grant renew --out earlier.request")
+    evidence = Path("request").read_text().split()
     renew(vendor, site)
+    [record] = vendor.usher("grant list")["items"]
+    assert record["refused"] is None
+    assert [refusal["file"].split() for refusal in record["refusals"]] == [evidence]
+    assert "was copied" in vendor.inspect("earlier.request")["problem"]
+    assert vendor.usher("grant list")["items"] == [record]
     vendor.refuses("grant issue earlier.request", "copied")
 
     second = world.site("second")
@@ -84,4 +91,6 @@ def test_a_restored_site_serves_at_once_and_renews_when_the_vendor_allows_it(wor
     refused(vendor, restored, "restored")
     renew(vendor, restored, "--allow")
     renew(vendor, restored)
-    assert refused(vendor, site, "copied")["allowed"] == 1
+    record = refused(vendor, site, "copied")
+    assert record["allowed"] == 1
+    assert [refusal["reason"] for refusal in record["refusals"]] == ["copied", "restored"]

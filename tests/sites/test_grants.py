@@ -5,6 +5,8 @@ from __future__ import annotations
 import base64
 import json
 import subprocess
+import time
+from datetime import datetime
 from pathlib import Path
 
 import pytest
@@ -183,6 +185,63 @@ def test_a_site_is_warned_then_stops_and_continues_after_a_renewal(world: World)
 
     assert renew("90d") == "None"
     assert site.seats(key, "a") == ["gold"]
+
+
+def test_an_expired_license_does_not_hide_the_warning_for_the_others(world: World) -> None:
+    site = world.site()
+    site.usher("grant request --out request")
+    soon = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 10))
+    licenses = [{"product": "cad", "plan": "pro"}, {"product": "cad", "plan": "trial", "expires_at": soon}]
+    Path("terms.json").write_text(json.dumps({"customer": "Acme", "licenses": licenses}))
+    world.offline.usher(f"grant issue request {OFFLINE} --expires 13d --out grant")
+    end = datetime.fromisoformat(site.usher("grant install grant")["grant"]["expires_at"])
+    until(lambda: "A license of the grant has expired" in site.usher("grant status")["warning"])
+    assert "The grant expires within 14 days" in site.usher("grant status")["warning"]
+    metrics = site.get(f"http://{site.host()}:4602/metrics")
+    assert f"\nusher_grant_expiry_timestamp_seconds {end.timestamp():.0f}" in metrics
+
+
+def test_a_report_of_an_earlier_period_has_only_the_usage_of_that_period(world: World) -> None:
+    (vendor, sold), site = world.vendor(), world.site()
+    site.usher("grant request --out request")
+    vendor.usher(f"grant issue request --license {sold} --out grant")
+    site.usher("grant install grant")
+    key = site.usher("grant pool All --plan cad:pro --seats 5")["license_key"]
+    site.seats(key, "a", "b")
+    ended_later = site.usher("session list")["items"][0]["session"]
+    site.seats(key, "c", "d", "e")
+    _, _, start, end, _ = sorted(session["granted_at"] for session in site.usher("session list")["items"])
+    site.usher(f"session revoke {ended_later} --reason left")
+
+    site.usher(f"grant usage --from {start} --to {end} --out usage")
+    [total] = vendor.usher("grant import-usage usage")["usage"]["licenses"]
+    assert (total["peak"], total["sessions"]) == (3, 1)
+    site.refuses(f"grant usage --from {end} --to {start}", "before `to`")
+
+
+def test_both_sides_verify_a_file_and_learn_whether_they_can_use_it(world: World) -> None:
+    (vendor, sold), site = world.vendor(), world.site()
+    own = site.usher("grant request --out 1.request")["site"]
+    request = vendor.inspect("1.request")
+    assert (request["site"], request["request"]["serial"], request["problem"]) == (own, 0, None)
+    assert "own request" in site.inspect("1.request")["problem"]
+
+    vendor.usher(f"grant issue 1.request --license {sold} --out 1.grant")
+    grant = site.inspect("1.grant")
+    assert (grant["grant"], grant["problem"]) == (site.usher("grant inspect 1.grant")["grant"], None)
+    assert site.usher("grant status")["grant"] is None
+    assert "for another cluster" in vendor.inspect("1.grant")["problem"]
+    site.usher("grant install 1.grant")
+    assert "serial 1 is installed" in site.inspect("1.grant")["problem"]
+
+    site.usher("grant usage --out usage")
+    usage = vendor.inspect("usage")
+    assert (usage["usage"]["licenses"][0]["id"], usage["known"]["usage"], usage["problem"]) == (sold, None, None)
+    assert "not signed by a site" in site.inspect("usage")["problem"]
+
+    for file in ("1.request", "1.grant", "usage"):
+        assert "signature" in vendor.inspect(edit(file, '"serial":', '"serial":1'))["errors"][0]["problem"]
+    assert "not a request, grant or usage file" in site.inspect("vendor-root.json")["errors"][0]["problem"]
 
 
 def test_a_license_moves_only_with_free_seats_and_returns_after_a_suspension(world: World) -> None:

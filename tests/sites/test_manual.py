@@ -19,12 +19,13 @@ def test_the_commands_of_the_manual_work(world: World) -> None:
         place, commands = step.split("\n", 1)
         if "--self-renewal" in commands:
             site.refuses(f"grant renew --from {fetch}", "may not fetch renewals")
+            site.refuses(f"grant renew --from {vendor.url()}", "--from-cacert")
         if commands.startswith("usher init"):
             site.found(commands)
         else:
             print({"vendor": vendor, "site": site, "where the root key is": world.offline}[place].run(commands))
         if "key install" in commands:
             vendor.wait_certified()
-    assert site.usher("grant status")["grant"]["serial"] == 4
+    assert site.usher("grant status")["grant"]["serial"] == 5
     vendor.usher(f"license suspend {sold} --reason unpaid")
     site.refuses(f"grant renew --from {fetch}", "no active license")

@@ -12,6 +12,8 @@ use crate::api::catalogue::plan_terms::Terms;
 use crate::api::http::time::Timestamp;
 use crate::signer::point;
 
+pub(crate) const UNKNOWN_FILE: &str = "it is not a request, grant or usage file, or it is incomplete";
+
 /// What a vendor allows a site to hand out.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct SiteGrant {
@@ -102,7 +104,7 @@ impl SiteGrant {
 }
 
 impl RequestedAt {
-    fn of(state: SiteState) -> Self {
+    pub(crate) fn of(state: SiteState) -> Self {
         Self {
             at: Timestamp(point(state.at)),
             epoch: state.epoch,
@@ -159,7 +161,7 @@ pub fn inspect(file: &str) -> Result<Value> {
                 "usage": UsageSummary::of(&claims), "hours": hours.collect::<Vec<_>>(),
             })
         }
-        _ => bail!("it is not a request, grant or usage file, or it is incomplete"),
+        _ => bail!(UNKNOWN_FILE),
     })
 }
 

@@ -9,9 +9,9 @@ use serde_json::{Value, json};
 use super::files::{Destination, Input};
 use super::tables;
 use crate::cli::output::Output;
-use crate::cli::resource::{cell, text};
+use crate::cli::resource::{cell, set, text};
 use crate::cli::{Answered, parse};
-use crate::client::{Call, Client, Target};
+use crate::client::{Call, CallError, Client, Target};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Verb {
@@ -69,15 +69,20 @@ Examples:
     },
     /// Site: create a signed usage report with hourly counts and no names
     #[command(after_help = "\
-Example:
-  usher grant usage --from 30d --out site.usage")]
+Examples:
+  usher grant usage --from 30d --out site.usage
+  usher grant usage --from 2026-01-01 --to 2026-01-31 --out january.usage")]
     Usage {
-        /// The start of the period, which ends now [default: 90 days ago]
+        /// The start of the period [default: 90 days before its end]
         #[arg(long, value_name = "TIME", value_parser = parse::past_begin)]
         from: Option<Timestamp>,
 
+        /// The end of the period [default: now]
+        #[arg(long, value_name = "TIME", value_parser = parse::past_end)]
+        to: Option<Timestamp>,
+
         #[command(flatten)]
-        to: Destination,
+        destination: Destination,
     },
 }
 
@@ -103,7 +108,8 @@ impl Verb {
                 ..
             } => {
                 let vendor = Client::new(Target::public(parse::Urls::all(&[urls]), from_cacert))?;
-                let grant = vendor.call(Call::post("/sites/renewals", &request().await?)).await?;
+                let grant = vendor.call(Call::post("/sites/renewals", &request().await?)).await;
+                let grant = grant.map_err(about_vendor)?;
                 show(
                     client
                         .call(Call::put("/grant", &json!({"file": grant["file"]})))
@@ -122,10 +128,12 @@ impl Verb {
                 let lines = [("id", cell(&pool, "/id")), ("license key", cell(&pool, "/license_key"))];
                 Ok(output.answer(&pool, |page| page.details(&lines) + "\nThe key is shown only once.\n")?)
             }
-            Self::Usage { from, to } => {
-                let body = json!({"from": from.map(|from| from.to_string())});
+            Self::Usage { from, to, destination } => {
+                let mut body = json!({});
+                set(&mut body, "from", from.map(|from| from.to_string()));
+                set(&mut body, "to", to.map(|to| to.to_string()));
                 let report = client.call(Call::post("/grant/usage", &body)).await?;
-                to.save(
+                destination.save(
                     &text(&report, "/file"),
                     "`usher grant inspect` shows everything in it.",
                     output,
@@ -133,4 +141,12 @@ impl Verb {
             }
         }
     }
+}
+
+/// The usual advice names --url and --cacert, which are those of the site.
+fn about_vendor(mut error: CallError) -> CallError {
+    if let CallError::Unreachable { next, .. } = &mut error {
+        *next = "check the vendor's URL in --from; if it has a private certificate authority, add --from-cacert";
+    }
+    error
 }

@@ -143,6 +143,7 @@ pub(crate) const RULES: &[Rule] = &[
     rule("GET", "/grant", Auditor, Nobody),
     rule("PUT", "/grant", Owner, Nobody),
     rule("POST", "/grant/requests", Owner, Nobody),
+    rule("POST", "/grant/inspect", Auditor, Nobody),
     rule("POST", "/grant/pools", Operator, Nobody),
     rule("POST", "/grant/usage", Operator, Nobody),
     rule("GET", "/sites", Auditor, Nobody),

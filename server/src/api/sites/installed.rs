@@ -91,7 +91,10 @@ pub(super) async fn install_grant(
         return Err(CommitError::NotUpgraded.into());
     }
     let file = crate::sites::file_text(&body.value.file);
-    let claims = verified(&api, &file).await?;
+    let claims = verified(&api, &file)?;
+    if let Some(why) = why_not_own(&api, &claims).await? {
+        return Err(invalid(why));
+    }
     if request::installed(api.cluster()).as_ref() != Some(&claims) {
         let licenses = claims
             .licenses
@@ -110,33 +113,33 @@ pub(super) async fn install_grant(
     Ok(shown(&api))
 }
 
-/// The claims of a valid grant that answers a request of this cluster.
-async fn verified(api: &Api, file: &str) -> Result<GrantClaims, ApiError> {
+/// The claims of a valid grant under this cluster's root.
+pub(super) fn verified(api: &Api, file: &str) -> Result<GrantClaims, ApiError> {
     let now = seconds(api.cluster().ledger(Ledger::at));
-    let claims = match trust::verify_grant(file, &api.0.config.roots, now) {
-        Err(SiteFileError::Verify(VerifyError::UnknownRoot { .. })) => {
-            return Err(invalid(
-                "the grant is from another vendor root than this cluster's; a site is created with its vendor's public \
-                 root file, as in `usher init --root vendor-root.json`",
-            ));
-        }
-        verified => verified.map_err(invalid)?.claims,
-    };
+    match trust::verify_grant(file, &api.0.config.roots, now) {
+        Err(SiteFileError::Verify(VerifyError::UnknownRoot { .. })) => Err(invalid(
+            "the grant is from another vendor root than this cluster's; a site is created with its vendor's public root \
+             file, as in `usher init --root vendor-root.json`",
+        )),
+        verified => Ok(verified.map_err(invalid)?.claims),
+    }
+}
+
+/// The reason if a grant does not answer a request of this cluster.
+pub(super) async fn why_not_own(api: &Api, claims: &GrantClaims) -> Result<Option<String>, ApiError> {
     let own = api.signer().cluster();
     if (&claims.cluster, claims.site_key) != (&own, api.signer().key().kid()) {
-        return Err(invalid(format!(
+        return Ok(Some(format!(
             "the grant is for another cluster, {}; this is {own}",
             claims.cluster
         )));
     }
-    if !request::was_made_here(api.cluster(), claims.seen)
+    let was_made_here = request::was_made_here(api.cluster(), claims.seen)
         .await
-        .map_err(impossible)?
-    {
-        return Err(invalid(
-            "the grant answers a request that is not in this cluster's audit log: another copy of the site made it, or \
-             a restore has removed it; send the vendor a new request",
-        ));
-    }
-    Ok(claims)
+        .map_err(impossible)?;
+    Ok((!was_made_here).then(|| {
+        "the grant answers a request that is not in this cluster's audit log: another copy of the site made it, or a \
+         restore has removed it; send the vendor a new request"
+            .to_owned()
+    }))
 }

@@ -1,6 +1,7 @@
 //! Grants: `/grant` at a site, and `/sites` at its vendor.
 
 mod file;
+mod inspect;
 mod installed;
 mod issuing;
 mod list;
@@ -16,6 +17,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::default()
         .routes(routes!(installed::get_grant, installed::install_grant))
         .routes(routes!(installed::request_grant))
+        .routes(routes!(inspect::inspect_site_file))
         .routes(routes!(pools::create_pool))
         .routes(routes!(usage::report_site_usage))
         .routes(routes!(list::list_sites, issuing::issue_grant))

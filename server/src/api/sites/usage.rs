@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use anyhow::{Context, ensure};
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::retention::days_before;
-use licensing::time::{At, Hour};
+use licensing::time::{At, Hour, Span};
 use serde::{Deserialize, Serialize};
-use trust::{GrantedLicense, LicenseUsage, UsageClaims, UsedHour};
+use trust::{GrantedLicense, LicenseUsage, PublicKey, UsageClaims, UsedHour};
 use utoipa::ToSchema;
 
 use super::file::{SiteFile, impossible, invalid};
@@ -20,7 +21,7 @@ use crate::api::auth::caller::Caller;
 use crate::api::history::license_history::{PERIOD_MAX, figures};
 use crate::api::http::extract::{Json, MaybeJson};
 use crate::api::http::problem::ApiError;
-use crate::api::http::time::Timestamp;
+use crate::api::http::time::{Timestamp, end};
 use crate::documents::Transaction;
 use crate::signer::{point, seconds};
 use crate::sites::lineage::AHEAD_MAX;
@@ -29,14 +30,17 @@ use crate::sites::usage::{BLOCK_HOURS, Total, import};
 use crate::sites::view::UsageSummary;
 
 const DEFAULT_DAYS: u32 = 90;
-const REPORT_BYTES_MAX: usize = 1 << 20;
+pub(super) const REPORT_BYTES_MAX: usize = 1 << 20;
 
-/// The period of a usage report, which ends now.
+/// The period of a usage report.
 #[derive(Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewUsageReport {
-    /// Its start, at most 366 days ago. Default: 90 days ago.
+    /// Its start, at most 366 days before `to`. Default: 90 days before `to`.
     from: Option<Timestamp>,
+    /// Its end. Default and latest: now.
+    #[serde(default, deserialize_with = "end")]
+    to: Option<Timestamp>,
 }
 
 /// A usage report.
@@ -61,26 +65,35 @@ pub(super) async fn report_site_usage(
     let (now, kept_from) = api
         .cluster()
         .ledger(|ledger| (ledger.at(), ledger.kept_from().sessions));
+    // The end is exclusive, and the present belongs to the period.
+    let latest = now.after(Span::from_ms(1));
+    let to = body.value.to.map_or(latest, |Timestamp(at)| at.min(latest));
     let from = body
         .value
         .from
-        .map_or(days_before(now, DEFAULT_DAYS), |Timestamp(at)| at);
-    if from >= now || now.since(from) > PERIOD_MAX {
-        return Err(ApiError::field("from", "expected a time in the last 366 days"));
+        .map_or(days_before(to, DEFAULT_DAYS), |Timestamp(at)| at);
+    if from >= to || to.since(from) > PERIOD_MAX {
+        return Err(ApiError::field(
+            "from",
+            "expected a past time, at most 366 days before `to`",
+        ));
+    }
+    if to <= kept_from {
+        let problem = format!("this site keeps its history only from {}", Timestamp(kept_from));
+        return Err(ApiError::field("to", problem));
     }
     if api.cluster().history().audit_missing() > 0 {
         return Err(impossible(request::INCOMPLETE));
     }
     let (from, mut licenses) = (from.max(kept_from), Vec::new());
     for license in &grant.licenses {
-        licenses.push(usage_of(&api, license, from, now).await?);
+        licenses.push(usage_of(&api, license, from, to).await?);
     }
-    let to = seconds(api.cluster().ledger(Ledger::at));
     let claims = UsageClaims {
         cluster: api.signer().cluster(),
         serial: grant.serial,
         from: seconds(from),
-        to,
+        to: seconds(to),
         licenses,
     };
     let file = trust::sign_usage(api.signer().key(), &claims);
@@ -91,7 +104,7 @@ pub(super) async fn report_site_usage(
     }))
 }
 
-async fn usage_of(api: &Api, license: &GrantedLicense, from: At, now: At) -> Result<LicenseUsage, ApiError> {
+async fn usage_of(api: &Api, license: &GrantedLicense, from: At, to: At) -> Result<LicenseUsage, ApiError> {
     // By plan, so that pools that were revoked under an earlier grant count too.
     let pools = |ledger: &Ledger| -> Option<Vec<LicenseId>> {
         let plan = ledger.plan_by_code(
@@ -112,12 +125,12 @@ async fn usage_of(api: &Api, license: &GrantedLicense, from: At, now: At) -> Res
             total.add(history);
             total
         };
-        (_, total) = figures(api, pool, Some(from), None, add).await?;
+        (_, total) = figures(api, pool, Some(from), Some(to), add).await?;
     }
     Ok(LicenseUsage {
         id: license.id.clone(),
         seats: license.seats,
-        hours: total.hours(now),
+        hours: total.hours(At::from_ms(to.ms() - 1)),
     })
 }
 
@@ -133,9 +146,7 @@ pub(super) async fn import_site_usage(
 ) -> Result<Answer<Site>, ApiError> {
     let (key, claims) = trust::verify_usage(&crate::sites::file_text(&body.value.file)).map_err(invalid)?;
     let site = claims.cluster.as_str();
-    let known = Known::find(&api, site).filter(|known| known.grant.site_key == key.kid());
-    let mut known = known.ok_or_else(|| invalid("it is not signed by a site of this cluster"))?;
-    check_report(&claims, &known, api.cluster().ledger(Ledger::at))?;
+    let mut known = check_report(&api, key, &claims).map_err(invalid)?;
     for license in &claims.licenses {
         let id = license.id.as_str().parse::<LicenseId>().map_err(invalid)?;
         let block = |used: &UsedHour| used.hour / BLOCK_HOURS;
@@ -154,29 +165,27 @@ pub(super) async fn import_site_usage(
     Ok(Answer(known.shown()))
 }
 
-/// A site may report only on its own licenses, and only a limited period.
-fn check_report(claims: &UsageClaims, known: &Known, now: At) -> Result<(), ApiError> {
-    let (from, to) = (point(claims.from), point(claims.to));
-    if claims.to > seconds(now).after(AHEAD_MAX) || from > to || from < days_before(to, 367) {
-        return Err(invalid(
-            "its period is in the future or longer than a year; ask the site to check its clock",
-        ));
-    }
+/// Returns the site that made a report. It may report only on its own licenses, and only a limited period.
+pub(super) fn check_report(api: &Api, key: PublicKey, claims: &UsageClaims) -> anyhow::Result<Known> {
+    let known = Known::find(api, claims.cluster.as_str()).filter(|known| known.grant.site_key == key.kid());
+    let known = known.context("it is not signed by a site of this cluster")?;
+    let (from, to, now) = (point(claims.from), point(claims.to), api.cluster().ledger(Ledger::at));
+    ensure!(
+        claims.to <= seconds(now).after(AHEAD_MAX) && (days_before(to, 367)..=to).contains(&from),
+        "its period is in the future or longer than a year; ask the site to check its clock"
+    );
     let period = Hour::of(from).get()..=Hour::of(to).get();
     let mut granted: BTreeSet<_> = known.stored.value.licenses.iter().map(ToString::to_string).collect();
     for LicenseUsage { id, hours, .. } in &claims.licenses {
-        if !granted.remove(id.as_str()) {
-            return Err(invalid(format!(
-                "{id} is not a license of this site; `usher grant inspect` shows the report"
-            )));
-        }
-        if !hours.is_sorted_by(|one, next| one.hour < next.hour)
-            || hours.iter().any(|used| !period.contains(&used.hour))
-        {
-            return Err(invalid(format!(
-                "the hours of {id} are not in order, or not in the period"
-            )));
-        }
+        ensure!(
+            granted.remove(id.as_str()),
+            "{id} is not a license of this site; `usher grant inspect` shows the report"
+        );
+        ensure!(
+            hours.is_sorted_by(|one, next| one.hour < next.hour)
+                && hours.iter().all(|used| period.contains(&used.hour)),
+            "the hours of {id} are not in order, or not in the period"
+        );
     }
-    Ok(())
+    Ok(known)
 }
