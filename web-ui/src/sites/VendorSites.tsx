@@ -1,10 +1,11 @@
 // The vendor's list of sites, with the renewals that need a decision.
-import { Button, Group } from '@mantine/core';
+import { Anchor, Button, Group } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { type Site, sitesQuery } from '../api/sites';
 import { usePermissions } from '../auth/login';
 import { quantity } from '../format/refusal';
+import { dateText } from '../format/time';
 import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
 import { ErrorMessage } from '../ui/ErrorMessage';
@@ -14,11 +15,11 @@ import { Status } from '../ui/Status';
 import { type Column, Table } from '../ui/Table';
 import { EndDate, RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
-import { saveGrant } from './files';
+import { saveFile, saveGrant } from './files';
 import { ImportForm, IssueForm, RemoveForm, useIssue } from './vendorForms';
 
 const COLUMNS: Column<Site>[] = [
-  { label: 'Customer', wrap: true, cell: ({ grant }) => <b>{grant.customer}</b> },
+  { label: 'Customer', wrap: true, cell: customer },
   {
     label: 'Licenses',
     wrap: true,
@@ -36,6 +37,22 @@ const COLUMNS: Column<Site>[] = [
   { label: 'Last usage report', cell: lastReport },
   { label: 'Id', wide: true, cell: ({ id }) => <ShortId value={id} /> },
 ];
+
+/** The customer, with links that save the site's refused requests. */
+function customer({ id, grant, refusals }: Site) {
+  return (
+    <>
+      <b>{grant.customer}</b>
+      {refusals.map(({ reason, at, file }) => (
+        <div key={reason}>
+          <Anchor component="button" size="xs" ta="left" onClick={() => saveFile(`${id}-${reason}.request`, file)}>
+            Request refused as {reason}, {dateText(at)}
+          </Anchor>
+        </div>
+      ))}
+    </>
+  );
+}
 
 function lastReport({ usage }: Site) {
   if (!usage) return 'none';

@@ -1,19 +1,23 @@
 // The dialogs of a site.
-import { NumberInput, Text, TextInput } from '@mantine/core';
+import { NumberInput, SimpleGrid, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
+import { useDebouncedValue } from '@mantine/hooks';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, body, type Schemas } from '../api/client';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
+import { endOfDay, startOfDay } from '../format/time';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
 import { FileChoice, saveFile } from './files';
+import { Inspection, useInspection } from './inspection';
 import { UsageTotals } from './UsageTotals';
 
 export function InstallForm({ onClose }: { onClose: () => void }) {
   const [text, setText] = useState('');
+  const inspection = useInspection(text);
   const save = useSave({
     send: (file: string, header) => api.PUT('/api/v1/grant', { params: { header }, body: { file } }),
     successMessage: ({ grant }) => `Grant ${grant?.serial} was installed.`,
@@ -24,12 +28,13 @@ export function InstallForm({ onClose }: { onClose: () => void }) {
       title="Install a grant"
       submit="Install"
       busy={save.isPending}
-      waits={!text}
+      waits={!inspection.data?.grant || Boolean(inspection.data.problem)}
       error={save.error}
       onSubmit={() => save.mutate(text)}
       onClose={onClose}
     >
       <FileChoice label="Choose the grant file" onRead={setText} />
+      <Inspection query={inspection} expected="grant" />
       <Text size="sm">
         Licenses that the grant does not cover are suspended. If it has fewer seats than the pools, they shrink in
         proportion, and the newest sessions beyond it end. This cannot be undone.
@@ -81,9 +86,12 @@ export function PoolForm(props: {
 }
 
 export function UsageReport({ grant, onClose }: { grant: Schemas['SiteGrant']; onClose: () => void }) {
+  const [days, setDays] = useState({ first: '', last: '' });
+  const [asked] = useDebouncedValue(days, 400);
+  const period = { from: asked.first ? startOfDay(asked.first) : null, to: asked.last ? endOfDay(asked.last) : null };
   const report = useQuery({
-    queryKey: ['usage report'],
-    queryFn: () => body(api.POST('/api/v1/grant/usage', { body: {} })),
+    queryKey: ['usage report', period],
+    queryFn: () => body(api.POST('/api/v1/grant/usage', { body: period })),
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
   });
@@ -96,10 +104,26 @@ export function UsageReport({ grant, onClose }: { grant: Schemas['SiteGrant']; o
       title="Usage report"
       submit="Save file"
       busy={false}
-      waits={!report.data}
+      waits={!report.data || asked !== days}
       onSubmit={save}
       onClose={onClose}
     >
+      <SimpleGrid cols={2}>
+        <TextInput
+          label="First day"
+          description="If empty, the report has 90 days."
+          type="date"
+          value={days.first}
+          onChange={(event) => setDays({ ...days, first: event.currentTarget.value })}
+        />
+        <TextInput
+          label="Last day"
+          description="If empty, it ends now."
+          type="date"
+          value={days.last}
+          onChange={(event) => setDays({ ...days, last: event.currentTarget.value })}
+        />
+      </SimpleGrid>
       <QueryResult query={report}>{({ usage }) => <UsageTotals usage={usage} grant={grant} />}</QueryResult>
       <Text size="sm">
         The file has the peak and the numbers of sessions and refusals for each hour, and no names of pools, people or

@@ -1,5 +1,5 @@
 // The vendor's dialogs for sites.
-import { MultiSelect, Text, TextInput } from '@mantine/core';
+import { Checkbox, MultiSelect, Text, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
@@ -12,6 +12,7 @@ import { licenseName } from '../format/license';
 import { dateText, endOfDay } from '../format/time';
 import { FormDialog } from '../ui/FormDialog';
 import { FileChoice, saveGrant } from './files';
+import { Inspection, useInspection } from './inspection';
 import { UsageTotals } from './UsageTotals';
 
 /** Issues a grant and saves its file. */
@@ -29,20 +30,26 @@ export function IssueForm({ onClose }: { onClose: () => void }) {
   const [file, setFile] = useState('');
   const [chosen, setChosen] = useState<License[]>([]);
   const [lastDay, setLastDay] = useState('');
+  // Without a choice, the site keeps its setting.
+  const [selfRenewal, setSelfRenewal] = useState<boolean>();
+  const inspection = useInspection(file);
   const save = useIssue(onClose);
   const licenses = chosen.map(({ id }) => id);
-  const submit = () => save.mutate({ file, licenses, expires_at: lastDay ? endOfDay(lastDay) : null });
+  const submit = () =>
+    save.mutate({ file, licenses, expires_at: lastDay ? endOfDay(lastDay) : null, self_renewal: selfRenewal });
   return (
     <FormDialog
       title="Issue a grant"
       submit="Issue and save"
       busy={save.isPending}
-      waits={!file}
+      // A request with a problem can be sent: its refusal stores it, and the vendor can then allow it.
+      waits={!inspection.data?.request}
       error={save.error}
       onSubmit={submit}
       onClose={onClose}
     >
       <FileChoice label="Choose the request file" onRead={setFile} />
+      <Inspection query={inspection} expected="request" />
       <LicensesSelect chosen={chosen} onChange={setChosen} />
       <TextInput
         label="Last day"
@@ -50,6 +57,12 @@ export function IssueForm({ onClose }: { onClose: () => void }) {
         type="date"
         value={lastDay}
         onChange={(event) => setLastDay(event.currentTarget.value)}
+      />
+      <Checkbox
+        label="The site may fetch renewals"
+        description="It then renews from this cluster without asking you, as long as its licenses are active."
+        checked={selfRenewal ?? inspection.data?.known?.self_renewal ?? false}
+        onChange={(event) => setSelfRenewal(event.currentTarget.checked)}
       />
     </FormDialog>
   );

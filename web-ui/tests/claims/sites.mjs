@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { clean, pick, settled, signIn } from '../page.mjs';
@@ -100,16 +101,32 @@ export default {
 
     await click(atVendor, 'Issue grant');
     await choose(atVendor, request);
+    await atVendor.getByText("Confirm the site's id").waitFor();
+    await atVendor.getByLabel('The site may fetch renewals').check();
     await pick(atVendor, 'Licenses', /Acme/);
     await atVendor.getByRole('heading', { name: 'Issue a grant' }).click();
     await shows(atVendor, 'cannot be revoked', 'issue');
     const grant = await saved(atVendor, 'Issue and save');
 
     await click(atSite, 'Install grant');
-    await choose(atSite, grant);
-    await click(atSite, 'Install');
-    await click(atSite, 'New pool');
     const dialog = atSite.getByRole('dialog');
+    const install = dialog.getByRole('button', { name: 'Install', exact: true });
+    await choose(atSite, request);
+    await dialog.getByText('This is not a grant file').waitFor();
+    assert.ok(await install.isDisabled());
+    await choose(atSite, grant);
+    await dialog.getByRole('row', { name: /CAD Pro 10 2/ }).waitFor();
+    await shows(atSite, 'Granted to', 'install');
+    assert.equal(site.run('grant status').grant, null);
+    await install.click();
+    await dialog.waitFor({ state: 'detached' });
+    await click(atSite, 'Install grant');
+    await choose(atSite, grant);
+    await dialog.getByText('serial 1 is installed').waitFor();
+    assert.ok(await install.isDisabled());
+    await click(atSite, 'Cancel');
+
+    await click(atSite, 'New pool');
     await dialog.getByLabel('Name').fill('Engineering');
     await dialog.getByLabel('Seats').fill('13');
     await click(atSite, 'Create pool');
@@ -120,24 +137,36 @@ export default {
     await shows(atSite, '0 of 6', 'site');
 
     await click(atSite, 'Usage report');
+    await dialog.getByLabel('First day').fill('2020-01-01');
+    await dialog.getByText('at most 366 days').waitFor();
+    await dialog.getByLabel('Last day').fill('2020-01-31');
     await shows(atSite, 'Seats over', 'usage');
     const usage = await saved(atSite, 'Save file');
     await click(atVendor, 'Import usage');
     await choose(atVendor, usage);
     await click(atVendor, 'Import');
     await click(atVendor, 'Done');
+    const [{ usage: imported, self_renewal }] = vendor.run('grant list').items;
+    assert.deepEqual([imported.from, imported.to], ['2020-01-01T00:00:00.000Z', '2020-01-31T23:59:59.000Z']);
+    assert.equal(self_renewal, true);
 
     await restore(site);
     await atSite.goto(`${site.url}/products`);
     await atSite.getByText('The grant expires within 14 days').waitFor();
     await atSite.getByRole('link', { name: 'Sites' }).click();
     await click(atVendor, 'Issue grant');
-    await choose(atVendor, await saved(atSite, 'Request renewal'));
+    const renewal = await saved(atSite, 'Request renewal');
+    await choose(atVendor, renewal);
+    await shows(atVendor, 'The site was restored', 'restored');
+    assert.ok(await atVendor.getByLabel('The site may fetch renewals').isChecked());
     await click(atVendor, 'Issue and save');
-    await atVendor.getByRole('dialog').getByText('The site was restored').waitFor();
+    await atVendor.getByRole('dialog').getByText('Ask the customer').waitFor();
     await click(atVendor, 'Cancel');
     await shows(atVendor, 'A renewal for Acme was refused', 'vendor');
     assert.equal(site.run(`grant install ${await saved(atVendor, 'Allow and renew')}`).grant.serial, 2);
+    await atVendor.getByText('A renewal for Acme was refused').waitFor({ state: 'detached' });
+    const evidence = await saved(atVendor, /refused as restored/);
+    assert.equal(readFileSync(evidence, 'utf8').trim(), readFileSync(renewal, 'utf8').trim());
 
     await click(atVendor, 'Remove');
     await click(atVendor.getByRole('dialog'), 'Remove');
