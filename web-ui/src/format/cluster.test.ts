@@ -11,7 +11,15 @@ const nodes = (...heard: (number | null)[]) =>
   })) as Cluster['nodes'];
 
 const cluster = (facts: Partial<Cluster>) =>
-  ({ node: 1, leader: 1, voters: 3, tolerance: 1, nodes: nodes(null, 120, 80), ...facts }) as Cluster;
+  ({
+    certified_until: '2999-01-01T00:00:00Z',
+    node: 1,
+    leader: 1,
+    voters: 3,
+    tolerance: 1,
+    nodes: nodes(null, 120, 80),
+    ...facts,
+  }) as Cluster;
 
 test('a complete cluster is healthy, whichever node answers', () => {
   expect(clusterHealth(cluster({})).sentence).toBe('Healthy. One node may fail.');
@@ -55,6 +63,11 @@ test('a cluster with an expired certificate or a notice is not healthy', () => {
   expect(isImpaired(cluster({ ...expired, voters: 1, tolerance: 0, nodes: nodes(null) }))).toBe(true);
   expect(clusterHealth(cluster({ ...expired, at: '2026-12-31T00:00:00Z' })).tone).toBe('good');
   expect(clusterHealth(cluster({ notices: ['Node 2 runs twice.'] })).tone).toBe('warn');
+});
+
+test('a certificate that is missing is not called expired', () => {
+  const { sentence } = clusterHealth(cluster({ certified_until: '1970-01-01T00:00:00.000Z' }));
+  expect(sentence).toBe('No certificate yet: seats cannot be taken');
 });
 
 test('two nodes need a third', () => {

@@ -26,6 +26,9 @@ export function isImpaired(cluster: Cluster): boolean {
   return tone === 'bad' || (tone === 'warn' && cluster.voters !== 1) || hasNotices(cluster);
 }
 
+/** A node without a certificate reports the start of 1970 as its end. */
+export const isCertified = (until: string): boolean => Date.parse(until) > 0;
+
 export const isCertificateExpired = ({ certified_until, at }: Cluster) => Date.parse(certified_until) <= Date.parse(at);
 
 /** A node of the previous release sends no notices. */
@@ -40,6 +43,13 @@ interface Health {
 /** The most serious thing to know about the cluster. */
 export function clusterHealth(cluster: Cluster): Health {
   const health = nodeHealth(cluster);
+  if (health.tone !== 'bad' && !isCertified(cluster.certified_until)) {
+    return {
+      tone: 'bad',
+      sentence: 'No certificate yet: seats cannot be taken',
+      more: "Install a grant on the Sites page, or a certificate made with the vendor's root key.",
+    };
+  }
   if (health.tone !== 'bad' && isCertificateExpired(cluster)) {
     return {
       tone: 'bad',

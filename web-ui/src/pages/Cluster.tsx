@@ -6,7 +6,7 @@ import { api } from '../api/client';
 import { type Cluster, type NodeFacts, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
-import { clusterHealth, isCertificateExpired, isFormerLeader, nodeName } from '../format/cluster';
+import { clusterHealth, isCertificateExpired, isCertified, isFormerLeader, nodeName } from '../format/cluster';
 import { quantity } from '../format/refusal';
 import { sizeText } from '../format/size';
 import { dateText, dateTimeText, withReadableTimes } from '../format/time';
@@ -25,6 +25,9 @@ import { Backups } from './cluster/Backups';
 import { Upgrade } from './cluster/Upgrade';
 
 const RENEWAL_DUE_MS = 30 * 86_400_000;
+
+const isRenewalDue = ({ site, certified_until }: Cluster) =>
+  !site && isCertified(certified_until) && Date.parse(certified_until) - Date.now() < RENEWAL_DUE_MS;
 
 export function Page() {
   const cluster = useQuery(queries.cluster);
@@ -49,7 +52,7 @@ export function Page() {
                   {more}
                 </Text>
               </Panel>
-              {!view.site && Date.parse(view.certified_until) - Date.now() < RENEWAL_DUE_MS && (
+              {isRenewalDue(view) && (
                 <Callout
                   tone="warn"
                   title={`The cluster's certificate ${isCertificateExpired(view) ? 'has expired' : 'expires soon'}`}
@@ -85,7 +88,9 @@ export function Page() {
                     Queue: `${quantity(view.waiting.proposals, 'command')}, ${quantity(view.waiting.heartbeats, 'heartbeat')}`,
                     'Cluster clock': dateTimeText(view.at),
                     'System clocks': view.system_time == null ? 'unknown' : dateTimeText(view.system_time),
-                    'Certificate expires': dateText(view.certified_until),
+                    'Certificate expires': isCertified(view.certified_until)
+                      ? dateText(view.certified_until)
+                      : 'No certificate',
                     Version: `usher ${view.version}`,
                     'Cluster version': view.cluster_version,
                   }}
@@ -165,7 +170,11 @@ function Nodes({ view, mayChange }: { view: Cluster; mayChange: boolean }) {
             label: 'Certificate expires',
             wide: true,
             cell: ({ id }) => (
-              <Told id={id}>{({ certified_until }) => (certified_until ? dateText(certified_until) : null)}</Told>
+              <Told id={id}>
+                {({ certified_until }) =>
+                  certified_until && isCertified(certified_until) ? dateText(certified_until) : null
+                }
+              </Told>
             ),
           },
           ...(mayChange
