@@ -3,6 +3,7 @@
 
 use licensing::document::Collection;
 use licensing::ledger::Ledger;
+use licensing::row::Row;
 use reqwest::RequestBuilder;
 use serde_json::{Map, Value, json};
 
@@ -231,9 +232,12 @@ impl Fixture {
         Answer::of(request.header("Content-Type", "application/json")).await
     }
 
-    fn state(&self) -> (Vec<licensing::row::Row>, u64) {
+    fn state(&self) -> (Vec<Row>, u64) {
+        let mut rows = self.server.rows();
+        // The live session opens a new usage hour if one begins during the test.
+        rows.retain(|row| !matches!(row, Row::UsageHour(_)));
         (
-            self.server.rows(),
+            rows,
             self.server.server.node().cluster().ledger(Ledger::audit_size),
         )
     }
