@@ -60,6 +60,10 @@ struct List {
     #[arg(long)]
     customer: Option<String>,
 
+    /// Only refusals of computers whose name contains this text, in any case
+    #[arg(long, value_name = "TEXT")]
+    host: Option<String>,
+
     /// Only refusals for this reason
     #[arg(long, value_enum)]
     reason: Option<Reason>,
@@ -147,6 +151,7 @@ impl Noun {
                 let filters = [
                     ("license", list.license),
                     ("customer", list.customer),
+                    ("host", list.host),
                     ("reason", reason),
                     ("from", time(list.from)),
                     ("to", time(list.to)),

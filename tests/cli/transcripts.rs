@@ -124,6 +124,10 @@ fn refusals_and_usage() {
     let link = link.unwrap_or_else(|| panic!("{refused:?}")).to_owned();
     let refusal = dev.usher("refusal list -o json").json()["items"][0].clone();
     let [name, host] = ["id", "host"].map(|member| refusal[member].as_str().unwrap());
+    for (text, found) in [(host, 1), ("another-computer", 0)] {
+        let listed = dev.usher(&format!("refusal list --host {text} -o json")).json();
+        assert_eq!(listed["items"].as_array().unwrap().len(), found, "{text}");
+    }
     let license = dev.usher("license list -o json").json()["items"][0]["id"]
         .as_str()
         .unwrap()
