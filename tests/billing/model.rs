@@ -238,8 +238,8 @@ impl Model {
     }
 
     pub(crate) fn suspends(&self, policy: Policy) -> bool {
-        !self.reversed
-            && (self.status == "paused" || (self.disputed.is_some() && policy.on_dispute == OnDispute::Suspend))
+        let is_disputed = self.disputed.is_some() && policy.on_dispute == OnDispute::Suspend;
+        (self.status == "paused" && !self.reversed) || (is_disputed && !self.revokes(policy))
     }
 
     pub(crate) fn revokes(&self, policy: Policy) -> bool {

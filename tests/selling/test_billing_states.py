@@ -96,6 +96,31 @@ def test_a_refund_ends_nothing_if_other_money_or_credit_paid_the_next_period(ven
         assert (sale.outcome(), sale.end()) == (("active", "granted"), sale.period_end() + GRACE)
 
 
+@pytest.mark.parametrize("seats", [2, 4])
+def test_a_refund_ends_nothing_if_seats_changed_after_credit_had_paid(
+    vendor: Vendor, stripe: Stripe, seats: int
+) -> None:
+    sale = vendor.buy()
+    charge = stripe.last_charge(sale.subscription)
+    stripe.store.get("customer", sale.at_stripe("GET")["customer"])["balance"] = -6_000
+    stripe.advance(40 * DAY)
+    vendor.settle()
+    sale.change(seats=seats)
+    stripe.call("POST", "/v1/refunds", {"charge": charge})
+    assert (sale.outcome(), sale.at_stripe("GET")["status"]) == (("active", "granted"), "active")
+
+
+def test_a_lost_dispute_does_not_lift_the_suspension_for_an_open_one(usher: OneNode, stripe: Stripe) -> None:
+    sale = Vendor(usher, stripe, on_dispute="suspend").buy()
+    first = stripe.open_dispute(stripe.last_charge(sale.subscription))
+    stripe.advance(40 * DAY)
+    second = stripe.open_dispute(stripe.last_charge(sale.subscription))
+    stripe.close_dispute(first, won=False)
+    assert sale.outcome() == ("refunded", "LICENSE_SUSPENDED")
+    stripe.close_dispute(second, won=True)
+    assert sale.outcome() == ("refunded", "granted")
+
+
 @pytest.mark.parametrize(("policy", "answer"), [("end", "granted"), ("revoke", "LICENSE_REVOKED")])
 def test_a_dispute_that_is_lost_after_the_renewal_ends_the_subscription(
     usher: OneNode, stripe: Stripe, policy: str, answer: str

@@ -72,14 +72,21 @@ impl Bill {
         self.price != other.price || self.seats != other.seats
     }
 
+    fn can_give_credit_for(&self, earlier: &Self) -> bool {
+        self.price != earlier.price || self.seats < earlier.seats
+    }
+
     /// Whether a change has turned its payment into the credit that pays for the periods of the `later` invoices.
     fn pays_through_credit(&self, later: &[Self]) -> bool {
-        let is_paid_by = |funding| {
-            firsts(later).any(|(bill, _)| {
-                bill.period_end != self.period_end && bill.payment >= Payment::Paid && bill.funding == funding
+        let first_paid_by = |funding| {
+            later.iter().enumerate().position(|(at, bill)| {
+                let is_later_period = begins_period(later, at) && bill.period_end != self.period_end;
+                is_later_period && bill.payment >= Payment::Paid && bill.funding == funding
             })
         };
-        later.iter().any(|bill| bill.has_other_item(self)) && is_paid_by(Funding::Credit) && !is_paid_by(Funding::Money)
+        // Credit that was used before a change has another source, such as a balance that the vendor has granted.
+        let follows_change = |at: usize| later[..=at].iter().any(|bill| bill.can_give_credit_for(self));
+        first_paid_by(Funding::Credit).is_some_and(follows_change) && first_paid_by(Funding::Money).is_none()
     }
 }
 
@@ -286,23 +293,21 @@ pub(crate) fn wanted(subscription: &Subscription, item: &Item, bills: &[Bill], p
         "canceled" | "incomplete_expired" => (State::Ended, paid_until),
         _ => return None,
     };
+    let is_disputed = bills.iter().any(|bill| bill.payment == Payment::Disputed);
+    let suspension = (is_disputed && policy.on_dispute == OnDispute::Suspend).then_some(Block::Disputed);
     if reversed {
-        let block = (policy.on_refund == OnRefund::Revoke).then_some(Block::Refunded);
+        let revocation = (policy.on_refund == OnRefund::Revoke).then_some(Block::Refunded);
         return Some(Wanted {
             state: State::Refunded,
             paid_until,
             usable_until: paid_until,
-            block,
+            block: revocation.or(suspension),
         });
     }
     let cancels_at = subscription.cancels_at(item);
-    let is_disputed = bills.iter().any(|bill| bill.payment == Payment::Disputed);
     let (state, block) = match state {
         State::Paused => (state, Some(Block::Paused)),
-        _ if is_disputed => (
-            State::Disputed,
-            (policy.on_dispute == OnDispute::Suspend).then_some(Block::Disputed),
-        ),
+        _ if is_disputed => (State::Disputed, suspension),
         State::Active | State::Trial | State::InvoiceOpen if cancels_at.is_some() => (State::Canceling, None),
         _ => (state, None),
     };
