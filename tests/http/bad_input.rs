@@ -236,10 +236,7 @@ impl Fixture {
         let mut rows = self.server.rows();
         // The live session opens a new usage hour if one begins during the test.
         rows.retain(|row| !matches!(row, Row::UsageHour(_)));
-        (
-            rows,
-            self.server.server.node().cluster().ledger(Ledger::audit_size),
-        )
+        (rows, self.server.server.node().cluster().ledger(Ledger::audit_size))
     }
 }
 
