@@ -357,8 +357,8 @@ mod tests {
         for rule in RULES
             .iter()
             .filter(|rule| rule.method != "GET" && rule.by != By::People)
-            // A checkpoint only adds a record to the audit log.
-            .filter(|rule| rule.path != "/audit/checkpoints")
+            // A checkpoint only adds a record to the audit log, and an inspection changes nothing.
+            .filter(|rule| !["/audit/checkpoints", "/grant/inspect"].contains(&rule.path))
         {
             for role in [Role::Auditor, Role::Member(customer)] {
                 assert!(!rule.allows(role), "{} {}: {role:?}", rule.method, rule.path);
