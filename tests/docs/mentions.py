@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import subprocess
 from pathlib import Path
@@ -19,7 +20,8 @@ def is_known(root: Path, usher: Path, command: str) -> bool:
         return re.search(rf"^{words[0]}:", makefile, re.MULTILINE) is not None and all(
             re.search(rf"^{name} *\??=", makefile + script, re.MULTILINE) for name in settings
         )
-    verbs = [word for word in words if re.fullmatch(r"[a-z][a-z-]*", word)]
+    before_options = itertools.takewhile(lambda word: not word.startswith("-"), words)
+    verbs = [word for word in before_options if re.fullmatch(r"[a-z][a-z-]*", word)]
     told = subprocess.run([usher, *verbs, "--help"], stdin=subprocess.DEVNULL, capture_output=True, check=False)
     options = [word for word in words if word.startswith("--") and len(word) > 2]
     return told.returncode == 0 and all(option in told.stdout.decode() for option in options)
