@@ -17,7 +17,7 @@ use crate::documents::{CommitError, Transaction};
 const PAUSE: Duration = Duration::from_millis(10);
 
 /// Seat calls wait while a commit is applied, so it must be small.
-const GROUP_EVENTS_MAX: usize = 32;
+const GROUP_EVENTS_MAX: usize = 8;
 
 /// More could not be answered in time. Stripe sends them again.
 const WAITING_MAX: usize = 500;
