@@ -2,9 +2,11 @@
 //!
 //! `layout` chooses ports and directories, `nodes` starts the cluster, `description` finds a running demo, `process`
 //! identifies the demo's processes, `sample` creates the sample data. For a large cluster with a history, `past_clock`
-//! starts nodes in the past, and `history` creates the data. The user interface is in `cli::demo`.
+//! starts nodes in the past, and `history` creates the data. `failover` kills leaders for `usher bench failover`. The user
+//! interface is in `cli::demo`.
 
 mod description;
+mod failover;
 mod history;
 mod layout;
 mod nodes;
@@ -12,6 +14,7 @@ mod past_clock;
 mod process;
 pub(crate) mod sample;
 
+pub use failover::Failover;
 pub use history::Scale;
 pub use layout::Layout;
 pub use nodes::Demo;

@@ -8,11 +8,11 @@ use usher::telemetry;
 
 use super::tables;
 use super::target::{Page, with_machine};
-use crate::bench::{Document, Failover as Killing, FailoverReport, Kill, Machine};
+use crate::bench::{Document, FailoverReport, Kill, Machine};
 use crate::cli::output::{Cell, Output, Page as Paper, Style, remark};
 use crate::cli::parse;
 use crate::cli::{Answered, Failure};
-use crate::demo::Demo;
+use crate::demo::{Demo, Failover as Killing};
 
 /// Repeatedly kill the leader of a demo and measure each failover
 ///
