@@ -1,4 +1,5 @@
-//! How fast the ledger is and how much memory it takes: `cargo run --release -p licensing --example speed [SESSIONS]`.
+//! How fast the ledger is and how much memory it takes:
+//! `cargo run --release -p licensing --example ledger_speed [SESSIONS]`.
 //!
 //! One thread, no disk and no network: what is measured is `apply` alone.
 
