@@ -36,7 +36,7 @@ fn the_checked_in_document_matches_the_code() {
     let checked_in = std::fs::read_to_string(CHECKED_IN).unwrap_or_default();
     assert!(
         current == checked_in,
-        "docs/openapi.json is out of date: run UPDATE_OPENAPI=1 cargo test --test openapi"
+        "docs/openapi.json is out of date: run UPDATE_OPENAPI=1 cargo nextest run --workspace --test http openapi"
     );
 }
 
