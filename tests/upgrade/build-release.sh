@@ -16,10 +16,20 @@ if [ ! -x "$folder/usher" ]; then
     # Under another name, so that it does not replace today's binary, which tests may be using.
     mkdir -p "$folder/source/src/bin"
     mv "$folder/source/src/main.rs" "$folder/source/src/bin/usher-released.rs"
+    # A dependency is shared only if it has the same features. This package is not built, but its features count.
+    cat >> "$folder/source/chaos-tests/Cargo.toml" <<'END'
+
+[target.'cfg(all())'.dependencies]
+futures-io = "*"
+num-traits = { version = "*", features = ["libm"] }
+proptest.workspace = true
+reqwest = { workspace = true, features = ["stream"] }
+tokio = { workspace = true, features = ["fs", "io-std", "test-util"] }
+END
     # cargo finds .cargo/config.toml only above a target folder that is inside the repository.
     (cd "$folder/source" && RUSTFLAGS="--cfg tokio_unstable" CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 \
         CARGO_PROFILE_DEV_OPT_LEVEL=0 CARGO_PROFILE_DEV_DEBUG=false CARGO_PROFILE_DEV_LTO=off \
-        cargo build --quiet --locked --workspace --bin usher-released)
+        cargo build --quiet --workspace --bin usher-released)
     cp "$target/debug/usher-released" "$folder/usher"
     rm -r "$folder/source"
 fi
