@@ -27,16 +27,14 @@ fi
 start_background() {
     # A shell ignores these signals in its background jobs, and some tests send them.
     setsid env --default-signal=INT,QUIT nice -n "$1" bash "$0" --background "${@:2}" > "$TEST_LOGS/$2.log" 2>&1 &
-    background+=($!)
+    background[$2]=$!
 }
 
+# finish_background FIRST_STAGE
 finish_background() {
-    local status=0
-    for job in "${background[@]}"; do wait "$job" || status=$?; done
-    background=()
-    cat "$TEST_LOGS"/*.log
-    rm "$TEST_LOGS"/*.log
-    return "$status"
+    wait "${background[$1]}"
+    unset "background[$1]"
+    cat "$TEST_LOGS/$1.log"
 }
 
 stop_if_failed() {
@@ -45,22 +43,23 @@ stop_if_failed() {
 
 TEST_LOGS=$(mktemp -d)
 export TEST_LOGS
-background=()
+declare -A background=()
 trap 'for job in "${background[@]}"; do kill -- "-$job" 2> /dev/null || true; done; rm -r "$TEST_LOGS"' EXIT
 
 stages tools node
-start_background 19 test-tools chart-tools
+start_background 19 test-tools
 stages build-tests
-finish_background
+finish_background test-tools
 stop_if_failed
 
-start_background 19 check released sim disasters bootstraps verifiers web chart
-stages rust coditect selling docs compat schema e2e
-start_background 0 python watch drill sites
-stages processes
-finish_background
-# One browser test measures frame times, so nothing runs beside it.
-stages browser upgrade-quick sealing installer-test
+# `released`, `rust` and `check` need cargo's lock. In this order, none of them waits long for it.
+start_background 19 sim disasters bootstraps verifiers web chart check
+start_background 0 released selling sealing upgrade-quick python watch drill sites
+stages coditect docs compat schema rust e2e processes installer-test
+# One browser test measures frame times, so only stages of the lowest priority run beside it.
+finish_background released
+stages browser
+finish_background sim
 
 cat "$TEST_LOGS/times"
 printf '%6d s  in total\n' "$SECONDS"
