@@ -1,7 +1,7 @@
 //! openraft's log on `storage::RaftLog`: entries as postcard, the newest of them also in memory.
 //!
 //! `append` makes entries readable at once and passes them to the log's writer, which syncs many at a time and then
-//! calls back. A vote is on disk before `save_vote` returns. `committed` is written with the next write. All writes go
+//! calls back. A vote is on disk before `save_vote` returns. `committed` is written with a later write. All writes go
 //! through one queue, so the order on disk is the order of openraft's calls.
 
 use std::collections::BTreeMap;

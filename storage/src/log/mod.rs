@@ -67,8 +67,8 @@ impl RaftLog {
         self.handed_over(Change::Vote(vote))
     }
 
-    /// Stores the committed position. It is written with the next change, or alone after a few milliseconds. A crash
-    /// before that loses only this position.
+    /// Stores the committed position. It is written with one of the next changes, or alone when the log is idle. A
+    /// crash before that loses only this position.
     pub fn save_committed(&self, committed: Vec<u8>) {
         self.writer.note_committed(committed);
     }

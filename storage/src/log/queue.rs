@@ -14,8 +14,12 @@ use crate::error::Error;
 /// The approximate maximum size of a transaction, so that a vote does not wait long behind many entries.
 const BATCH_BYTES_MAX: usize = 8 << 20;
 
-/// How long a committed position waits for another change to be written with.
+/// How long the log must be idle before a committed position is written alone.
 const COMMITTED_WAIT: Duration = Duration::from_millis(20);
+
+/// While entries arrive, one of this many transactions includes the committed position. It is in a second table, which
+/// costs a transaction another page.
+const COMMITTED_EVERY: u64 = 16;
 
 /// Called once, when the change is durable or has failed.
 pub type Done = Box<dyn FnOnce(Result<(), Error>) + Send>;
@@ -35,6 +39,8 @@ struct Queue {
     busy: bool,
     /// A task will write the committed position if no other change does.
     timer: bool,
+    /// The number of transactions so far.
+    transactions: u64,
     /// The index that the next entry must have; `None` if any is allowed.
     next: Option<u64>,
     /// The index after the purged entries: the log never ends before it.
@@ -87,7 +93,7 @@ impl Writer {
         self.start(queue);
     }
 
-    /// Keeps the newest committed position until a change is written.
+    /// Keeps the newest committed position until it is written.
     pub(super) fn note_committed(self: &Arc<Self>, committed: Vec<u8>) {
         let mut queue = self.queue();
         queue.committed = Some(committed);
@@ -102,15 +108,20 @@ impl Writer {
         if std::mem::replace(&mut queue.timer, true) {
             return;
         }
-        let writer = Arc::downgrade(self);
+        let (writer, before) = (Arc::downgrade(self), queue.transactions);
         self.runtime.spawn(async move {
             tokio::time::sleep(COMMITTED_WAIT).await;
             if let Some(writer) = writer.upgrade() {
                 let mut queue = writer.queue();
                 queue.timer = false;
-                // If a task is on the lane, the following one will write the position.
-                if queue.committed.is_some() && queue.failed.is_none() && !queue.busy {
+                // A task on the lane sets the timer again when it is done.
+                if queue.committed.is_none() || queue.failed.is_some() || queue.busy {
+                    return;
+                }
+                if queue.transactions == before {
                     writer.start(queue);
+                } else {
+                    writer.write_later(queue);
                 }
             }
         });
@@ -229,8 +240,11 @@ impl Queue {
             changes.push(change);
             dones.push(done);
         }
+        self.transactions += 1;
+        let only_appends = !changes.is_empty() && changes.iter().all(|change| matches!(change, Change::Append(_)));
+        let is_due = !only_appends || self.transactions.is_multiple_of(COMMITTED_EVERY);
         // The position may refer to entries that are still waiting. It must not be on disk before they are.
-        if self.waiting.is_empty() {
+        if is_due && self.waiting.is_empty() {
             changes.extend(self.committed.take().map(Change::Committed));
         }
         (changes, dones)

@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use redb::{Database, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition};
+use redb::{Database, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction};
 
 use crate::codec::{self, Kind};
 use crate::disk::{Backend, File};
@@ -95,10 +95,17 @@ impl LogFile {
             .create_with_backend(Backend(file))
             .context(FILE, "open")?;
         let log = Self { db };
-        // Creates the tables of a new file; changes nothing in an existing one.
-        log.write(&[])?;
+        log.create_tables()?;
         let state = log.state()?;
         Ok((log, state))
+    }
+
+    /// Creates the tables of a new file; changes nothing in an existing one.
+    fn create_tables(&self) -> Result<(), Error> {
+        let tx = self.db.begin_write().context(FILE, "create")?;
+        tx.open_table(ENTRIES).context(FILE, "create")?;
+        tx.open_table(MARKS).context(FILE, "create")?;
+        tx.commit().context(FILE, "sync")
     }
 
     /// Writes all changes in one durable transaction.
@@ -106,9 +113,8 @@ impl LogFile {
         let tx = self.db.begin_write().context(FILE, "write")?;
         {
             let mut entries = tx.open_table(ENTRIES).context(FILE, "write")?;
-            let mut marks = tx.open_table(MARKS).context(FILE, "write")?;
             for change in changes {
-                apply(change, &mut entries, &mut marks)?;
+                apply(change, &mut entries, &tx)?;
             }
         }
         tx.commit().context(FILE, "sync")
@@ -156,7 +162,9 @@ impl LogFile {
 type Entries<'tx> = redb::Table<'tx, u64, &'static [u8]>;
 type Marks<'tx> = redb::Table<'tx, &'static str, &'static [u8]>;
 
-fn apply(change: &Change, entries: &mut Entries<'_>, marks: &mut Marks<'_>) -> Result<(), Error> {
+fn apply(change: &Change, entries: &mut Entries<'_>, tx: &WriteTransaction) -> Result<(), Error> {
+    // Opened only if needed: a commit stores the root of each table that was open.
+    let marks = || tx.open_table(MARKS).context(FILE, "write");
     match change {
         Change::Append(new) => {
             for (index, bytes) in new {
@@ -167,15 +175,15 @@ fn apply(change: &Change, entries: &mut Entries<'_>, marks: &mut Marks<'_>) -> R
             }
             Ok(())
         }
-        Change::Vote(vote) => set(marks, VOTE, vote),
-        Change::Committed(committed) => set(marks, COMMITTED, committed),
+        Change::Vote(vote) => set(&mut marks()?, VOTE, vote),
+        Change::Committed(committed) => set(&mut marks()?, COMMITTED, committed),
         Change::Truncate(after) => {
             let first = after.map_or(0, |index| index + 1);
             entries
                 .retain_in::<u64, _>(first.., |_, _| false)
                 .context(FILE, "truncate")
         }
-        Change::Purge(index, id) => purge(*index, id, entries, marks),
+        Change::Purge(index, id) => purge(*index, id, entries, &mut marks()?),
         Change::Nothing => Ok(()),
     }
 }

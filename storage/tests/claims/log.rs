@@ -328,6 +328,27 @@ fn a_committed_position_costs_no_fsync_while_entries_arrive() {
 }
 
 #[test]
+fn a_steady_flow_of_entries_needs_one_sync_each_and_keeps_the_committed_position_close() {
+    simulate(async {
+        let (disk, log) = fresh(15).await;
+        let before = disk.counts().syncs;
+        for index in 0..100 {
+            let (done, written) = tokio::sync::oneshot::channel();
+            log.append(entries(index..index + 1), Box::new(|result| drop(done.send(result))));
+            written.await.unwrap().unwrap();
+            log.save_committed(index.to_le_bytes().to_vec());
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+        assert_eq!(disk.counts().syncs - before, 100);
+        let (_, state) = RaftLog::open(Arc::new(disk.power_loss(PowerLoss::Nothing)))
+            .await
+            .unwrap();
+        let committed = u64::from_le_bytes(state.committed.unwrap().try_into().unwrap());
+        assert!((80..100).contains(&committed), "{committed}");
+    });
+}
+
+#[test]
 fn an_empty_log_continues_after_the_purged_position() {
     simulate(async {
         let (disk, log) = fresh(13).await;
