@@ -48,7 +48,7 @@ STEPS = [
     Step("copies", 1999),
     Step("TLS records", 7, symbols=r".*EVP_AEAD_CTX_seal(_scatter)?"),
     Step("SHA-256 compressions", 101, symbols=r"sha2::sha256::x86.*::(compress|digest_blocks)"),
-    Step("signatures", 23, symbols=r".*_ED25519_sign"),
+    Step("signatures", 23, symbols=r".*_ed25519_sign_internal"),
 ]
 
 
