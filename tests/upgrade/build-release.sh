@@ -21,6 +21,7 @@ if [ ! -x "$folder/usher" ]; then
 
 [target.'cfg(all())'.dependencies]
 futures-io = "*"
+libc = { version = "*", features = ["extra_traits"] }
 num-traits = { version = "*", features = ["libm"] }
 proptest.workspace = true
 reqwest = { workspace = true, features = ["stream"] }
