@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from random import Random
 from typing import Callable, Dict, List, Optional, Type
 
@@ -97,6 +98,16 @@ def test_a_leader_that_cannot_be_reached_is_rarely_tried() -> None:
     started(machine).run(7_200)
     assert [call.url for call in sent(machine)][:25] == [0, 1, *[0] * 21, 1, 0]
     assert told(machine) == [State.ACTIVE]
+
+
+def test_a_release_does_not_wait_for_a_leader_that_has_not_answered_yet() -> None:
+    machine = started(Machine(lambda call: Granted(grant(), leader=1), urls=2))
+    assert machine.protocol is not None
+    now = machine.now()
+    later = replace(now, wall=now.wall + 300, boot=now.boot + 300)
+    actions = [*machine.protocol.woke(later), *machine.protocol.release(later, 5.0)]
+    calls = [action.call for action in actions if isinstance(action, Send)]
+    assert [(call.kind, call.url) for call in calls] == [(Kind.HEARTBEAT, 1), (Kind.RELEASE, 0)]
 
 
 def test_without_answers_the_states_follow_in_order() -> None:

@@ -106,6 +106,8 @@ class Protocol:
         self._first_unknown: Optional[Reading] = None
         self._url = 0
         self._leader: Optional[int] = None
+        # While the first heartbeat to the leader is unanswered: the server that named it.
+        self._named_by: Optional[int] = None
         self._avoided: Dict[int, int] = {}
         self._tried: Set[int] = set()
         self._patience: Dict[int, float] = {}
@@ -129,6 +131,7 @@ class Protocol:
 
     def answered(self, call: Call, sent: Reading, now: Reading, outcome: Outcome) -> List[Action]:
         """A call has ended; `sent` is the clocks' reading from just before it."""
+        self._named_by = None
         if isinstance(outcome, Missed):
             return self._missed(call, sent, now, outcome)
         if self.standing.phase is Phase.RELEASING or isinstance(outcome, Done):
@@ -166,6 +169,8 @@ class Protocol:
         if phase is Phase.OVER or session is None:
             return actions + self._idle(Ending.CONFIRMED)
         self._session = session
+        if self._named_by is not None:
+            self._url, self._named_by = self._named_by, None
         self._give_up = now.boot + budget
         self._first_round()
         self._maybe_sent = False
@@ -334,7 +339,7 @@ class Protocol:
         self._due = None
         # Only a heartbeat tries the leader: the application waits for the other calls.
         if self._leader is not None and self.standing.phase is Phase.HOLDING:
-            self._url = self._leader
+            self._url, self._named_by = self._leader, self._url
         self._leader = None
         call = Call(Kind.ACQUIRE, self._url, self._attempt_seconds(now))
         if self.standing.phase is Phase.RELEASING:
