@@ -47,7 +47,7 @@ STEPS = [
     Step("allocations", 997, symbols=r"mi_(malloc|zalloc|realloc)_aligned"),
     Step("copies", 1999),
     Step("TLS records", 7, symbols=r".*EVP_AEAD_CTX_seal(_scatter)?"),
-    Step("SHA-256 compressions", 101, symbols=r"sha2::sha256::x86.*::(compress|digest_blocks)"),
+    Step("SHA-256 calls", 101, symbols=r"sha2::sha256::x86.*::(compress|digest_blocks)"),
     Step("signatures", 23, symbols=r".*_ed25519_sign_internal"),
 ]
 
