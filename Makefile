@@ -229,12 +229,12 @@ released:
 	@bash tests/upgrade/build-release.sh 53e2513 || [ $$? = 3 ]
 
 upgrade-quick: build $(VENV)/.installed
-	@if [ -x $(RELEASED) ]; then scripts/without-network.sh $(PYTHON) tests/upgrade/run.py $(RELEASED) $(USHER) --quick; \
+	@if [ -x $(RELEASED) ]; then $(PYTHON) tests/upgrade/run.py $(RELEASED) $(USHER) --quick; \
 	else echo "upgrade: this clone does not have commit 53e2513: skipped"; fi
 
 .PHONY: drill buckets bench-backup
 drill: build $(VENV)/.installed ## Delete the data of three nodes under load, and restore it from a scheduled backup
-	PYTHONPATH=tests/upgrade scripts/without-network.sh $(PYTHON) tests/backup/drill.py $(USHER)
+	PYTHONPATH=tests/upgrade $(PYTHON) tests/backup/drill.py $(USHER)
 
 buckets: build $(VENV)/.installed ## Test backups to S3 and Google Cloud Storage against moto, without a network
 	python3 -m venv $(VENV)/buckets
@@ -252,7 +252,7 @@ sealing: build $(VENV)/.installed ## Test sealed keys on real nodes with a stand
 watch: build promtool $(VENV)/.installed ## Test the alert rules, the logs, `usher doctor`, the support bundle and the runbook
 	@if command -v promtool > /dev/null; then promtool test rules tests/watch/alerts.test.yml; \
 	else echo "watch: no promtool here: alert rules skipped"; fi
-	PYTHONPATH=tests/docs scripts/without-network.sh $(PYTHON) tests/watch/run.py $(USHER)
+	PYTHONPATH=tests/docs $(PYTHON) tests/watch/run.py $(USHER)
 
 prometheus: build promtool $(VENV)/.installed ## Fire alerts and query the dashboard in a real Prometheus: OUT=picture.svg
 	PYTHONPATH=tests/docs $(PYTHON) tests/watch/prometheus.py $(USHER) $(or $(OUT),$(TARGET)/dashboard.svg)

@@ -32,9 +32,11 @@ start_background() {
 
 # finish_background FIRST_STAGE
 finish_background() {
-    wait "${background[$1]}"
+    local status=0
+    wait "${background[$1]}" || status=$?
     unset "background[$1]"
     cat "$TEST_LOGS/$1.log"
+    return "$status"
 }
 
 stop_if_failed() {

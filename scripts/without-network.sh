@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command in a network namespace without a route, where the system allows one. Tests configure servers with
-# generated hosts and keys for mail, webhooks and Stripe, and those servers must not call anybody. It also keeps
-# tests that run at the same time from taking the ports of each other's stopped nodes.
+# generated hosts and keys for mail, webhooks and Stripe, and those servers must not call anybody.
 set -euo pipefail
 
 if unshare --net ip link set lo up 2> /dev/null; then

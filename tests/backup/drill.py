@@ -19,7 +19,7 @@ import urllib.request
 from pathlib import Path
 
 from applications import Applications
-from cluster import DIRECTLY, READY_WITHIN, Cluster, Facts, Failed, command, expect, try_command, until
+from cluster import DIRECTLY, OTHER_PORTS, READY_WITHIN, Cluster, Facts, Failed, command, expect, try_command, until
 from seats import Passing
 from usher_client import Seat, State
 
@@ -188,7 +188,7 @@ def main() -> None:
     try:
         with (
             tempfile.TemporaryDirectory(prefix="usher-drill-") as folder,
-            Cluster(usher, Path(folder) / "cluster") as cluster,
+            Cluster(usher, Path(folder) / "cluster", OTHER_PORTS) as cluster,
             Applications(cluster) as applications,
         ):
             Drill(usher, Path(folder), cluster, applications).run()

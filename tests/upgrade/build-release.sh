@@ -31,7 +31,8 @@ END
     (cd "$folder/source" && RUSTFLAGS="--cfg tokio_unstable" CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 \
         CARGO_PROFILE_DEV_OPT_LEVEL=0 CARGO_PROFILE_DEV_DEBUG=false CARGO_PROFILE_DEV_LTO=off \
         cargo build --quiet --workspace --bin usher-released)
-    cp "$target/debug/usher-released" "$folder/usher"
+    cp "$target/debug/usher-released" "$folder/usher.partial"
+    mv "$folder/usher.partial" "$folder/usher"
     rm -r "$folder/source"
 fi
 echo "$folder/usher"

@@ -21,6 +21,8 @@ STOPS_WITHIN = 30.0
 ANSWERS_WITHIN = 20.0
 # Also logs the result of each comparison of two ledgers.
 LOG_FILTER = "info,raft::compare_ledgers=debug"
+# Above the ports that `usher demo` chooses, so that tests beside this one do not take those of its stopped nodes.
+OTHER_PORTS = "--base-port=5300"
 DIRECTLY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 Facts = dict[str, Any]
@@ -98,9 +100,9 @@ class Node:
 class Cluster:
     """What `usher demo --detach` of a release starts."""
 
-    def __init__(self, released: Path, folder: Path) -> None:
+    def __init__(self, released: Path, folder: Path, *options: str) -> None:
         self.folder = folder
-        facts = command(released, "demo", "--detach", "--data", folder)
+        facts = command(released, "demo", "--detach", "--data", folder, *options)
         self.nodes = [Node(node, released) for node in facts["nodes"]]
         self.root = Path(facts["root_file"]).read_text(encoding="utf-8")
         self.token: str = facts["admin_token"]

@@ -23,7 +23,7 @@ import time
 from pathlib import Path
 
 from applications import Applications
-from cluster import READY_WITHIN, Cluster, Failed, Node, expect, try_command, until
+from cluster import OTHER_PORTS, READY_WITHIN, Cluster, Failed, Node, expect, try_command, until
 from refusals import Refusals
 from seats import Seats
 
@@ -156,7 +156,7 @@ def upgrade(released: Path, usher: Path, quick: bool) -> None:
     old, new = (try_command(binary, "--version").stdout.strip() for binary in (released, usher))
     with (
         tempfile.TemporaryDirectory(prefix="usher-upgrade-") as folder,
-        Cluster(released, Path(folder) / "cluster") as cluster,
+        Cluster(released, Path(folder) / "cluster", OTHER_PORTS) as cluster,
         Applications(cluster) as applications,
         Seats(cluster, applications) as seats,
     ):
