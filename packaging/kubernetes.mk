@@ -36,7 +36,7 @@ pods-test: build web-ui/node_modules/.installed $(KUBERNETES_VENV)/clients.insta
 
 $(KUBERNETES_VENV)/.installed: tests/kubernetes/requirements.txt | $(VENV)/.installed
 	@test -x $(KUBERNETES_PYTHON) || python3 -m venv $(KUBERNETES_VENV)
-	$(KUBERNETES_PYTHON) -m pip install --quiet --requirement $< --editable sdk/python
+	$(KUBERNETES_PYTHON) $(PIP_INSTALL) --requirement $< --editable sdk/python
 	@touch $@
 
 $(KUBERNETES_VENV)/%.installed: packaging/kubernetes.mk $(KUBERNETES_VENV)/.installed

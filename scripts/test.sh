@@ -56,11 +56,10 @@ stop_if_failed
 
 # `released`, `rust` and `check` need cargo's lock. In this order, none of them waits long for it.
 start_background 19 sim disasters bootstraps verifiers web chart check
-start_background 0 released selling sealing upgrade-quick python watch drill sites
-stages coditect docs compat schema rust e2e processes installer-test
-# One browser test measures frame times, so only stages of the lowest priority run beside it.
+start_background 0 released browser-pages selling sealing upgrade-quick drill
+stages python coditect docs compat schema e2e watch sites rust processes installer-test
 finish_background released
-stages browser
+stages browser-frames
 finish_background sim
 
 cat "$TEST_LOGS/times"

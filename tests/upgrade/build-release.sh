@@ -30,7 +30,7 @@ END
     # cargo finds .cargo/config.toml only above a target folder that is inside the repository.
     (cd "$folder/source" && RUSTFLAGS="--cfg tokio_unstable" CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 \
         CARGO_PROFILE_DEV_OPT_LEVEL=0 CARGO_PROFILE_DEV_DEBUG=false CARGO_PROFILE_DEV_LTO=off \
-        cargo build --quiet --workspace --bin usher-released)
+        cargo build --config 'profile.dev.package."*".codegen-units=1' --quiet --workspace --bin usher-released)
     cp "$target/debug/usher-released" "$folder/usher.partial"
     mv "$folder/usher.partial" "$folder/usher"
     rm -r "$folder/source"
