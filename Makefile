@@ -11,7 +11,7 @@ export CARGO_TARGET_DIR ?= $(HOME)/.cache/usher/target
 export CARGO_INCREMENTAL := 0
 export CARGO_PROFILE_DEV_DEBUG := false
 export CARGO_PROFILE_DEV_CODEGEN_UNITS := 1
-# Unoptimised, this additional source of entropy delays each of the thousands of processes that the tests start.
+# Unoptimised, this additional source of entropy delays the start of the servers and commands that tests run.
 test: export AWS_LC_SYS_NO_JITTER_ENTROPY := 1
 endif
 TARGET := $(or $(CARGO_TARGET_DIR),$(CURDIR)/target)
