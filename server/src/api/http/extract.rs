@@ -124,7 +124,7 @@ impl<const QUERY: bool> FromRequestParts<Api> for InPath<QUERY> {
     }
 }
 
-/// The value of a header that given twice; send it once: a proxy might have used the other value.
+/// The value of a header. It is refused if it is given twice, because a proxy might have used the other value.
 pub(crate) fn only<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Result<Option<&'a HeaderValue>, ApiError> {
     let mut values = headers.get_all(name).into_iter();
     let first = values.next();
