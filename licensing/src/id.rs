@@ -20,21 +20,43 @@ pub struct ParseIdError {
 
 /// Encodes `bytes` as base32, most significant bit first, with the last character padded with zero bits.
 pub fn encode_base32(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity((bytes.len() * 8).div_ceil(5));
+    prefixed_base32("", bytes)
+}
+
+/// `prefix`, followed by [`encode_base32`] of `bytes`.
+pub fn prefixed_base32(prefix: &str, bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(prefix.len() + (bytes.len() * 8).div_ceil(5));
+    text.push_str(prefix);
+    each_digit(bytes, |digit| text.push(char::from(digit)));
+    text
+}
+
+fn each_digit(bytes: &[u8], mut put: impl FnMut(u8)) {
     let (mut window, mut bits) = (0_u32, 0_u32);
     for byte in bytes {
         window = (window << 8) | u32::from(*byte);
         bits += 8;
         while bits >= 5 {
             bits -= 5;
-            text.push(char::from(ALPHABET[((window >> bits) & 31) as usize]));
+            put(ALPHABET[((window >> bits) & 31) as usize]);
         }
         window &= (1 << bits) - 1;
     }
     if bits > 0 {
-        text.push(char::from(ALPHABET[((window << (5 - bits)) & 31) as usize]));
+        put(ALPHABET[((window << (5 - bits)) & 31) as usize]);
     }
-    text
+}
+
+/// Writes an id of `LENGTH` characters in one piece and without allocating: a heartbeat formats five.
+fn write_id<const LENGTH: usize>(f: &mut fmt::Formatter<'_>, prefix: &str, bytes: &[u8]) -> fmt::Result {
+    let mut text = [b'_'; LENGTH];
+    text[..prefix.len()].copy_from_slice(prefix.as_bytes());
+    let mut at = prefix.len();
+    each_digit(bytes, |digit| {
+        at += 1;
+        text[at] = digit;
+    });
+    f.write_str(str::from_utf8(&text).map_err(|_| fmt::Error)?)
 }
 
 /// Decodes the result of [`encode_base32`] for exactly `N` bytes. Anything else is `None`, including non-zero padding
@@ -85,7 +107,7 @@ macro_rules! id {
 
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                write!(f, "{}_{}", Self::PREFIX, encode_base32(&self.0))
+                write_id::<{ $prefix.len() + 1 + ($bytes * 8_usize).div_ceil(5) }>(f, $prefix, &self.0)
             }
         }
 

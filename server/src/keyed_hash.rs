@@ -7,7 +7,7 @@ use hmac::{Hmac, KeyInit, Mac};
 use licensing::command::Request;
 use licensing::id::{
     FingerprintHash, HolderKey, LicenseId, ProviderId, RequestId, SecretHash, SessionHash, SubjectHash, decode_base32,
-    encode_base32,
+    encode_base32, prefixed_base32,
 };
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
@@ -55,7 +55,7 @@ impl SessionId {
 
     /// Formats the id for the API. Not `Display`, so that the secret does not get into a log line.
     pub fn reveal(&self) -> String {
-        format!("{SESSION_PREFIX}{}", encode_base32(&self.0))
+        prefixed_base32(SESSION_PREFIX, &self.0)
     }
 
     /// The hash that the ledger stores.

@@ -75,8 +75,9 @@ pub(crate) fn encode_header(typ: Typ, kid: KeyId) -> String {
 
 /// Signs `claims` with a header that [`encode_header`] made for the same kind and key.
 pub(crate) fn sign(typ: Typ, header: &str, claims: &impl Serialize, key: &SigningKey) -> Result<String, TooLong> {
-    let claims = serde_json::to_vec(claims).expect("claims are texts, integers and maps of them by name");
-    let length = header.len() + (claims.len() * 4).div_ceil(3) + 1 + SIGNATURE_CHARACTERS;
+    let mut json = Vec::with_capacity(SESSION_TOKEN_BYTES_MAX);
+    serde_json::to_writer(&mut json, claims).expect("claims are texts, integers and maps of them by name");
+    let length = header.len() + (json.len() * 4).div_ceil(3) + 1 + SIGNATURE_CHARACTERS;
     if length > typ.bytes_max() {
         return Err(TooLong {
             length,
@@ -85,7 +86,7 @@ pub(crate) fn sign(typ: Typ, header: &str, claims: &impl Serialize, key: &Signin
     }
     let mut token = String::with_capacity(length);
     token.push_str(header);
-    base64url::encode_onto(&claims, &mut token);
+    base64url::encode_onto(&json, &mut token);
     let signature = key.sign(token.as_bytes());
     token.push('.');
     base64url::encode_onto(&signature, &mut token);

@@ -12,7 +12,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use jiff::Timestamp;
 use jiff::fmt::rfc2822::DateTimePrinter;
-use licensing::id::{Seq, encode_base32};
+use licensing::id::{Seq, prefixed_base32};
 use licensing::ledger::Ledger;
 use licensing::time::Span;
 use raft::seams::Entropy;
@@ -72,7 +72,7 @@ impl CallIds {
         let mut bytes = [0; 10];
         bytes[..5].copy_from_slice(&self.process);
         bytes[5..].copy_from_slice(&count[3..]);
-        format!("req_{}", encode_base32(&bytes))
+        prefixed_base32("req_", &bytes)
     }
 }
 
