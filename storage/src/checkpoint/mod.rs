@@ -13,6 +13,7 @@ mod audit_leaves;
 mod audit_segment;
 mod dropping;
 mod history;
+mod load;
 mod paced;
 mod progress;
 mod proofs;
@@ -41,6 +42,7 @@ pub use audit::Kept;
 pub(crate) use audit::extent_again;
 pub use audit_index::Order;
 pub use audit_segment::Segment;
+pub(crate) use load::ledger;
 pub use pruned_hashes::Gone;
 pub(crate) use section::Section;
 use table::StateTables;
@@ -337,24 +339,6 @@ fn cluster_version(changes: &Changes) -> Option<u32> {
         Some(Row::Meta(meta)) => Some(meta.cluster_version),
         _ => None,
     })
-}
-
-/// Builds the ledger from its rows while they are read, and compares its digest with the stored one.
-pub(crate) fn ledger(file: &str, mark: &Mark, rows: impl Iterator<Item = Result<Row, Error>>) -> Result<Ledger, Error> {
-    let mut failed = None;
-    let ledger = Ledger::from_rows(rows.map_while(|row| row.map_err(|error| failed = Some(error)).ok()));
-    if let Some(error) = failed {
-        return Err(error);
-    }
-    let ledger =
-        ledger.map_err(|error| Error::corrupt(file, format!("its rows do not form a valid ledger: {error}")))?;
-    if ledger.digest().as_bytes() != &mark.digest {
-        return Err(Error::corrupt(
-            file,
-            "its rows do not match the digest that was stored with them",
-        ));
-    }
-    Ok(ledger)
 }
 
 #[cfg(test)]
