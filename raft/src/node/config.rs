@@ -68,6 +68,9 @@ pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, StartError> {
         snapshot_policy: SnapshotPolicy::LogsSinceLast(tuning.snapshot_entries),
         max_in_snapshot_log_to_keep: tuning.log_entries_kept,
         purge_batch_size: (tuning.log_entries_kept / 10).max(1),
+        // By default, the pause after a failed request doubles up to a second, and a restarted node waits that long for
+        // its entries. Three equal values keep it constant.
+        backoff: "200ms 200ms 200ms".to_owned(),
         enable_pre_vote: Some(true),
         // By default, a restarted leader continues in its old term, even if it lost the unflushed end of its log. In
         // the simulation, committed entries were lost with this setting.
@@ -78,4 +81,16 @@ pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, StartError> {
         .validate()
         .map(Arc::new)
         .map_err(|error| StartError::Raft(error.to_string()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_was_down_for_long_gets_its_entries_as_soon_as_any_other() {
+        let config = engine(&Tuning::default()).expect("the defaults are valid");
+        let pauses: Vec<Duration> = config.build_backoff().take(100).collect();
+        assert_eq!(pauses, [Duration::from_millis(200); 100]);
+    }
 }
