@@ -344,7 +344,7 @@ bench-steps: ## Count the system calls, wake-ups, allocations and more of one he
 	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
 	python3 bench/steps.py $(TARGET)/release/usher
 
-bench-many: ## Benchmark a million live sessions: SESSIONS=n OUT=file (15 minutes)
+bench-many: ## Benchmark a million live sessions: SESSIONS=n OUT=file (12 minutes)
 	$(RELEASE)
 	python3 bench/many.py $(TARGET)/release/usher $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))
 
