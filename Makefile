@@ -301,7 +301,7 @@ disasters: build ## Run seeds with a recovery, a cloned node or a reverted disk:
 bootstraps: build ## Run seeds in which three empty nodes are started, wiped and separated: SEEDS=n FROM=seed JOBS=n
 	$(SIMULATE) --bootstrap many $(FROM) $(SEEDS) --jobs $(JOBS)
 
-planted: $(VENV)/.installed ## Plant deliberate bugs and count the seeds until each is found (30 minutes)
+planted: $(VENV)/.installed ## Plant deliberate bugs and count the seeds until each is found (one hour)
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --jobs $(JOBS) --table chaos-tests/README.md
 
 processes: build chaos-tools $(VENV)/.installed ## Run short fault tests on real processes
