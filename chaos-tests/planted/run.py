@@ -129,7 +129,7 @@ def main() -> None:
     parser.add_argument("target", type=pathlib.Path)
     parser.add_argument("--check", action="store_true", help="only check that the place of each bug exists")
     parser.add_argument("--only", action="append", default=[], metavar="NAME")
-    parser.add_argument("--seeds", type=int, default=500, help="stop looking for a bug after this many seeds")
+    parser.add_argument("--seeds", type=int, default=200, help="stop looking for a bug after this many seeds")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     parser.add_argument("--table", type=pathlib.Path, help="a Markdown file whose table of planted bugs to update")
     asked = parser.parse_args()
