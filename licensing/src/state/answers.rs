@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::answer::Answer;
 use crate::id::RequestId;
+use crate::state::bulk::bulk;
 use crate::state::rows::{Rows, record};
 use crate::time::SessionTime;
 
@@ -53,10 +54,7 @@ impl Answers {
     }
 
     fn index_of_rows(&self) -> BTreeSet<(SessionTime, RequestId)> {
-        self.rows
-            .iter()
-            .map(|answer| (answer.forget_at, answer.request.id))
-            .collect()
+        bulk(self.rows.iter().map(|answer| (answer.forget_at, answer.request.id)))
     }
 }
 

@@ -41,15 +41,3 @@ impl HolderSessions {
         }
     }
 }
-
-/// Session numbers must be in ascending order.
-impl FromIterator<SessionNo> for HolderSessions {
-    fn from_iter<I: IntoIterator<Item = SessionNo>>(nos: I) -> Self {
-        let nos: Vec<_> = nos.into_iter().collect();
-        if let [only] = nos.as_slice() {
-            Self::One(*only)
-        } else {
-            Self::Many(nos)
-        }
-    }
-}

@@ -5,6 +5,7 @@
 
 mod answers;
 mod assignments;
+mod bulk;
 mod catalogue;
 mod documents;
 mod entitlements;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::id::{HolderKey, LicenseId, SessionHash, SessionNo};
 use crate::session::{EndedSession, Session};
+use crate::state::bulk::bulk;
 use crate::state::holder::HolderSessions;
 use crate::state::rows::Rows;
 use crate::time::{At, SessionTime};
@@ -48,18 +49,14 @@ impl Index {
         ended: &Rows<EndedSession>,
         ends_at: impl Fn(LicenseId) -> Option<At>,
     ) -> Self {
+        // One index after the other, so that each can reuse the temporary memory of the previous one.
         let hashes = live.iter().map(|session| (session.hash, session.no));
-        let ended_hashes = ended.iter().map(|session| (session.hash, session.no));
-        let by_deadline: BTreeSet<_> = live
-            .iter()
-            .map(|session| (session.license, session.deadline, session.no))
-            .collect();
-        let mut places: Vec<_> = live
-            .iter()
-            .map(|session| (session.license, session.holder, session.no))
-            .collect();
-        places.sort_unstable();
-        let by_holder = places.chunk_by(|one, next| (one.0, one.1) == (next.0, next.1));
+        let by_hash = bulk(hashes.chain(ended.iter().map(|session| (session.hash, session.no))));
+        let by_deadline = bulk(
+            live.iter()
+                .map(|session| (session.license, session.deadline, session.no)),
+        );
+        let places: Vec<_> = bulk(live.iter().map(|session| (session.license, session.holder, session.no)));
         let held: BTreeMap<_, _> = places
             .chunk_by(|one, next| one.0 == next.0)
             .filter_map(|sessions| {
@@ -78,10 +75,8 @@ impl Index {
             })
             .collect();
         Self {
-            by_hash: hashes.chain(ended_hashes).collect(),
-            by_holder: by_holder
-                .map(|of| ((of[0].0, of[0].1), of.iter().map(|place| place.2).collect()))
-                .collect(),
+            by_hash,
+            by_holder: by_holder(places),
             by_deadline,
             due: held.iter().map(|(license, held)| (held.due, *license)).collect(),
             ending: held
@@ -89,7 +84,7 @@ impl Index {
                 .filter_map(|(license, held)| Some((held.ends_at?, *license)))
                 .collect(),
             held,
-            forget: ended.iter().map(|session| (session.forget_at, session.no)).collect(),
+            forget: bulk(ended.iter().map(|session| (session.forget_at, session.no))),
         }
     }
 
@@ -187,6 +182,18 @@ impl Index {
         self.by_hash.remove(&ended.hash);
         self.forget.remove(&(ended.forget_at, ended.no));
     }
+}
+
+/// Groups sorted sessions by their license and holder.
+fn by_holder(places: Vec<(LicenseId, HolderKey, SessionNo)>) -> BTreeMap<(LicenseId, HolderKey), HolderSessions> {
+    let mut holders: Vec<(_, HolderSessions)> = Vec::with_capacity(places.len());
+    for (license, holder, no) in places {
+        match holders.last_mut() {
+            Some((last, sessions)) if *last == (license, holder) => sessions.add(no),
+            _ => holders.push(((license, holder), HolderSessions::One(no))),
+        }
+    }
+    holders.into_iter().collect()
 }
 
 /// The next deadline of a license.
