@@ -7,6 +7,7 @@ mod removal;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
+use futures::future::join;
 use licensing::command::{Command, NewNode, Proposal};
 use licensing::meta::Meta;
 use licensing::outcome::Outcome;
@@ -83,6 +84,14 @@ pub async fn prepare(disk: Arc<dyn Disk>) -> Result<(), storage::Error> {
     Log::open(disk).await.map(drop)
 }
 
+/// Checks the log while the ledger is loaded. The state file is opened before both: the first file that is opened after
+/// a reboot removes the record of a failed sync, and two must not do that at once.
+async fn open(disk: &Arc<dyn Disk>) -> Result<(Machine, Log), storage::Error> {
+    let files = Machine::open_files(Arc::clone(disk)).await?;
+    let (machine, log) = join(Machine::load(files), Log::open(Arc::clone(disk))).await;
+    Ok((machine?, log?))
+}
+
 impl Node {
     /// Starts a node on its disk. It answers immediately; [`Cluster::is_recovered`] says whether it is up to date.
     pub fn start(config: NodeConfig, seams: Seams) -> BoxFuture<'static, Result<Self, StartError>> {
@@ -98,8 +107,7 @@ impl Node {
             .then(|| PeerTls::new(identity))
             .transpose()
             .map_err(StartError::Identity)?;
-        let machine = Machine::open(Arc::clone(&seams.disk)).await?;
-        let log = Log::open(Arc::clone(&seams.disk)).await?;
+        let (machine, log) = open(&seams.disk).await?;
         machine.cover(log.last_index()).await?;
         let recovery = Arc::new(Recovery::from(log.last_index()));
         let fence = Fence::open(me, seams.clone(), log.clone(), machine.clone()).await?;
