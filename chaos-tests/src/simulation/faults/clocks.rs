@@ -6,6 +6,7 @@ use std::time::Duration;
 use licensing::time::At;
 use turmoil::Sim;
 
+use super::super::host::leader;
 use super::super::surroundings::EPOCH_MS;
 use super::{Faults, take_due};
 use crate::history::Us;
@@ -108,6 +109,21 @@ impl Faults {
             left: 8 + self.world.below(8),
             next: now,
         });
+    }
+
+    /// No node reaches another for seconds, and then the same leader continues. The session time that it measured in
+    /// the meantime must not count when the clocks step afterwards.
+    pub(super) fn days_after_outage(&mut self, sim: &mut Sim<'_>, now: Us) {
+        let Some(leader) = leader(&self.machines) else { return };
+        let until = now + 4_000_000 + self.world.below(3_000_000);
+        for from in &self.nodes {
+            for to in &self.nodes {
+                // The followers reach the leader first, so that they do not elect another.
+                let later = if [from, to].contains(&&leader) { 0 } else { 1_000_000 };
+                self.links.cut_oneway(sim, from, to, until + later);
+            }
+        }
+        self.begin_days(sim, until + 500_000 + self.world.below(1_000_000));
     }
 
     pub(super) fn let_days_pass(&mut self, now: Us) {

@@ -2,6 +2,7 @@
 
 mod clocks;
 mod power;
+mod truncation;
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -13,6 +14,7 @@ use storage::faulty::Call;
 use turmoil::Sim;
 
 use self::clocks::{Days, SlowStep};
+use self::truncation::Truncation;
 use super::host::{Machine, Machines, Wish, leader};
 use super::links::{Ailment, Links};
 use super::world::{Trace, World};
@@ -34,6 +36,8 @@ pub(super) struct Faults {
     slow_step: Option<SlowStep>,
     /// When a machine with a stalled log loses power.
     cuts_behind_checkpoint: BTreeMap<String, Us>,
+    /// The next step toward a truncated log, if there is one.
+    truncation: Option<Truncation>,
     /// When wall clocks that followed a wrong time source are corrected.
     clocks_right: BTreeMap<String, Us>,
     /// Days that will pass within moments, if there are any.
@@ -69,6 +73,7 @@ const KINDS: &[(u64, &str, Fault)] = &[
     (1, "wall clocks of a majority stepped", Faults::step_most_clocks),
     (1, "wall clocks stepped while disks are slow", Faults::step_slowly),
     (1, "days that passed in moments", Faults::begin_days),
+    (1, "days that passed after an outage", Faults::days_after_outage),
     (1, "clocks drifting", Faults::drift_clock),
     (2, "slow disks", Faults::slow_disk),
     (1, "disk errors", Faults::disk_error),
@@ -96,6 +101,7 @@ impl Faults {
             terms: BTreeMap::new(),
             slow_step: None,
             cuts_behind_checkpoint: BTreeMap::new(),
+            truncation: None,
             clocks_right: BTreeMap::new(),
             days: None,
             passed_ms: 0,
@@ -106,15 +112,20 @@ impl Faults {
     }
 
     /// Allows faults between two times of the run. In every run, at least one power failure occurs during a sync.
+    /// One run in four begins with a truncation.
     pub(super) fn begin(&mut self, from: Us, until: Us) {
         (self.next, self.until) = (from, until);
         self.machines.borrow()[&self.pick()]
             .disk
             .cut_power_in_sync(self.world.below(200));
+        if self.world.below(4) == 0 {
+            self.begin_with_truncation();
+        }
     }
 
     /// Runs everything that is due: new faults, and the end of others.
     pub(super) fn happen(&mut self, sim: &mut Sim<'_>, now: Us) {
+        self.continue_truncation(sim, now);
         if now >= self.next && now < self.until {
             self.next = now + 100_000 + self.world.below(3_000_000);
             let sum = KINDS.iter().map(|(weight, ..)| weight).sum();
@@ -335,6 +346,7 @@ impl Faults {
             *at = now;
         }
         self.cuts_behind_checkpoint.clear();
+        self.truncation = None;
         self.links.mend_all(sim);
         for machine in self.machines.borrow_mut().values_mut() {
             machine.disk.keep_power();
