@@ -85,9 +85,9 @@ impl Seen {
                 .find_map(|voters| self.vote_for(voters.clone()));
         }
         self.leadership_to_transfer()
+            .or_else(|| self.replaced_to_remove())
             .or_else(|| self.voters_without_the_removed())
             .or_else(|| self.learner_to_forget())
-            .or_else(|| self.replaced_to_remove())
             .or_else(|| self.learner_to_add())
             .or_else(|| self.voters_with_a_replacement())
             .or_else(|| self.voters_with_one_more())
@@ -117,6 +117,7 @@ impl Seen {
         gone.map(|id| Change::Forget(*id))
     }
 
+    /// Only the vote of the replacement shows that it has taken over, so this must come before it can lose its vote.
     fn replaced_to_remove(&self) -> Option<Change> {
         let replaced = |(id, node): (&u64, &Listed)| node.replaces.filter(|_| self.voters.contains(id));
         let mut replaced = self.nodes.iter().filter_map(replaced);
@@ -337,6 +338,15 @@ mod tests {
             seen(&[1, 2, 3], &[9], &[1, 2, 9], &nodes).next(),
             Some(Change::SetVoters(swapped))
         );
+        assert_eq!(
+            seen(&[1, 2, 9], &[], &[1, 2, 9], &nodes).next(),
+            Some(Change::Remove(NodeId::new(3)))
+        );
+    }
+
+    #[test]
+    fn a_replaced_node_is_removed_even_if_its_replacement_was_removed_first() {
+        let nodes = [(1, false, None), (2, false, None), (3, false, None), (9, true, Some(3))];
         assert_eq!(
             seen(&[1, 2, 9], &[], &[1, 2, 9], &nodes).next(),
             Some(Change::Remove(NodeId::new(3)))
