@@ -105,16 +105,16 @@ impl Faults {
     /// History is deleted by days, but a run lasts seconds, so a week or more passes here. Each step is short enough to
     /// be accepted.
     pub(super) fn begin_days(&mut self, _: &mut Sim<'_>, now: Us) {
-        self.days = Some(Days {
-            left: 8 + self.world.below(8),
-            next: now,
-        });
+        let left = 8 + self.world.below(8);
+        self.days.get_or_insert(Days { left, next: now });
     }
 
-    /// No node reaches another for seconds, and then the same leader continues. The session time that it measured in
-    /// the meantime must not count when the clocks step afterwards.
+    /// No node reaches another for seconds, and then the same leader usually continues. The session time that it
+    /// measured in the meantime must not count when the clocks step afterwards.
     pub(super) fn days_after_outage(&mut self, sim: &mut Sim<'_>, now: Us) {
-        let Some(leader) = leader(&self.machines) else { return };
+        let Some(leader) = leader(&self.machines).filter(|_| self.days.is_none()) else {
+            return;
+        };
         let until = now + 4_000_000 + self.world.below(3_000_000);
         for from in &self.nodes {
             for to in &self.nodes {

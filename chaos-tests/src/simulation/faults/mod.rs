@@ -111,16 +111,22 @@ impl Faults {
         }
     }
 
-    /// Allows faults between two times of the run. In every run, at least one power failure occurs during a sync.
-    /// One run in four begins with a truncation.
+    /// Allows faults between two times of the run. One run in four begins with a truncation.
     pub(super) fn begin(&mut self, from: Us, until: Us) {
-        (self.next, self.until) = (from, until);
+        self.until = until;
+        if self.world.below(4) == 0 {
+            self.begin_with_truncation(from);
+        } else {
+            self.begin_at_random(from);
+        }
+    }
+
+    /// In every run, at least one power failure is set to occur during a sync.
+    fn begin_at_random(&mut self, from: Us) {
+        self.next = from;
         self.machines.borrow()[&self.pick()]
             .disk
             .cut_power_in_sync(self.world.below(200));
-        if self.world.below(4) == 0 {
-            self.begin_with_truncation();
-        }
     }
 
     /// Runs everything that is due: new faults, and the end of others.

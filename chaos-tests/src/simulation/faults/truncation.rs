@@ -1,8 +1,8 @@
 //! A power failure directly after a node has replaced the end of its log with fewer entries.
 //!
 //! Independent faults hardly ever cause this. An isolated leader stops writing after two or three entries, and the
-//! clients make the next leader write more than that within moments. The steps need a healthy cluster, so they come
-//! before all other faults of a run.
+//! clients make the next leader write more than that within moments. Any other fault disturbs the steps, so they
+//! come first in a run. The operator may still disturb them.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use crate::history::Us;
 /// The time limit for all steps. The other faults begin then, or as soon as the steps are done.
 const TAKES_MAX: Us = 6_000_000;
 
-/// How long the clients are cut off, and how long the former leader stays off if no other is elected.
+/// How long the clients are cut off, and how long the former leader stays off if no other node is elected.
 const QUIET_FOR: Us = 3_000_000;
 
 /// The next step. `former` is the machine that led at the start, and `last_log` the end of its log.
@@ -35,24 +35,24 @@ pub(super) enum Truncation {
 }
 
 impl Faults {
-    /// Puts these steps before the other faults.
-    pub(super) fn begin_with_truncation(&mut self) {
-        self.truncation = Some(Truncation::Stall { at: self.next });
-        self.next += TAKES_MAX;
+    /// Begins with these steps, and continues with faults at random.
+    pub(super) fn begin_with_truncation(&mut self, at: Us) {
+        self.truncation = Some(Truncation::Stall { at });
+        self.next = at + TAKES_MAX;
     }
 
     pub(super) fn continue_truncation(&mut self, sim: &mut Sim<'_>, now: Us) {
-        let Some(step) = self.truncation.take().filter(|_| now < self.next) else {
-            return;
-        };
-        self.truncation = self.after(step, sim, now);
+        let Some(step) = self.truncation.take() else { return };
+        if now < self.next {
+            self.truncation = self.take_step(step, sim, now);
+        }
         if self.truncation.is_none() {
-            self.next = now;
+            self.begin_at_random(now);
         }
     }
 
     /// Takes the step if it is due, and returns the next one.
-    fn after(&mut self, step: Truncation, sim: &mut Sim<'_>, now: Us) -> Option<Truncation> {
+    fn take_step(&mut self, step: Truncation, sim: &mut Sim<'_>, now: Us) -> Option<Truncation> {
         Some(match step {
             Truncation::Stall { at } if now >= at => {
                 let former = leader(&self.machines)?;
@@ -64,7 +64,7 @@ impl Faults {
             }
             Truncation::Blackout { at, former } if now >= at => {
                 let last_log = self.last_log(&former)?;
-                self.restart_followers_without_clients(sim, &former, now);
+                self.blackout_without_clients(sim, &former, now);
                 Truncation::Return { former, last_log }
             }
             Truncation::Return { former, last_log } if leader(&self.machines).is_some() => {
@@ -87,7 +87,7 @@ impl Faults {
         })
     }
 
-    fn restart_followers_without_clients(&mut self, sim: &mut Sim<'_>, former: &str, now: Us) {
+    fn blackout_without_clients(&mut self, sim: &mut Sim<'_>, former: &str, now: Us) {
         for name in self.nodes.clone() {
             if self.is_up(&name) {
                 self.cut_power(sim, &name);
