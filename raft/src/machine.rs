@@ -143,7 +143,7 @@ impl Machine {
         Ok((file, snapshots))
     }
 
-    /// The second part: builds the ledger in memory.
+    /// Builds the ledger in memory from the opened files.
     pub(crate) async fn load((file, snapshots): (StateFile, Snapshots)) -> Result<Self, storage::Error> {
         let state = match file.load().await? {
             Some(loaded) => State::of(loaded).map_err(|error| damaged("the state file", &error))?,

@@ -84,8 +84,8 @@ pub async fn prepare(disk: Arc<dyn Disk>) -> Result<(), storage::Error> {
     Log::open(disk).await.map(drop)
 }
 
-/// Checks the log while the ledger is loaded. The state file is opened before both: the first file that is opened after
-/// a reboot removes the record of a failed sync, and two must not do that at once.
+/// Opens the log while the ledger loads, even if that fails. The state file is opened first, so that only one thread
+/// removes an old record of a failed sync.
 async fn open(disk: &Arc<dyn Disk>) -> Result<(Machine, Log), storage::Error> {
     let files = Machine::open_files(Arc::clone(disk)).await?;
     let (machine, log) = join(Machine::load(files), Log::open(Arc::clone(disk))).await;
