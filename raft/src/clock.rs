@@ -29,6 +29,8 @@ pub(crate) struct ClusterClock {
     session_time: SessionTime,
     /// Whether a stamped entry may never be applied, so that `session_time` is too high.
     is_ahead: bool,
+    /// Whether the last reading asked for a step.
+    is_stepping: bool,
     /// The last step, from and to.
     last_step: Option<(At, At)>,
 }
@@ -118,6 +120,7 @@ impl ClusterClock {
             boot_ms,
             session_time: SessionTime::default(),
             is_ahead: false,
+            is_stepping: false,
             last_step: None,
         }
     }
@@ -159,19 +162,28 @@ impl ClusterClock {
         }
         let counted = now.since(before).min(elapsed).min(SESSION_TIME_STEP_MAX);
         self.session_time = self.session_time.after(counted).max(reached.session_time);
-        match to_follow {
-            Some(to) if to > now.after(STEP_AHEAD).ms() => Reading::Step {
-                from: now,
-                to: At::from_ms(to),
-            },
-            _ => Reading::Time(now),
-        }
+        let step_to = to_follow.map(At::from_ms).filter(|to| *to > now.after(STEP_AHEAD));
+        self.is_stepping = step_to.is_some();
+        step_to.map_or(Reading::Time(now), |to| Reading::Step { from: now, to })
+    }
+
+    /// Reads the clock, or leaves it unchanged if a step is due. A request that waits for a step writes no entry, so its
+    /// reading must count no session time.
+    pub(crate) fn read_unless_step(&mut self, boot_ms: u64, walls: &Walls, reached: Reached) -> Option<At> {
+        let mut advanced = self.clone();
+        let Reading::Time(at) = advanced.read(boot_ms, walls, reached) else {
+            return None;
+        };
+        *self = advanced;
+        Some(at)
     }
 
     /// Adopts a committed step.
     pub(crate) fn step_to(&mut self, to: At) {
         let from = At::from_ms(self.now_us / 1_000);
         if to > from {
+            // Entries that were stamped while the step was written did not advance the ledger's time.
+            self.is_ahead |= !self.is_stepping;
             self.last_step = Some((from, to));
             self.now_us = to.ms().saturating_mul(1_000);
         }
@@ -438,7 +450,7 @@ mod tests {
             let (mut boot_ms, mut offset_ms) = (0, 0);
             let at = |boot_ms, offset_ms| synchronised(&[(T + boot_ms + offset_ms, true); 3]);
             let mut clock = ClusterClock::start(At::from_ms(T), &at(0, 0), 0);
-            let mut underway = Vec::new();
+            let (mut underway, mut stepping) = (Vec::new(), None);
             let mut last = (0, SessionTime::default());
             for event in events {
                 match event {
@@ -446,13 +458,15 @@ mod tests {
                     Event::Set(ms) => offset_ms = ms,
                     Event::Stamp => {
                         let reached = Reached { at: ledger.at(), session_time: ledger.session_time() };
-                        let reading = clock.read(boot_ms, &at(boot_ms, offset_ms), reached);
-                        let at = match reading {
-                            Reading::Time(at) => at,
-                            Reading::Step { to, .. } => {
-                                clock.step_to(to);
-                                to
-                            }
+                        let walls = at(boot_ms, offset_ms);
+                        let at = match clock.read_unless_step(boot_ms, &walls, reached) {
+                            Some(at) => at,
+                            // The request waits for the step that is being written.
+                            None if stepping.is_some() => continue,
+                            None => match clock.read(boot_ms, &walls, reached) {
+                                Reading::Time(at) => at,
+                                Reading::Step { to, .. } => *stepping.insert(to),
+                            },
                         };
                         let tick = Proposal::by_system(Command::Tick);
                         let entry = Entry { at, proposals: vec![tick], session_time: clock.session_time() };
@@ -465,14 +479,43 @@ mod tests {
                             prop_assert!(passed <= Span::from_ms(stamped - last.0), "{passed} in {} ms", stamped - last.0);
                             last = (stamped, ledger.session_time());
                         }
+                        if let Some(to) = stepping.take() {
+                            clock.step_to(to);
+                        }
                     }
                     Event::Lose => {
                         underway.clear();
+                        stepping = None;
                         clock.lose();
                     }
                 }
             }
         }
+    }
+
+    #[test]
+    fn the_wait_for_a_step_counts_with_the_next_entry_as_in_the_ledger() {
+        for (waited_ms, counted_ms) in [(700, 700), (3_000, 2_000)] {
+            let far = |boot_ms| walls(&[T + DAY + boot_ms; 3]);
+            let mut clock = ClusterClock::start(At::from_ms(T), &far(0), 0);
+            clock.read(0, &far(0), NONE);
+            for boot_ms in [waited_ms / 2, waited_ms] {
+                assert_eq!(clock.read_unless_step(boot_ms, &far(boot_ms), NONE), None);
+            }
+            clock.step_to(At::from_ms(T + DAY));
+            assert_eq!(time(clock.read(waited_ms, &far(waited_ms), NONE)), T + DAY + waited_ms);
+            assert_eq!(clock.session_time(), SessionTime::from_ms(counted_ms));
+        }
+    }
+
+    #[test]
+    fn what_was_stamped_behind_a_step_is_not_counted_later() {
+        let mut clock = ClusterClock::start(At::from_ms(T), &walls(&[T; 3]), 0);
+        clock.read(0, &walls(&[T + DAY; 3]), NONE);
+        clock.read(1_500, &walls(&[T + 1_500; 3]), NONE);
+        clock.step_to(At::from_ms(T + DAY));
+        clock.read(1_510, &walls(&[T + DAY + 10; 3]), NONE);
+        assert_eq!(clock.session_time(), SessionTime::from_ms(10));
     }
 
     #[test]

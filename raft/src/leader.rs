@@ -13,7 +13,7 @@ use openraft::rt::WatchReceiver;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
-use crate::clock::{ClusterClock, Reached, Reading};
+use crate::clock::{ClusterClock, Reached, Reading, Walls};
 use crate::identity::Authority;
 use crate::machine::{Machine, Raft};
 use crate::peers::Peers;
@@ -74,9 +74,9 @@ impl Leadership {
             return self.step_as_confirmed(term, to, proposals).await;
         }
         let stamp = Stamp::of(self);
-        let (at, session_time) = match self.read_clock(term) {
-            (Reading::Time(at), session_time) => (at, session_time),
-            (Reading::Step { .. }, _) => self.step(term).await?,
+        let (at, session_time) = match self.read_clock(term, ClusterClock::read_unless_step) {
+            (Some(at), session_time) => (at, session_time),
+            (None, _) => self.step(term).await?,
         };
         self.move_deadlines(&mut proposals);
         let entry = Entry {
@@ -136,7 +136,7 @@ impl Leadership {
         (metrics.state == ServerState::Leader).then_some(metrics.current_term)
     }
 
-    fn read_clock(&self, term: u64) -> (Reading, SessionTime) {
+    fn read_clock<R>(&self, term: u64, read: fn(&mut ClusterClock, u64, &Walls, Reached) -> R) -> (R, SessionTime) {
         let boot_ms = self.seams.clock.boot_ms();
         let reached = self.machine.ledger(|ledger| Reached {
             at: ledger.at(),
@@ -148,7 +148,7 @@ impl Leadership {
             Some(led) if led.0 == term => led,
             slot => slot.insert((term, ClusterClock::start(reached.at, &walls, boot_ms))),
         };
-        let reading = clock.read(boot_ms, &walls, reached);
+        let reading = read(clock, boot_ms, &walls, reached);
         // A sealed node leads only until another one is unsealed. Until then no heartbeat is accepted, so session time
         // stands still, as it does without a leader.
         if self.authority.borrow().key.is_empty() {
@@ -167,7 +167,7 @@ impl Leadership {
     ) -> Result<Vec<Applied>, ProposeRefusal> {
         let _stepping = self.stepping.lock().await;
         let stamp = Stamp::of(self);
-        let (reading, session_time) = self.read_clock(term);
+        let (reading, session_time) = self.read_clock(term, ClusterClock::read);
         let (Reading::Time(now) | Reading::Step { from: now, .. }) = reading;
         // A proposal that is in time now must not become late by the step in its own entry.
         for proposal in &mut proposals {
@@ -192,7 +192,7 @@ impl Leadership {
     async fn step(&self, term: u64) -> Result<(At, SessionTime), ProposeRefusal> {
         let _stepping = self.stepping.lock().await;
         let stamp = Stamp::of(self);
-        let (from, to, session_time) = match self.read_clock(term) {
+        let (from, to, session_time) = match self.read_clock(term, ClusterClock::read) {
             (Reading::Time(at), session_time) => {
                 stamp.keep();
                 return Ok((at, session_time));
