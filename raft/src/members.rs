@@ -119,10 +119,29 @@ impl Seen {
 
     /// Only the vote of the replacement shows that it has taken over, so this must come before it can lose its vote.
     fn replaced_to_remove(&self) -> Option<Change> {
-        let replaced = |(id, node): (&u64, &Listed)| node.replaces.filter(|_| self.voters.contains(id));
-        let mut replaced = self.nodes.iter().filter_map(replaced);
+        // The ledger rejects the removal of its last node.
+        self.nodes.values().filter(|node| !node.removed).nth(1)?;
+        let successors = self.nodes.keys().filter(|id| self.has_taken_over(**id));
+        let mut replaced = successors.flat_map(|id| self.predecessors(*id));
         let old = replaced.find(|old| !self.is_removed(*old) && !self.voters.contains(old));
         old.map(|old| Change::Remove(NodeId::new(old)))
+    }
+
+    /// Whether a node votes, or has caught up and there is no vote for it to take over.
+    fn has_taken_over(&self, id: u64) -> bool {
+        let is_ready = self.caught_up.contains(&id) && !self.is_removed(id);
+        self.voters.contains(&id) || (is_ready && self.voter_replaced_by(id).is_none())
+    }
+
+    /// The node that `id` replaces, the node that this one replaces, and so on. Each was admitted before its successor.
+    fn predecessors(&self, id: u64) -> impl Iterator<Item = u64> {
+        let replaced = |id: &u64| self.nodes.get(id)?.replaces;
+        std::iter::successors(replaced(&id), replaced)
+    }
+
+    /// The voter whose vote `id` is to take over. A learner that fails passes this task on to its replacement.
+    fn voter_replaced_by(&self, id: u64) -> Option<u64> {
+        self.predecessors(id).find(|old| self.voters.contains(old))
     }
 
     fn learner_to_add(&self) -> Option<Change> {
@@ -133,8 +152,8 @@ impl Seen {
 
     fn voters_with_a_replacement(&self) -> Option<Change> {
         let ready = |id: &u64| self.caught_up.contains(id) && !self.voters.contains(id);
-        self.nodes.iter().filter(|(id, _)| ready(id)).find_map(|(id, node)| {
-            let old = node.replaces.filter(|old| self.voters.contains(old))?;
+        self.nodes.keys().filter(|id| ready(id)).find_map(|id| {
+            let old = self.voter_replaced_by(*id)?;
             let staying = self.voters.iter().copied().filter(|voter| *voter != old);
             self.vote_for(staying.chain([*id]).collect())
         })
@@ -144,7 +163,9 @@ impl Seen {
         if self.voters.len() >= VOTERS_TARGET {
             return None;
         }
-        let mut ready = self.learners.iter().filter(|id| self.caught_up.contains(id));
+        // A replacement must not vote beside the node that it replaces, which would then stay.
+        let is_ready = |id: &&u64| self.caught_up.contains(id) && self.voter_replaced_by(**id).is_none();
+        let mut ready = self.learners.iter().filter(is_ready);
         // Two voters cannot lose either, so a single one takes two learners at once if it can.
         let present = ready.clone().filter(|id| self.present.contains(id));
         let all: BTreeSet<u64> = self.voters.iter().chain(present).take(VOTERS_TARGET).copied().collect();
@@ -351,6 +372,44 @@ mod tests {
             seen(&[1, 2, 9], &[], &[1, 2, 9], &nodes).next(),
             Some(Change::Remove(NodeId::new(3)))
         );
+    }
+
+    #[test]
+    fn the_replacement_of_a_failed_replacement_takes_over_the_vote_and_both_old_nodes_are_removed() {
+        let nodes = |gone: &[u64]| {
+            let replaced = [(1, None), (2, None), (3, None), (7, Some(3)), (9, Some(7))];
+            replaced.map(|(id, replaces)| (id, gone.contains(&id), replaces))
+        };
+        let swap = Change::SetVoters(BTreeSet::from([1, 2, 9]));
+        assert_eq!(seen(&[1, 2, 3], &[7, 9], &[1, 2, 9], &nodes(&[])).next(), Some(swap));
+        let after = |gone| seen(&[1, 2, 9], &[7], &[1, 2, 9], &nodes(gone)).next();
+        assert_eq!(after(&[]), Some(Change::Remove(NodeId::new(7))));
+        assert_eq!(after(&[7]), Some(Change::Remove(NodeId::new(3))));
+        assert_eq!(after(&[3, 7]), Some(Change::Forget(7)));
+    }
+
+    #[test]
+    fn a_replaced_learner_is_removed_once_its_replacement_has_caught_up() {
+        let nodes = [(1, None), (2, None), (3, None), (7, None), (9, Some(7))].map(|(id, old)| (id, false, old));
+        assert_eq!(seen(&[1, 2, 3], &[7, 9], &[1, 2, 3], &nodes).next(), None);
+        assert_eq!(
+            seen(&[1, 2, 3], &[7, 9], &[1, 2, 3, 9], &nodes).next(),
+            Some(Change::Remove(NodeId::new(7)))
+        );
+    }
+
+    #[test]
+    fn a_silent_replacement_does_not_vote_beside_the_node_that_it_replaces() {
+        let nodes = [(1, false, None), (2, false, None), (9, false, Some(2))];
+        assert_eq!(without(seen(&[1, 2], &[9], &[1, 2, 9], &nodes), &[9]).next(), None);
+    }
+
+    #[test]
+    fn a_replaced_node_returns_if_it_is_the_last_one() {
+        let nodes = [(1, false, None), (9, true, Some(1))];
+        let mut seen = seen(&[9], &[], &[9], &nodes);
+        seen.me = 9;
+        assert_eq!(seen.next(), Some(Change::AddLearner(1, "n1:1".to_owned())));
     }
 
     #[test]
