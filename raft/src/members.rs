@@ -122,8 +122,9 @@ impl Seen {
         // The ledger rejects the removal of its last node.
         self.nodes.values().filter(|node| !node.removed).nth(1)?;
         let successors = self.nodes.keys().filter(|id| self.has_taken_over(**id));
-        let mut replaced = successors.flat_map(|id| self.predecessors(*id));
-        let old = replaced.find(|old| !self.is_removed(*old) && !self.voters.contains(old));
+        let replaced = successors.flat_map(|id| self.predecessors(*id));
+        // The oldest first, because a removal ends the chain.
+        let old = replaced.filter(|old| !self.voters.contains(old)).min();
         old.map(|old| Change::Remove(NodeId::new(old)))
     }
 
@@ -133,9 +134,10 @@ impl Seen {
         self.voters.contains(&id) || (is_ready && self.voter_replaced_by(id).is_none())
     }
 
-    /// The node that `id` replaces, the node that this one replaces, and so on. Each was admitted before its successor.
+    /// The node that `id` replaces, the node that this one replaces, and so on, until one was removed. Each has a lower
+    /// number than its successor.
     fn predecessors(&self, id: u64) -> impl Iterator<Item = u64> {
-        let replaced = |id: &u64| self.nodes.get(id)?.replaces;
+        let replaced = |id: &u64| self.nodes.get(id)?.replaces.filter(|old| !self.is_removed(*old));
         std::iter::successors(replaced(&id), replaced)
     }
 
@@ -383,9 +385,15 @@ mod tests {
         let swap = Change::SetVoters(BTreeSet::from([1, 2, 9]));
         assert_eq!(seen(&[1, 2, 3], &[7, 9], &[1, 2, 9], &nodes(&[])).next(), Some(swap));
         let after = |gone| seen(&[1, 2, 9], &[7], &[1, 2, 9], &nodes(gone)).next();
-        assert_eq!(after(&[]), Some(Change::Remove(NodeId::new(7))));
-        assert_eq!(after(&[7]), Some(Change::Remove(NodeId::new(3))));
+        assert_eq!(after(&[]), Some(Change::Remove(NodeId::new(3))));
+        assert_eq!(after(&[3]), Some(Change::Remove(NodeId::new(7))));
         assert_eq!(after(&[3, 7]), Some(Change::Forget(7)));
+    }
+
+    #[test]
+    fn removing_a_learner_cancels_the_replacement_of_its_voter() {
+        let nodes = [(1, None), (2, None), (3, None), (7, Some(3)), (9, Some(7))].map(|(id, old)| (id, id == 7, old));
+        assert_eq!(seen(&[1, 2, 3], &[9], &[1, 2, 3, 9], &nodes).next(), None);
     }
 
     #[test]
