@@ -123,8 +123,8 @@ fn explained(error: anyhow::Error) -> anyhow::Error {
             "create a new token with `usher cluster join-token` on the cluster"
         }
         Some(JoinError::Refused(why)) if *why == (Rejection::NotFound { kind: Kind::Node }).to_string() => {
-            "`usher status` on the cluster shows the numbers of its nodes. If the lost node was removed already, join \
-             without --replace. The token can still be used"
+            "`usher status` on the cluster shows the numbers of its nodes. Give --replace the number of a lost node that \
+             is listed there, or omit it if there is none. The token can still be used"
         }
         _ => return error,
     };
