@@ -32,7 +32,7 @@ pub(super) struct Demo {
     #[arg(long, conflicts_with = "stop")]
     detach: bool,
 
-    /// Stop a demo that was started with --detach
+    /// Stop a demo that was started with --detach, and delete its data
     #[arg(long)]
     stop: bool,
 
