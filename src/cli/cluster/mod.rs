@@ -193,9 +193,9 @@ async fn created(client: &Client, output: Output, token: &Value) -> Answered {
     JOIN_TOKEN.show_with(output, token, &remark)
 }
 
-const KEEP_OUT: &str = "With [bootstrap] settings, the machine joins again when its data directory is empty. To prevent this, \
-     change bootstrap.secret_file on the other nodes, and revoke the admin token in its data directory. Erase its \
-     disk: it has the keys of the cluster.";
+const KEEP_OUT: &str = "Erase the disk of the removed node: it has the keys of the cluster. With [bootstrap] settings, the \
+     machine joins again when its data directory is empty. To prevent this, change bootstrap.secret_file on the other \
+     nodes, and revoke the admin token in its data directory.";
 
 /// How long to wait for the new membership after a removal.
 const FOLLOWS_WITHIN: Duration = Duration::from_secs(5);

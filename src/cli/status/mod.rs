@@ -3,6 +3,7 @@
 mod backups;
 mod certificate;
 mod sealed;
+mod silent;
 
 use std::time::Duration;
 
@@ -147,7 +148,7 @@ pub(super) async fn print(client: &Client, output: Output) -> Answered {
     "upgrade": upgrade,
        });
     output.answer(&answer, |page| {
-        table(*page, &cluster, state) + &backups::in_words(&backups) + unfinished
+        table(*page, &cluster, state) + &silent::warnings(&cluster) + &backups::in_words(&backups) + unfinished
     })?;
     match state.exit_code() {
         0 => Ok(()),
@@ -236,35 +237,17 @@ fn table(page: Page, cluster: &Value, state: State) -> String {
         ]
     };
     let rows: Vec<Vec<Cell>> = nodes.iter().map(row).collect();
-    let learners: Vec<String> = nodes.iter().filter_map(|node| silent_learner(node, cluster)).collect();
     let nodes = page.table(&["NODE", "NAME", "ROLE", "LAG", "HEARD", "API"], &rows);
     let notices = cluster["notices"].as_array().into_iter().flatten();
     let warnings = notices.chain([&cluster["clock_notice"]]).filter_map(Value::as_str);
-    let warnings = warnings.chain(learners.iter().map(String::as_str));
     warnings.fold(format!("{facts}\n{nodes}"), |text, warning| {
         format!("{text}\nwarning: {warning}\n")
     })
 }
 
-/// A node that has been silent for this long is not up to date, whatever its role is.
-const SILENT_MS: u64 = 3_000;
-
-/// Whether a node is known to be silent. Only the leader hears from all nodes.
-fn is_silent(node: &Value, cluster: &Value) -> bool {
-    let leads = cluster["leader"] == cluster["node"] && !cluster["leader"].is_null();
-    leads && node["id"] != cluster["node"] && node["heard_ms_ago"].as_u64().is_none_or(|ms| ms > SILENT_MS)
-}
-
-/// The warning about a silent learner, which the cluster's state does not show.
-fn silent_learner(node: &Value, cluster: &Value) -> Option<String> {
-    let id = &node["id"];
-    (node["role"] == "learner" && is_silent(node, cluster))
-        .then(|| format!("learner {id} does not answer. Start it, or remove it with `usher cluster remove {id}`."))
-}
-
 fn role(node: &Value, cluster: &Value, state: State) -> Cell {
     match text(node, "/role").as_str() {
-        role if is_silent(node, cluster) => Cell::new(format!("{role}, silent")).styled(Style::Bad),
+        role if silent::is_silent(node, cluster) => Cell::new(format!("{role}, silent")).styled(Style::Bad),
         "leader" if state == State::NoQuorum => Cell::new("voter"),
         "leader" => Cell::new("leader").styled(Style::Good),
         role => Cell::new(role),
@@ -321,19 +304,6 @@ mod tests {
         assert!(text.contains("degraded: the certificate has expired"), "{text}");
         assert!(text.contains("usher key install"), "{text}");
         assert_eq!(State::of(&cluster("2026-12-22T10:00:00.000Z"), false).exit_code(), 3);
-    }
-
-    #[test]
-    fn only_a_silent_learner_comes_with_the_command_that_removes_it() {
-        let cluster = json!({"id": "clu_1", "leader": 1, "node": 1, "tolerance": 1, "voters": 3, "nodes": [
-            {"id": 1, "role": "leader"},
-            {"id": 5, "role": "voter", "heard_ms_ago": 65_000},
-            {"id": 7, "role": "learner", "heard_ms_ago": 40},
-            {"id": 9, "role": "learner", "heard_ms_ago": 65_000},
-        ]});
-        let text = overview(&cluster);
-        assert_eq!(text.matches("warning: ").count(), 1, "{text}");
-        assert!(text.contains("`usher cluster remove 9`"), "{text}");
     }
 
     #[test]
