@@ -110,6 +110,13 @@ impl Log {
         self.disk.stats()
     }
 
+    /// Prepares the files for the end of the process. After a failure, the next start recovers them.
+    pub(crate) async fn close(&self) {
+        if let Err(error) = self.disk.close().await {
+            tracing::debug!(%error, "the log was not closed");
+        }
+    }
+
     /// Whether nothing was ever written, as on a node that has not been initialised.
     pub(crate) fn is_empty(&self) -> bool {
         let memory = self.memory();

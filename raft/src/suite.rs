@@ -61,6 +61,8 @@ impl StoreBuilder<TypeConfig, Log, Carrying, TempDir> for OnDisk {
     async fn build(&self) -> Result<(TempDir, Log, Carrying), StorageError<TypeConfig>> {
         let dir = tempfile::tempdir().expect("a temporary directory can be made");
         let disk = Arc::new(Directory::open(dir.path()).expect("an empty directory can be opened"));
+        let format = format!("usher data directory\nformat 2\nstore {}\n", disk.store_id());
+        std::fs::write(dir.path().join("FORMAT"), format).expect("the format can be raised, so that the log has a WAL");
         let log = Log::open(disk.clone()).await.expect("an empty log can be opened");
         let machine = Machine::open(disk).await.expect("an empty ledger can be opened");
         Ok((dir, log, Carrying(machine)))

@@ -36,8 +36,13 @@ async fn main() -> Result<(), Error> {
         .nth(1)
         .map_or_else(|| PathBuf::from("speed-data"), PathBuf::from);
     for outstanding in [1, 64, 512] {
-        let disk: Arc<dyn Disk> = Arc::new(Directory::open(&path.join(format!("log-{outstanding}")))?);
-        log(&format!("{outstanding} outstanding"), disk, outstanding).await?;
+        for format in [1, 2] {
+            let disk = Directory::open(&path.join(format!("log-{outstanding}-{format}")))?;
+            let text = format!("usher data directory\nformat {format}\nstore {}\n", disk.store_id());
+            std::fs::write(disk.path().join("FORMAT"), text).unwrap();
+            let name = format!("format {format}, {outstanding} outstanding");
+            log(&name, Arc::new(disk), outstanding).await?;
+        }
     }
     log("512 outstanding, in memory", Arc::new(MemoryDisk::new().unwrap()), 512).await?;
     let disk: Arc<dyn Disk> = Arc::new(Directory::open(&path.join("state"))?);

@@ -55,6 +55,10 @@ pub(crate) enum Kind {
     AuditGone = 16,
     /// The progress of deleting history.
     Dropping = 17,
+    /// One block of the log's WAL, stored under its number.
+    WalBlock = 18,
+    /// The number of the WAL's current cycle.
+    WalCycle = 19,
 }
 
 /// Why an envelope was rejected.
@@ -224,6 +228,8 @@ mod tests {
             (Kind::TopicEnd, "010f03000000a7b50c77616263"),
             (Kind::AuditGone, "011003000000aa85024a616263"),
             (Kind::Dropping, "0111030000006a5a8c8b616263"),
+            (Kind::WalBlock, "0112030000006b3c6e12616263"),
+            (Kind::WalCycle, "011303000000abe3e0d3616263"),
         ];
         let written = frozen.map(|(kind, _)| (kind, hex(&seal(kind, b"key", b"abc"))));
         assert_eq!(written, frozen.map(|(kind, bytes)| (kind, bytes.to_owned())));

@@ -42,6 +42,15 @@ pub enum Error {
         /// The damaged part, and how the damage was found.
         what: String,
     },
+    /// A file that the other files of the directory depend on does not exist.
+    #[error(
+        "{file} is missing, and with it data that this node may have acknowledged: put the file back, or replace the node \
+         with `usher join --replace`"
+    )]
+    Missing {
+        /// The file's name.
+        file: String,
+    },
     /// A sync has failed during the current boot, so the system may show data that is not on disk.
     #[error(
         "a sync has failed ({failed}), and this machine has not been rebooted since: the data that the system shows may \

@@ -53,13 +53,10 @@ pub(crate) fn raise(disk: &dyn Disk, version: u32) -> Result<(), Error> {
     if version > FORMAT_NEWEST {
         return Err(Error::NewerCluster { version });
     }
-    let names = disk.list().context(FILE, "look for")?;
-    if !names.iter().any(|name| name == FILE) {
-        // Some tests use disks without this file.
-        return Ok(());
-    }
-    let (format, id) = read(disk)?;
-    if format < version {
+    // Some tests use disks without this file.
+    if let Some((format, id)) = find(disk)?
+        && format < version
+    {
         write(disk, version, id)?;
         tracing::info!(
             format = version,
@@ -69,14 +66,17 @@ pub(crate) fn raise(disk: &dyn Disk, version: u32) -> Result<(), Error> {
     Ok(())
 }
 
-/// Reads the format and the id.
-pub(crate) fn read(disk: &dyn Disk) -> Result<(u32, StoreId), Error> {
+/// Reads the format and the id; `None` if the file does not exist.
+pub(crate) fn find(disk: &dyn Disk) -> Result<Option<(u32, StoreId)>, Error> {
+    if !disk.list().context(FILE, "look for")?.iter().any(|name| name == FILE) {
+        return Ok(None);
+    }
     let file = disk.open(FILE).context(FILE, "open")?;
     // Anything longer than this is not a file of ours, whatever it says.
     let len = file.len().context(FILE, "read")?.min(256);
     let mut bytes = vec![0; usize::try_from(len).expect("256 fits")];
     file.read_at(0, &mut bytes).context(FILE, "read")?;
-    parse(&String::from_utf8_lossy(&bytes))
+    parse(&String::from_utf8_lossy(&bytes)).map(Some)
 }
 
 /// The format and the id in the text of a `FORMAT` file.

@@ -4,7 +4,7 @@ use crate::checkpoint::FILE as STATE;
 use crate::disk::Disk;
 use crate::error::{Context, Error};
 use crate::format_file::{self, FILE, StoreId, not_ours};
-use crate::log::FILE as LOG;
+use crate::log::{FILE as LOG, WAL_FILE};
 use crate::lost_sync;
 use crate::snapshot::PREFIX as SNAPSHOTS;
 
@@ -20,10 +20,10 @@ use crate::snapshot::PREFIX as SNAPSHOTS;
 /// [`Error::NotADataDirectory`] if there are files of a store without its `FORMAT` file, [`Error::NewerFormat`] if a
 /// newer release wrote them.
 pub fn identify(disk: &dyn Disk, fresh: StoreId) -> Result<StoreId, Error> {
-    let names = disk.list().context(FILE, "look for")?;
-    if names.iter().any(|name| name == FILE) {
-        return format_file::read(disk).map(|(_, id)| id);
+    if let Some((_, id)) = format_file::find(disk)? {
+        return Ok(id);
     }
+    let names = disk.list().context(FILE, "look for")?;
     if let Some(part) = names.iter().find(|name| is_data(name)) {
         return Err(not_ours(format!(
             "it holds {part} but no {FILE} file, so it is incomplete; restore all files, or choose another directory"
@@ -34,7 +34,7 @@ pub fn identify(disk: &dyn Disk, fresh: StoreId) -> Result<StoreId, Error> {
 }
 
 fn is_data(name: &str) -> bool {
-    [LOG, STATE].contains(&name) || name.starts_with(SNAPSHOTS)
+    [LOG, WAL_FILE, STATE].contains(&name) || name.starts_with(SNAPSHOTS)
 }
 
 /// Deletes the log, the state and the snapshots, durably.
@@ -82,8 +82,8 @@ pub fn contents(disk: &dyn Disk) -> Result<Contents, Error> {
     let has = |file: &str| names.iter().any(|name| name == file);
     Ok(match (has(LOG), has(STATE)) {
         (true, true) => Contents::Whole,
-        (false, false) => Contents::Nothing,
+        (false, false) if !has(WAL_FILE) => Contents::Nothing,
         (true, false) => Contents::Part { missing: STATE },
-        (false, true) => Contents::Part { missing: LOG },
+        (false, _) => Contents::Part { missing: LOG },
     })
 }

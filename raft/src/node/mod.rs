@@ -323,6 +323,7 @@ impl Node {
             tracing::warn!(%error, "the consensus engine did not stop cleanly");
         }
         self.cluster.machine.close().await;
+        self.cluster.log.close().await;
     }
 }
 

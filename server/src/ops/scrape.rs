@@ -297,7 +297,7 @@ impl Facts {
             "Entries written to the log",
             log.entries,
         )?;
-        let help = "The size of the log's file";
+        let help = "The size of the log's files";
         let mut size = encoder.encode_descriptor("storage_log_size", help, Some(&Unit::Bytes), MetricType::Gauge)?;
         size.encode_gauge(&whole(log.file_bytes))?;
         counter(encoder, "audit_records", "Records in the audit log", self.audit)

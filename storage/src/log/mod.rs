@@ -3,9 +3,12 @@
 //! Everything is written in the order of the calls, votes and entries together. Raft needs this: an entry must not
 //! become durable before the vote under which it was accepted.
 
+mod files;
 mod queue;
+mod record;
 mod stats;
 mod table;
+mod wal;
 
 use std::fmt;
 use std::ops::Range;
@@ -13,17 +16,19 @@ use std::sync::Arc;
 
 use tokio::sync::oneshot;
 
-use crate::disk::{Disk, Lane, open_or_create, run};
+use crate::disk::{Disk, Lane, run};
 use crate::error::Error;
+use files::LogFiles;
 pub use queue::Done;
 use queue::Writer;
-use stats::{Counters, Timed};
+use stats::Counters;
 pub use stats::{FSYNC_BOUNDS, LogStats};
+use table::Change;
 pub(crate) use table::FILE;
 pub use table::LogState;
 #[cfg(feature = "fuzzing")]
 pub(crate) use table::purged_again;
-use table::{Change, LogFile};
+pub(crate) use wal::FILE as WAL_FILE;
 
 /// The log. Clones are handles to the same one.
 #[derive(Clone)]
@@ -42,16 +47,14 @@ impl RaftLog {
     ///
     /// # Errors
     ///
-    /// [`Error::Corrupt`] if pages or positions of the file are damaged, or an index is missing.
+    /// [`Error::Corrupt`] if pages, blocks or positions are damaged, or an index is missing; [`Error::Missing`] if the
+    /// log had a WAL that is gone.
     pub async fn open(disk: Arc<dyn Disk>) -> Result<(Self, LogState), Error> {
         let counters = Arc::new(Counters::default());
         let timed = Arc::clone(&counters);
         let opener = Arc::clone(&disk);
-        let (file, state) = run(&disk, Lane::Log, FILE, move || {
-            open_or_create(&opener, FILE, |file| LogFile::open(Box::new(Timed::new(file, timed))))
-        })
-        .await?;
-        let writer = Arc::new(Writer::new(disk, file, &state, counters));
+        let (files, state) = run(&disk, Lane::Log, FILE, move || LogFiles::open(opener, timed)).await?;
+        let writer = Arc::new(Writer::new(disk, files, &state, counters));
         Ok((Self { writer }, state))
     }
 
@@ -96,7 +99,7 @@ impl RaftLog {
         }
         let writer = Arc::clone(&self.writer);
         run(&self.writer.disk, Lane::Read, FILE, move || {
-            writer.file.read(range, bytes_max)
+            writer.files.read(range, bytes_max)
         })
         .await
     }
@@ -108,6 +111,16 @@ impl RaftLog {
     /// The error that closed the log.
     pub async fn flush(&self) -> Result<(), Error> {
         self.handed_over(Change::Nothing).await
+    }
+
+    /// Moves the WAL's records to the redb file, where damage to the newest one cannot be mistaken for a torn write. A
+    /// node calls this when it stops.
+    ///
+    /// # Errors
+    ///
+    /// The error that closed the log.
+    pub async fn close(&self) -> Result<(), Error> {
+        self.handed_over(Change::Close).await
     }
 
     /// The counters of the log.

@@ -1,4 +1,4 @@
-//! The queue of changes, and the writer that combines waiting ones into one transaction.
+//! The queue of changes, and the writer that combines waiting ones into one write.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -6,19 +6,20 @@ use std::time::Duration;
 
 use tokio::runtime::Handle;
 
+use super::files::LogFiles;
 use super::stats::Counters;
-use super::table::{Change, FILE, LogFile, LogState};
+use super::table::{Change, FILE, LogState};
 use crate::disk::{Answer, Disk, Lane, guarded};
 use crate::error::Error;
 
-/// The approximate maximum size of a transaction, so that a vote does not wait long behind many entries.
+/// The approximate maximum size of a write, so that a vote does not wait long behind many entries.
 const BATCH_BYTES_MAX: usize = 8 << 20;
 
 /// How long the log must be idle before a committed position is written alone.
 const COMMITTED_WAIT: Duration = Duration::from_millis(20);
 
-/// While entries arrive, one of this many transactions includes the committed position. It is in a second table, which
-/// costs a transaction another page.
+/// While entries arrive, one of this many writes includes the committed position. In redb it is in a second
+/// table, which costs a transaction another page.
 const COMMITTED_EVERY: u64 = 16;
 
 /// Called once, when the change is durable or has failed.
@@ -39,8 +40,8 @@ struct Queue {
     busy: bool,
     /// A task will write the committed position if no other change does.
     timer: bool,
-    /// The number of transactions so far.
-    transactions: u64,
+    /// The number of writes so far.
+    writes: u64,
     /// The index that the next entry must have; `None` if any is allowed.
     next: Option<u64>,
     /// The index after the purged entries: the log never ends before it.
@@ -48,27 +49,26 @@ struct Queue {
     failed: Option<Error>,
 }
 
-/// The log's queue and file.
+/// The log's queue and files.
 pub(super) struct Writer {
     pub(super) disk: Arc<dyn Disk>,
-    pub(super) file: LogFile,
+    pub(super) files: LogFiles,
     pub(super) counters: Arc<Counters>,
     queue: Mutex<Queue>,
     runtime: Handle,
 }
 
 impl Writer {
-    pub(super) fn new(disk: Arc<dyn Disk>, file: LogFile, state: &LogState, counters: Arc<Counters>) -> Self {
+    pub(super) fn new(disk: Arc<dyn Disk>, files: LogFiles, state: &LogState, counters: Arc<Counters>) -> Self {
         let kept_from = state.purged.as_ref().map(|(index, _)| index + 1);
-        let next = state.last.map(|index| index + 1).max(kept_from);
         let queue = Queue {
-            next,
+            next: state.next(),
             kept_from,
             ..Queue::default()
         };
         Self {
             disk,
-            file,
+            files,
             counters,
             queue: Mutex::new(queue),
             runtime: Handle::current(),
@@ -108,7 +108,7 @@ impl Writer {
         if std::mem::replace(&mut queue.timer, true) {
             return;
         }
-        let (writer, before) = (Arc::downgrade(self), queue.transactions);
+        let (writer, before) = (Arc::downgrade(self), queue.writes);
         self.runtime.spawn(async move {
             tokio::time::sleep(COMMITTED_WAIT).await;
             if let Some(writer) = writer.upgrade() {
@@ -118,7 +118,7 @@ impl Writer {
                 if queue.committed.is_none() || queue.failed.is_some() || queue.busy {
                     return;
                 }
-                if queue.transactions == before {
+                if queue.writes == before {
                     writer.start(queue);
                 } else {
                     writer.write_later(queue);
@@ -149,7 +149,7 @@ impl Writer {
         }
     }
 
-    /// Writes waiting changes, up to the size of a transaction. The lane reports the result afterwards.
+    /// Writes waiting changes, up to the maximum size. The lane reports the result afterwards.
     fn write(self: Arc<Self>) -> Answer {
         let (changes, dones) = self.queue().take();
         let outcome = self.write_changes(&changes);
@@ -170,7 +170,7 @@ impl Writer {
         if changes.iter().all(|change| matches!(change, Change::Nothing)) {
             return Ok(());
         }
-        guarded(FILE, || self.file.write(changes))?;
+        guarded(FILE, || self.files.write(changes))?;
         self.counters.count(changes);
         Ok(())
     }
@@ -226,7 +226,7 @@ impl Queue {
                 self.kept_from = self.kept_from.max(Some(index + 1));
                 self.next = self.next.max(self.kept_from);
             }
-            Change::Vote(_) | Change::Committed(_) | Change::Nothing => {}
+            Change::Vote(_) | Change::Committed(_) | Change::Close | Change::Nothing => {}
         }
         Ok(())
     }
@@ -240,9 +240,9 @@ impl Queue {
             changes.push(change);
             dones.push(done);
         }
-        self.transactions += 1;
+        self.writes += 1;
         let only_appends = !changes.is_empty() && changes.iter().all(|change| matches!(change, Change::Append(_)));
-        let is_due = !only_appends || self.transactions.is_multiple_of(COMMITTED_EVERY);
+        let is_due = !only_appends || self.writes.is_multiple_of(COMMITTED_EVERY);
         // The position may refer to entries that are still waiting. It must not be on disk before they are.
         if is_due && self.waiting.is_empty() {
             changes.extend(self.committed.take().map(Change::Committed));

@@ -28,9 +28,9 @@ pub const FSYNC_BOUNDS: [Duration; 11] = [
 /// The counters since the log was opened.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LogStats {
-    /// The file's length.
+    /// The length of the log's files.
     pub file_bytes: u64,
-    /// Transactions written.
+    /// Writes, each with one fsync.
     pub writes: u64,
     /// Entries written; divided by `writes`, the number of entries per fsync.
     pub entries: u64,
@@ -96,23 +96,35 @@ impl Counters {
     }
 }
 
-/// The log's file, with its fsyncs counted.
+/// A file of the log, with its length and its fsyncs counted.
 #[derive(Debug)]
 pub(super) struct Timed {
     file: Box<dyn File>,
     counters: Arc<Counters>,
+    /// The length that the counters include.
+    len: AtomicU64,
 }
 
 impl Timed {
     pub(super) fn new(file: Box<dyn File>, counters: Arc<Counters>) -> Self {
-        Self { file, counters }
+        Self {
+            file,
+            counters,
+            len: AtomicU64::new(0),
+        }
+    }
+
+    fn count_len(&self, len: u64) {
+        // The addition wraps too, so a shorter file subtracts.
+        let grown = len.wrapping_sub(self.len.swap(len, Relaxed));
+        self.counters.file_bytes.fetch_add(grown, Relaxed);
     }
 }
 
 impl File for Timed {
     fn len(&self) -> io::Result<u64> {
         let len = self.file.len()?;
-        self.counters.file_bytes.store(len, Relaxed);
+        self.count_len(len);
         Ok(len)
     }
 
@@ -126,7 +138,7 @@ impl File for Timed {
 
     fn set_len(&self, len: u64) -> io::Result<()> {
         self.file.set_len(len)?;
-        self.counters.file_bytes.store(len, Relaxed);
+        self.count_len(len);
         Ok(())
     }
 

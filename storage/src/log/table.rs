@@ -6,7 +6,9 @@
 
 use std::ops::Range;
 
-use redb::{Database, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction};
+use redb::{
+    Database, ReadOnlyTable, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction,
+};
 
 use crate::codec::{self, Kind};
 use crate::disk::{Backend, File};
@@ -39,6 +41,10 @@ const PURGED: Mark = Mark {
     name: "purged",
     kind: Kind::Purged,
 };
+const WAL_CYCLE: Mark = Mark {
+    name: "wal-cycle",
+    kind: Kind::WalCycle,
+};
 
 /// The contents of the log when it is opened.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -55,6 +61,14 @@ pub struct LogState {
     pub last: Option<u64>,
 }
 
+impl LogState {
+    /// The index that the next entry must have; `None` if any is allowed.
+    pub(super) fn next(&self) -> Option<u64> {
+        let purged = self.purged.as_ref().map(|(index, _)| *index);
+        self.last.max(purged).map(|index| index + 1)
+    }
+}
+
 /// A change of the log.
 #[derive(Debug)]
 pub(super) enum Change {
@@ -68,6 +82,8 @@ pub(super) enum Change {
     Truncate(Option<u64>),
     /// Removes the entries up to an index, which has this id.
     Purge(u64, Vec<u8>),
+    /// Changes nothing, but like every write to this file, it empties the WAL.
+    Close,
     /// Changes nothing. Its result confirms that everything before it is durable.
     Nothing,
 }
@@ -81,14 +97,15 @@ impl Change {
     }
 }
 
-pub(super) struct LogFile {
+/// The open file.
+pub(super) struct Tables {
     db: Database,
 }
 
-impl LogFile {
-    /// Opens the file and returns its contents. Every page is checked, which is fast for a log that is purged, so that
-    /// damage is found before the node takes part.
-    pub(super) fn open(file: Box<dyn File>) -> Result<(Self, LogState), Error> {
+impl Tables {
+    /// Opens the file. Every page is checked, which is fast for a log that is purged, so that damage is found before the
+    /// node takes part.
+    pub(super) fn open(file: Box<dyn File>) -> Result<Self, Error> {
         let db = Database::builder()
             .set_cache_size(CACHE_BYTES)
             .set_check_integrity_on_open(true)
@@ -96,8 +113,7 @@ impl LogFile {
             .context(FILE, "open")?;
         let log = Self { db };
         log.create_tables()?;
-        let state = log.state()?;
-        Ok((log, state))
+        Ok(log)
     }
 
     /// Creates the tables of a new file; changes nothing in an existing one.
@@ -108,8 +124,12 @@ impl LogFile {
         tx.commit().context(FILE, "sync")
     }
 
-    /// Writes all changes in one durable transaction.
-    pub(super) fn write(&self, changes: &[Change]) -> Result<(), Error> {
+    /// Writes all changes in one durable transaction, with the WAL's next cycle if there is a WAL.
+    pub(super) fn write<'a>(
+        &self,
+        changes: impl IntoIterator<Item = &'a Change>,
+        wal_cycle: Option<u64>,
+    ) -> Result<(), Error> {
         let tx = self.db.begin_write().context(FILE, "write")?;
         {
             let mut entries = tx.open_table(ENTRIES).context(FILE, "write")?;
@@ -117,32 +137,32 @@ impl LogFile {
                 apply(change, &mut entries, &tx)?;
             }
         }
+        if let Some(cycle) = wal_cycle {
+            let mut marks = tx.open_table(MARKS).context(FILE, "write")?;
+            set(&mut marks, WAL_CYCLE, &cycle.to_le_bytes())?;
+        }
         tx.commit().context(FILE, "sync")
     }
 
-    /// Reads entries from the start of the range, until one is missing or `bytes_max` is reached.
-    pub(super) fn read(&self, range: Range<u64>, bytes_max: usize) -> Result<Vec<(u64, Vec<u8>)>, Error> {
-        if range.is_empty() {
-            return Ok(Vec::new());
-        }
+    /// The entries as they are now.
+    pub(super) fn view(&self) -> Result<View, Error> {
         let tx = self.db.begin_read().context(FILE, "read")?;
-        let table = tx.open_table(ENTRIES).context(FILE, "read")?;
-        let (mut found, mut bytes, mut next) = (Vec::new(), 0, range.start);
-        for row in table.range(range).context(FILE, "read")? {
-            let (index, value) = row.context(FILE, "read")?;
-            let index = index.value();
-            if index != next || (bytes > 0 && bytes >= bytes_max) {
-                break;
-            }
-            let entry = entry(index, value.value())?;
-            bytes += entry.len();
-            next += 1;
-            found.push((index, entry.to_vec()));
-        }
-        Ok(found)
+        tx.open_table(ENTRIES).map(View).context(FILE, "read")
     }
 
-    fn state(&self) -> Result<LogState, Error> {
+    /// The cycle of the WAL whose records follow this file; `None` if the log has no WAL.
+    pub(super) fn wal_cycle(&self) -> Result<Option<u64>, Error> {
+        let tx = self.db.begin_read().context(FILE, "read")?;
+        let marks = tx.open_table(MARKS).context(FILE, "read")?;
+        let parse = |bytes: Vec<u8>| {
+            let bytes = bytes.try_into().map(u64::from_le_bytes);
+            bytes.map_err(|_| Error::corrupt(FILE, "the cycle of the WAL is not a number"))
+        };
+        mark(&marks, WAL_CYCLE)?.map(parse).transpose()
+    }
+
+    /// The contents of the file.
+    pub(super) fn state(&self) -> Result<LogState, Error> {
         let tx = self.db.begin_read().context(FILE, "read")?;
         let entries = tx.open_table(ENTRIES).context(FILE, "read")?;
         let marks = tx.open_table(MARKS).context(FILE, "read")?;
@@ -156,6 +176,22 @@ impl LogFile {
         };
         check_no_gap(&state, entries.len().context(FILE, "read")?)?;
         Ok(state)
+    }
+}
+
+/// The entries at one moment.
+pub(super) struct View(ReadOnlyTable<u64, &'static [u8]>);
+
+impl View {
+    /// The entries of a range, with their indexes.
+    pub(super) fn entries(
+        &self,
+        range: Range<u64>,
+    ) -> Result<impl Iterator<Item = Result<(u64, Vec<u8>), Error>>, Error> {
+        Ok(self.0.range(range).context(FILE, "read")?.map(|row| {
+            let (index, sealed) = row.context(FILE, "read")?;
+            Ok((index.value(), entry(index.value(), sealed.value())?.to_vec()))
+        }))
     }
 }
 
@@ -184,7 +220,7 @@ fn apply(change: &Change, entries: &mut Entries<'_>, tx: &WriteTransaction) -> R
                 .context(FILE, "truncate")
         }
         Change::Purge(index, id) => purge(*index, id, entries, &mut marks()?),
-        Change::Nothing => Ok(()),
+        Change::Close | Change::Nothing => Ok(()),
     }
 }
 

@@ -81,7 +81,12 @@ fn other_files_may_be_in_the_directory_before_the_store() {
 
 #[test]
 fn an_incomplete_store_is_refused_and_not_changed() {
-    for part in ["raft-log.redb", "state.redb", "snap-00000000000000000007"] {
+    for part in [
+        "raft-log.redb",
+        "raft-log.wal",
+        "state.redb",
+        "snap-00000000000000000007",
+    ] {
         let path = tempfile::tempdir().unwrap();
         fs::write(path.path().join(part), "something").unwrap();
         let error = Directory::open(path.path()).unwrap_err();

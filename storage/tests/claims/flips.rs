@@ -18,6 +18,7 @@ use storage::faulty::{FaultyDisk, PowerLoss};
 
 use crate::business::license;
 use crate::chance::{Chance, simulate};
+use crate::formats::WAL;
 use crate::images::check::replayed;
 use crate::images::life::{End, Life, Node};
 use crate::images::script::Script;
@@ -183,7 +184,7 @@ impl Rest {
     }
 
     fn files(&self) -> Vec<(String, usize)> {
-        let ours = |name: &String| name.starts_with("snap-") || is_database(name);
+        let ours = |name: &String| name.starts_with("snap-") || name == WAL || is_database(name);
         let names = self.disk.list().unwrap().into_iter().filter(ours);
         names
             .map(|name| (name.clone(), self.disk.contents(&name).unwrap().len()))

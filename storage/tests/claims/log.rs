@@ -1,4 +1,4 @@
-//! The raft log's guarantees to its callers.
+//! The raft log's guarantees to its callers, with and without a WAL.
 
 use std::io::ErrorKind;
 use std::sync::{Arc, Mutex};
@@ -8,16 +8,18 @@ use storage::Error;
 use storage::faulty::{Call, FaultyDisk, PowerLoss};
 use storage::log::{Done, LogState, RaftLog};
 
-use crate::chance::{Chance, simulate, unless_dead};
+use crate::chance::{Chance, unless_dead};
+use crate::formats::{in_each_format, set_format};
 
-async fn fresh(seed: u64) -> (FaultyDisk, RaftLog) {
+pub(crate) async fn fresh(seed: u64, format: u32) -> (FaultyDisk, RaftLog) {
     let disk = Chance::new(seed).disk();
+    set_format(&disk, format);
     let (log, state) = RaftLog::open(Arc::new(disk.clone())).await.unwrap();
     assert_eq!(state, LogState::default());
     (disk, log)
 }
 
-fn entries(range: std::ops::Range<u64>) -> Vec<(u64, Vec<u8>)> {
+pub(crate) fn entries(range: std::ops::Range<u64>) -> Vec<(u64, Vec<u8>)> {
     range
         .map(|index| (index, format!("entry {index}").into_bytes()))
         .collect()
@@ -49,8 +51,8 @@ impl Told {
 
 #[test]
 fn waiting_changes_share_one_fsync() {
-    simulate(async {
-        let (disk, log) = fresh(1).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(1, format).await;
         let (told, before) = (Told::default(), disk.counts().syncs);
         for index in 0..100 {
             log.append(entries(index..index + 1), told.done());
@@ -64,8 +66,8 @@ fn waiting_changes_share_one_fsync() {
 
 #[test]
 fn consecutive_changes_have_an_fsync_each() {
-    simulate(async {
-        let (disk, log) = fresh(1).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(1, format).await;
         let before = disk.counts().syncs;
         for index in 0..10 {
             log.append(entries(index..index + 1), Box::new(Result::unwrap));
@@ -77,8 +79,8 @@ fn consecutive_changes_have_an_fsync_each() {
 
 #[test]
 fn nothing_is_acknowledged_before_its_fsync() {
-    simulate(async {
-        let (disk, log) = fresh(2).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(2, format).await;
         let (told, before) = (Told::default(), disk.counts().syncs);
         log.append(entries(0..3), told.done());
         while told.good() == 0 {
@@ -93,8 +95,8 @@ fn nothing_is_acknowledged_before_its_fsync() {
 
 #[test]
 fn a_read_includes_earlier_changes() {
-    simulate(async {
-        let (_, log) = fresh(3).await;
+    in_each_format(async |format| {
+        let (_, log) = fresh(3, format).await;
         log.append(entries(0..20), Box::new(Result::unwrap));
         assert_eq!(log.read(5..8, usize::MAX).await.unwrap(), entries(5..8));
         log.truncate_after(Some(9), Box::new(Result::unwrap));
@@ -108,8 +110,8 @@ fn a_read_includes_earlier_changes() {
 
 #[test]
 fn a_read_is_limited_in_bytes_but_returns_at_least_one_entry() {
-    simulate(async {
-        let (_, log) = fresh(4).await;
+    in_each_format(async |format| {
+        let (_, log) = fresh(4, format).await;
         log.append(
             (0..10).map(|index| (index, vec![0; 100])).collect(),
             Box::new(Result::unwrap),
@@ -123,8 +125,8 @@ fn a_read_is_limited_in_bytes_but_returns_at_least_one_entry() {
 
 #[test]
 fn a_read_of_purged_entries_is_empty() {
-    simulate(async {
-        let (_, log) = fresh(4).await;
+    in_each_format(async |format| {
+        let (_, log) = fresh(4, format).await;
         log.append(entries(0..10), Box::new(Result::unwrap));
         log.purge(5, b"id".to_vec(), Box::new(Result::unwrap));
         assert_eq!(log.read(2..10, usize::MAX).await.unwrap(), []);
@@ -133,8 +135,8 @@ fn a_read_of_purged_entries_is_empty() {
 
 #[test]
 fn a_log_opens_as_it_was_closed() {
-    simulate(async {
-        let (disk, log) = fresh(5).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(5, format).await;
         log.append(entries(0..10), Box::new(Result::unwrap));
         log.purge(2, b"id of 2".to_vec(), Box::new(Result::unwrap));
         log.save_committed(b"committed".to_vec());
@@ -155,8 +157,8 @@ fn a_log_opens_as_it_was_closed() {
 
 #[test]
 fn a_committed_position_is_written_soon_even_without_another_change() {
-    simulate(async {
-        let (disk, log) = fresh(6).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(6, format).await;
         log.save_committed(b"first".to_vec());
         log.save_committed(b"second".to_vec());
         let before = disk.counts().syncs;
@@ -171,8 +173,8 @@ fn a_committed_position_is_written_soon_even_without_another_change() {
 
 #[test]
 fn a_vote_is_queued_when_save_vote_is_called_not_when_it_is_awaited() {
-    simulate(async {
-        let (disk, log) = fresh(7).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(7, format).await;
         let never_polled = log.save_vote(b"vote".to_vec());
         log.append(entries(0..1), Box::new(Result::unwrap));
         log.flush().await.unwrap();
@@ -187,8 +189,8 @@ fn a_vote_is_queued_when_save_vote_is_called_not_when_it_is_awaited() {
 #[test]
 fn an_acknowledged_vote_survives_a_power_failure_at_any_step() {
     for changes in 0..20 {
-        simulate(async {
-            let (disk, log) = fresh(8).await;
+        in_each_format(async |format| {
+            let (disk, log) = fresh(8, format).await;
             log.save_vote(b"old".to_vec()).await.unwrap();
             disk.cut_power_after(changes);
             let saved = unless_dead(&disk, log.save_vote(b"new".to_vec())).await;
@@ -207,8 +209,8 @@ fn an_acknowledged_vote_survives_a_power_failure_at_any_step() {
 
 #[test]
 fn after_a_failed_fsync_nothing_is_acknowledged_any_more() {
-    simulate(async {
-        let (disk, log) = fresh(9).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(9, format).await;
         let told = Told::default();
         disk.fail(Call::Sync, 0, ErrorKind::Other);
         log.append(entries(0..1), told.done());
@@ -231,8 +233,8 @@ fn after_a_failed_fsync_nothing_is_acknowledged_any_more() {
 
 #[test]
 fn changes_that_wait_after_a_failed_write_fail_too() {
-    simulate(async {
-        let (disk, log) = fresh(10).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(10, format).await;
         let told = Told::default();
         disk.fail(Call::Write, 0, ErrorKind::Other);
         log.append(vec![(0, vec![0; 9 << 20])], told.done());
@@ -247,10 +249,10 @@ fn changes_that_wait_after_a_failed_write_fail_too() {
 
 #[test]
 fn a_full_disk_is_reported_and_stops_the_log() {
-    simulate(async {
-        let (disk, log) = fresh(11).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(11, format).await;
         let told = Told::default();
-        disk.set_capacity(1 << 20);
+        disk.fill(1 << 20);
         let mut index = 0;
         while told.bad().is_empty() {
             log.append(vec![(index, vec![1; 10_000])], told.done());
@@ -271,8 +273,8 @@ fn a_full_disk_is_reported_and_stops_the_log() {
 
 #[test]
 fn entries_that_leave_a_gap_are_refused_and_stop_the_log() {
-    simulate(async {
-        let (_, log) = fresh(12).await;
+    in_each_format(async |format| {
+        let (_, log) = fresh(12, format).await;
         let told = Told::default();
         log.append(entries(0..3), told.done());
         log.append(entries(4..5), told.done());
@@ -288,8 +290,8 @@ fn entries_that_leave_a_gap_are_refused_and_stop_the_log() {
 
 #[test]
 fn a_log_without_entries_continues_after_the_purged_ones() {
-    simulate(async {
-        let (_, log) = fresh(13).await;
+    in_each_format(async |format| {
+        let (_, log) = fresh(13, format).await;
         log.append(entries(0..10), Box::new(Result::unwrap));
         log.purge(5, b"id".to_vec(), Box::new(Result::unwrap));
         log.truncate_after(None, Box::new(Result::unwrap));
@@ -300,8 +302,8 @@ fn a_log_without_entries_continues_after_the_purged_ones() {
 
 #[test]
 fn purging_less_than_was_purged_changes_nothing() {
-    simulate(async {
-        let (disk, log) = fresh(13).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(13, format).await;
         log.append(entries(0..10), Box::new(Result::unwrap));
         log.purge(5, b"id of 5".to_vec(), Box::new(Result::unwrap));
         log.purge(3, b"id of 3".to_vec(), Box::new(Result::unwrap));
@@ -314,8 +316,8 @@ fn purging_less_than_was_purged_changes_nothing() {
 
 #[test]
 fn a_committed_position_costs_no_fsync_while_entries_arrive() {
-    simulate(async {
-        let (disk, log) = fresh(14).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(14, format).await;
         let before = disk.counts().syncs;
         for index in 0..50 {
             log.append(entries(index..index + 1), Box::new(Result::unwrap));
@@ -329,8 +331,8 @@ fn a_committed_position_costs_no_fsync_while_entries_arrive() {
 
 #[test]
 fn a_steady_flow_of_entries_needs_one_sync_each_and_keeps_the_committed_position_close() {
-    simulate(async {
-        let (disk, log) = fresh(15).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(15, format).await;
         let before = disk.counts().syncs;
         for index in 0..100 {
             let (done, written) = tokio::sync::oneshot::channel();
@@ -350,8 +352,8 @@ fn a_steady_flow_of_entries_needs_one_sync_each_and_keeps_the_committed_position
 
 #[test]
 fn an_empty_log_continues_after_the_purged_position() {
-    simulate(async {
-        let (disk, log) = fresh(13).await;
+    in_each_format(async |format| {
+        let (disk, log) = fresh(13, format).await;
         log.append(entries(0..3), Box::new(Result::unwrap));
         log.purge(100, b"id".to_vec(), Box::new(Result::unwrap));
         log.flush().await.unwrap();

@@ -8,6 +8,7 @@ use storage::faulty::FaultyDisk;
 use storage::log::{LogState, RaftLog};
 
 use crate::chance::{Chance, simulate, unless_dead};
+use crate::formats::set_format;
 
 /// A change of the log.
 #[derive(Debug, Clone)]
@@ -46,17 +47,19 @@ impl Model {
         last.max(purged).map_or(0, |index| index + 1)
     }
 
-    fn random_step(&self, chance: &Chance) -> Step {
+    /// Four of `kinds` steps are not new entries.
+    fn random_step(&self, kinds: u64, chance: &Chance) -> Step {
         let next = self.next();
         let purged = self.purged.as_ref().map_or(0, |(index, _)| index + 1);
-        match chance.in_range(0..10) {
+        let entry_bytes = if chance.one_in(8) { 0..20_000 } else { 0..900 };
+        match chance.in_range(0..kinds) {
             0 | 1 => Step::Vote(chance.bytes(1..40)),
             2 if chance.one_in(5) => Step::Truncate(None),
             2 if next > purged => Step::Truncate(chance.in_range(purged..next + 1).checked_sub(1)),
             3 => Step::Purge(chance.in_range(purged..next + 3), chance.bytes(0..20)),
             _ => Step::Append(
                 (next..next + chance.in_range(1..6))
-                    .map(|i| (i, chance.bytes(0..900)))
+                    .map(|i| (i, chance.bytes(entry_bytes.clone())))
                     .collect(),
             ),
         }
@@ -107,10 +110,12 @@ impl Life {
 /// Uses the log until the power fails.
 async fn live(disk: &FaultyDisk, log: &RaftLog, before: &Model, chance: &Chance) -> Life {
     let (mut life, mut model) = (Life::new(), before.clone());
-    disk.cut_power_after(chance.in_range(0..60));
+    // With few other steps, the WAL fills up.
+    let (kinds, changes) = if chance.one_in(4) { (1_000, 0..150) } else { (10, 0..60) };
+    disk.cut_power_after(chance.in_range(changes));
     while !disk.lost_power() {
         for _ in 0..chance.in_range(1..8) {
-            let step = model.random_step(chance);
+            let step = model.random_step(kinds, chance);
             model.apply(&step);
             life.take(log, step);
         }
@@ -124,15 +129,20 @@ async fn live(disk: &FaultyDisk, log: &RaftLog, before: &Model, chance: &Chance)
     life
 }
 
-/// Opens the log after a power failure, with up to two more during recovery.
+/// Opens the log after a power failure or the end of its process, with up to two more during recovery.
 async fn recover(mut disk: FaultyDisk, chance: &Chance) -> (FaultyDisk, RaftLog, LogState) {
     for cuts in 0.. {
-        disk = disk.power_loss(chance.power_loss());
+        disk = if chance.one_in(5) {
+            disk.process_end()
+        } else {
+            disk.power_loss(chance.power_loss())
+        };
         if cuts < 2 && chance.one_in(2) {
             disk.cut_power_after(chance.in_range(0..25));
         }
         if let Some(opened) = unless_dead(&disk, RaftLog::open(Arc::new(disk.clone()))).await {
             let (log, state) = opened.unwrap();
+            disk.keep_power();
             return (disk, log, state);
         }
     }
@@ -171,7 +181,12 @@ async fn lives(seed: u64) -> u64 {
     let mut disk = chance.disk();
     let (log, mut state) = RaftLog::open(Arc::new(disk.clone())).await.unwrap();
     let (mut log, mut model) = (Some(log), Model::default());
-    for _ in 0..5 {
+    // The format rises before one of the lives, or never.
+    let raised_in = chance.in_range(0..6);
+    for nth in 0..5 {
+        if nth == raised_in {
+            set_format(&disk, 2);
+        }
         let life = live(&disk, log.as_ref().unwrap(), &model, &chance).await;
         let committed_before = state.committed.clone();
         // The machine has stopped before any remaining task can run.

@@ -135,16 +135,18 @@ impl Life {
                 }
                 life.join().await;
                 life.flush().await;
-                life.end(end);
+                life.end(end).await;
             }
         }
         notes.get().clone()
     }
 
     /// The process ends. If it is killed, it does nothing more; otherwise its files are closed, which writes to them.
-    fn end(self, end: End) {
+    async fn end(self, end: End) {
         if end == End::Killed {
             self.node.disk.cut_power();
+        } else if let Some(outcome) = unless_dead(&self.node.disk, self.node.log.close()).await {
+            self.notes.told(outcome, |_| ());
         }
         for task in &self.tasks {
             task.abort();

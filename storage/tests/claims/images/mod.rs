@@ -16,6 +16,7 @@ use storage::faulty::{FaultyDisk, PowerLoss};
 use storage::log::LogState;
 
 use crate::chance::{Chance, simulate};
+use crate::formats::has_wal;
 use check::{Found, check, go_on, reopen};
 use life::{End, Life, Node, Progress};
 use script::Script;
@@ -69,6 +70,8 @@ struct Counts {
     sectors_lost: u64,
     /// Images of a disk whose format was raised.
     raised: u64,
+    /// Images of a log with a WAL.
+    with_wal: u64,
 }
 
 /// One script, and its crashes.
@@ -130,6 +133,8 @@ impl Enumerator {
         let first = image.process_end();
         let before = first.counts().changes;
         let format = format(&first);
+        assert!(format > 1 || !has_wal(&first), "a WAL on a disk of format {format}");
+        self.counts.with_wal += u64::from(has_wal(&first));
         let node = reopen(&first).await;
         let version = node.loaded.as_ref().map_or(0, |loaded| loaded.ledger.cluster_version());
         assert!(
@@ -193,6 +198,7 @@ impl Counts {
         self.second_cuts += other.second_cuts;
         self.sectors_lost += other.sectors_lost;
         self.raised += other.raised;
+        self.with_wal += other.with_wal;
     }
 }
 
@@ -208,6 +214,7 @@ fn every_crash_image_opens_with_everything_that_was_acknowledged() {
     assert!(counts.images > 400 && counts.second_cuts == counts.images, "{counts:?}");
     assert!(counts.sectors_lost > 1_000, "{counts:?}");
     assert!(counts.raised > 100 && counts.raised < counts.images, "{counts:?}");
+    assert!(counts.with_wal > 50, "{counts:?}");
 }
 
 #[test]

@@ -1,0 +1,158 @@
+//! The two files of the log: the redb file, followed by the records in the WAL.
+//!
+//! Each write costs one sync, of one of them. New entries go to the WAL while it has room. Any other write is a
+//! transaction of redb that also stores the WAL's records and begins its next cycle, so they move in one step.
+
+use std::ops::Range;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use super::record::Record;
+use super::stats::{Counters, Timed};
+use super::table::{self, Change, LogState, Tables};
+use super::wal::{self, Wal};
+use crate::disk::{Disk, File, open_or_create};
+use crate::error::{Context, Error};
+use crate::format_file;
+
+/// The first format of a data directory that has a WAL. A release that does not know the WAL would miss its entries, so
+/// it must refuse the directory first.
+const WAL_FORMAT: u32 = 2;
+
+pub(super) struct LogFiles {
+    disk: Arc<dyn Disk>,
+    counters: Arc<Counters>,
+    tables: Tables,
+    /// Used only by the log's lane.
+    wal: Mutex<Option<Wal>>,
+    /// The records of the WAL's current cycle.
+    tail: Mutex<Record>,
+}
+
+impl LogFiles {
+    /// Opens the files and returns their contents, which are then durable in the redb file.
+    pub(super) fn open(disk: Arc<dyn Disk>, counters: Arc<Counters>) -> Result<(Self, LogState), Error> {
+        let tables = open_or_create(&disk, table::FILE, |file| Tables::open(timed(file, &counters)))?;
+        let files = Self {
+            disk,
+            counters,
+            tables,
+            wal: Mutex::default(),
+            tail: Mutex::default(),
+        };
+        *lock(&files.wal) = files.open_wal()?;
+        let state = files.tables.state()?;
+        Ok((files, state))
+    }
+
+    /// Makes all changes durable. After an error, the files must not be written again.
+    pub(super) fn write(&self, changes: &[Change]) -> Result<(), Error> {
+        let mut wal = lock(&self.wal);
+        if wal.is_none() {
+            // A checkpoint may have raised the format since the last write.
+            *wal = self.create_wal()?;
+        }
+        let Some(wal) = wal.as_mut() else {
+            return self.tables.write(changes, None);
+        };
+        if wal.has_room_for(changes.iter().map(Change::bytes).sum())
+            && let Some(record) = Record::of(changes)
+            && let bytes = record.encode()
+            && wal.has_room_for(bytes.len())
+        {
+            wal.append(&bytes)?;
+            lock(&self.tail).extend(record);
+            return Ok(());
+        }
+        self.commit(wal, changes)
+    }
+
+    /// Reads entries from the start of the range, until one is missing or `bytes_max` is reached.
+    pub(super) fn read(&self, range: Range<u64>, bytes_max: usize) -> Result<Vec<(u64, Vec<u8>)>, Error> {
+        if range.is_empty() {
+            return Ok(Vec::new());
+        }
+        let (view, newest) = {
+            let tail = lock(&self.tail);
+            let wanted = tail.entries.iter().filter(|(index, _)| range.contains(index));
+            (self.tables.view()?, wanted.cloned().collect::<Vec<_>>())
+        };
+        let (mut found, mut bytes) = (Vec::new(), 0);
+        for (next, row) in range
+            .clone()
+            .zip(view.entries(range)?.chain(newest.into_iter().map(Ok)))
+        {
+            let (index, entry) = row?;
+            if index != next {
+                break;
+            }
+            bytes += entry.len();
+            found.push((index, entry));
+            if bytes > 0 && bytes >= bytes_max {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    /// Writes the WAL's records and `changes` in one transaction, which begins the next cycle.
+    fn commit(&self, wal: &mut Wal, changes: &[Change]) -> Result<(), Error> {
+        let mut tail = lock(&self.tail);
+        if tail.is_empty() {
+            drop(tail);
+            return wal.next_cycle(|cycle| self.tables.write(changes, Some(cycle)));
+        }
+        // The read lane waits for this commit, so that it never combines the old tail with the new tables.
+        wal.next_cycle(|cycle| self.tables.write(tail.changes().iter().chain(changes), Some(cycle)))?;
+        *tail = Record::default();
+        Ok(())
+    }
+
+    fn open_wal(&self) -> Result<Option<Wal>, Error> {
+        let names = self.disk.list().context(wal::FILE, "look for")?;
+        let cycle = self.tables.wal_cycle()?;
+        if !names.iter().any(|name| name == wal::FILE) {
+            return match cycle {
+                Some(_) => Err(Error::Missing {
+                    file: wal::FILE.to_owned(),
+                }),
+                None => self.create_wal(),
+            };
+        }
+        let (mut wal, records) = open_or_create(&self.disk, wal::FILE, |file| {
+            Wal::open(timed(file, &self.counters), cycle.unwrap_or(0))
+        })?;
+        let mut tail = Record::default();
+        for record in records {
+            tail.extend(Record::decode(&record)?);
+        }
+        if let (Some((first, _)), Some(next)) = (tail.entries.first(), self.tables.state()?.next())
+            && *first != next
+        {
+            let what = format!("it starts with entry {first}, but {} needs entry {next}", table::FILE);
+            return Err(Error::corrupt(wal::FILE, what));
+        }
+        *lock(&self.tail) = tail;
+        self.commit(&mut wal, &[])?;
+        Ok(Some(wal))
+    }
+
+    /// Creates the WAL if the directory's format allows it. Its name is synced, and with it that of a new `FORMAT` file.
+    fn create_wal(&self) -> Result<Option<Wal>, Error> {
+        // The log works without a WAL, so it does not stop if the format cannot be read, as when no descriptor is free.
+        if !matches!(format_file::find(&*self.disk), Ok(Some((WAL_FORMAT.., _)))) {
+            return Ok(None);
+        }
+        let mut wal = open_or_create(&self.disk, wal::FILE, |file| Wal::create(timed(file, &self.counters)))?;
+        self.commit(&mut wal, &[])?;
+        Ok(Some(wal))
+    }
+}
+
+fn timed(file: Box<dyn File>, counters: &Arc<Counters>) -> Box<dyn File> {
+    Box::new(Timed::new(file, Arc::clone(counters)))
+}
+
+/// A panic in a write stops the log, so nothing is built on what it left behind.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

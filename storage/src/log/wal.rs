@@ -1,0 +1,278 @@
+//! The write-ahead log (WAL): a small file of fixed size that makes new entries durable with one write of one block,
+//! where a transaction of redb writes about eight.
+//!
+//! A record is what one sync writes. It fills one or more whole blocks, so a torn write cannot damage an earlier
+//! record. When the records have moved to the redb file, a new *cycle* overwrites them from the first block on. The redb
+//! file stores the number of the current cycle; blocks of earlier cycles are ignored.
+//!
+//! ```text
+//! block    an envelope of 4,096 bytes whose key is the block's number
+//! payload  cycle u64 | first block of the record u32 | length of the record u32 | part of the record | zeros
+//! ```
+//!
+//! Every block has this header, so bytes that a user chose are never read as the start of a record.
+
+use crate::codec::{self, Broken, Kind};
+use crate::disk::File;
+use crate::error::{Context, Error};
+
+pub(crate) const FILE: &str = "raft-log.wal";
+
+const BLOCK_BYTES: usize = 4096;
+
+/// The blocks for records. One more follows, which is written only once: without it, a file that was overwritten with
+/// zeros would look empty.
+const BLOCKS: usize = 127;
+const FILE_BYTES: usize = (BLOCKS + 1) * BLOCK_BYTES;
+
+/// The bytes of a block's payload before its part of the record.
+const HEADER_BYTES: usize = 16;
+const PART_BYTES: usize = BLOCK_BYTES - codec::HEADER - HEADER_BYTES;
+
+/// The open file.
+pub(super) struct Wal {
+    file: Box<dyn File>,
+    cycle: u64,
+    /// The first block that this cycle has not used.
+    next: usize,
+}
+
+impl Wal {
+    /// Prepares an empty file. It has no room before the first cycle begins.
+    pub(super) fn create(file: Box<dyn File>) -> Result<Self, Error> {
+        file.set_len(FILE_BYTES as u64).context(FILE, "create")?;
+        // Written blocks are allocated, so later syncs change no metadata. One large write would let the kernel cache
+        // the file in large pages, and each sync would handle a whole one.
+        for block in 0..BLOCKS {
+            file.write_at(offset(block), &[0; BLOCK_BYTES])
+                .context(FILE, "create")?;
+        }
+        file.write_at(offset(BLOCKS), &last_block()).context(FILE, "create")?;
+        file.sync().context(FILE, "sync")?;
+        Ok(Self::without_room(file, 0))
+    }
+
+    /// Opens the file and returns the records of `cycle`. It has no room before the next cycle begins, because a torn
+    /// record may have left valid blocks.
+    pub(super) fn open(file: Box<dyn File>, cycle: u64) -> Result<(Self, Vec<Vec<u8>>), Error> {
+        let len = file.len().context(FILE, "read")?;
+        if len != FILE_BYTES as u64 {
+            return Err(Error::corrupt(FILE, format!("it has {len} bytes, not {FILE_BYTES}")));
+        }
+        let mut bytes = vec![0; FILE_BYTES];
+        file.read_at(0, &mut bytes).context(FILE, "read")?;
+        Ok((Self::without_room(file, cycle), records(&bytes, cycle)?))
+    }
+
+    const fn without_room(file: Box<dyn File>, cycle: u64) -> Self {
+        Self {
+            file,
+            cycle,
+            next: BLOCKS,
+        }
+    }
+
+    /// Whether a record of this length can be appended.
+    pub(super) fn has_room_for(&self, len: usize) -> bool {
+        blocks_for(len) <= BLOCKS - self.next
+    }
+
+    /// Writes a record for which there is room, and syncs it.
+    pub(super) fn append(&mut self, record: &[u8]) -> Result<(), Error> {
+        let blocks = encode_blocks(self.cycle, self.next, record);
+        self.file.write_at(offset(self.next), &blocks).context(FILE, "write")?;
+        self.file.sync().context(FILE, "sync")?;
+        self.next += blocks_for(record.len());
+        Ok(())
+    }
+
+    /// Begins the next cycle. `store` must make its number durable, together with all records of this one.
+    pub(super) fn next_cycle(&mut self, store: impl FnOnce(u64) -> Result<(), Error>) -> Result<(), Error> {
+        store(self.cycle + 1)?;
+        self.cycle += 1;
+        self.next = 0;
+        Ok(())
+    }
+}
+
+/// A block with a valid checksum.
+#[derive(Clone, Copy)]
+struct Block<'a> {
+    cycle: u64,
+    /// The number of the record's first block.
+    first: usize,
+    /// The length of the whole record.
+    len: usize,
+    part: &'a [u8],
+}
+
+impl<'a> Block<'a> {
+    /// `None` if the block is unused, torn or damaged.
+    fn read(number: usize, bytes: &'a [u8]) -> Result<Option<Self>, Error> {
+        match codec::open(Kind::WalBlock, &key(number), bytes) {
+            Ok(payload) => Ok(Self::parse(payload)),
+            Err(newer @ Broken::Version(_)) => Err(newer.of(FILE, &format!("block {number}"))),
+            Err(_) => Ok(None),
+        }
+    }
+
+    fn parse(payload: &'a [u8]) -> Option<Self> {
+        let (cycle, rest) = payload.split_first_chunk()?;
+        let (first, rest) = rest.split_first_chunk()?;
+        let (len, part) = rest.split_first_chunk()?;
+        Some(Self {
+            cycle: u64::from_le_bytes(*cycle),
+            first: usize::try_from(u32::from_le_bytes(*first)).ok()?,
+            len: usize::try_from(u32::from_le_bytes(*len)).ok()?,
+            part,
+        })
+    }
+}
+
+/// The blocks of a record that starts at block `first`.
+fn encode_blocks(cycle: u64, first: usize, record: &[u8]) -> Vec<u8> {
+    let header = [&cycle.to_le_bytes()[..], &le_bytes(first), &le_bytes(record.len())].concat();
+    let mut blocks = vec![0; blocks_for(record.len()) * BLOCK_BYTES];
+    let mut parts = record.chunks(PART_BYTES);
+    for (number, block) in (first..).zip(blocks.chunks_mut(BLOCK_BYTES)) {
+        let mut payload = [0; HEADER_BYTES + PART_BYTES];
+        let part = parts.next().unwrap_or_default();
+        payload[..HEADER_BYTES].copy_from_slice(&header);
+        payload[HEADER_BYTES..][..part.len()].copy_from_slice(part);
+        codec::seal_into(Kind::WalBlock, &key(number), &payload, block);
+    }
+    blocks
+}
+
+fn last_block() -> Vec<u8> {
+    encode_blocks(0, BLOCKS, &[])
+}
+
+/// The complete records of `cycle` in the bytes of the file. Only the newest record may be incomplete.
+fn records(bytes: &[u8], cycle: u64) -> Result<Vec<Vec<u8>>, Error> {
+    let mut blocks = Vec::with_capacity(BLOCKS);
+    for (number, bytes) in bytes.chunks(BLOCK_BYTES).enumerate().take(BLOCKS) {
+        let block = Block::read(number, bytes)?;
+        if block.is_some_and(|block| block.cycle > cycle) {
+            return Err(Error::corrupt(super::FILE, format!("it is older than {FILE}")));
+        }
+        blocks.push(block.filter(|block| block.cycle == cycle));
+    }
+    if !bytes.ends_with(&last_block()) {
+        return Err(Error::corrupt(FILE, "its last block has changed"));
+    }
+    let (mut records, mut next) = (Vec::new(), 0);
+    while let Some(record) = record_at(&blocks, next) {
+        next += blocks_for(record.len());
+        records.push(record);
+    }
+    // A record is written only after the one before it was synced, so that one was not torn.
+    if blocks.iter().flatten().any(|block| block.first > next) {
+        let what = format!("the record at block {next} is incomplete, but later ones exist");
+        return Err(Error::corrupt(FILE, what));
+    }
+    Ok(records)
+}
+
+fn record_at(blocks: &[Option<Block<'_>>], first: usize) -> Option<Vec<u8>> {
+    let len = blocks.get(first)?.as_ref()?.len;
+    let mut record = Vec::new();
+    for block in blocks.get(first..first + blocks_for(len))? {
+        record.extend_from_slice(block.filter(|block| block.first == first)?.part);
+    }
+    record.truncate(len);
+    Some(record)
+}
+
+fn blocks_for(len: usize) -> usize {
+    len.div_ceil(PART_BYTES).max(1)
+}
+
+const fn offset(block: usize) -> u64 {
+    (block * BLOCK_BYTES) as u64
+}
+
+const fn key(block: usize) -> [u8; 8] {
+    (block as u64).to_be_bytes()
+}
+
+fn le_bytes(number: usize) -> [u8; 4] {
+    u32::try_from(number)
+        .expect("a record fits into the file")
+        .to_le_bytes()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A file with these records in cycle 7.
+    fn file(written: &[Vec<u8>]) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        for record in written {
+            bytes.extend(encode_blocks(7, bytes.len() / BLOCK_BYTES, record));
+        }
+        bytes.resize(BLOCKS * BLOCK_BYTES, 0);
+        bytes.extend(last_block());
+        bytes
+    }
+
+    fn is_damage<T>(outcome: &Result<T, Error>, name: &str) -> bool {
+        matches!(outcome, Err(Error::Corrupt { file, .. }) if file == name)
+    }
+
+    #[test]
+    fn the_bytes_of_a_block_are_frozen() {
+        let block = encode_blocks(0x0102, 3, b"abc");
+        let head = [1, 18, 0xf6, 0x0f, 0, 0, 0x96, 0x5a, 0x5e, 0x7b];
+        let payload = [2, 1, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 3, 0, 0, 0, b'a', b'b', b'c'];
+        assert_eq!(block, [&head[..], &payload, &[0; 4067]].concat());
+        assert_eq!(FILE_BYTES, 512 << 10);
+    }
+
+    #[test]
+    fn records_of_any_length_are_read_as_written() {
+        let written = [0, 1, PART_BYTES - 1, PART_BYTES, PART_BYTES + 1, 120 * PART_BYTES, 5]
+            .map(|len| (0..=250).cycle().take(len).collect());
+        assert_eq!(records(&file(&written), 7).expect("it is whole"), written);
+    }
+
+    #[test]
+    fn records_of_an_earlier_cycle_are_ignored() {
+        let mut bytes = file(&[b"old".to_vec(), b"older".to_vec()]);
+        bytes[..BLOCK_BYTES].copy_from_slice(&encode_blocks(8, 0, b"new"));
+        assert_eq!(records(&bytes, 8).expect("it is whole"), [b"new"]);
+    }
+
+    #[test]
+    fn a_later_cycle_shows_that_the_redb_file_has_lost_a_commit() {
+        assert!(is_damage(&records(&file(&[b"new".to_vec()]), 6), "raft-log.redb"));
+    }
+
+    #[test]
+    fn only_the_newest_record_may_be_incomplete() {
+        let written = [vec![1; 5_000], vec![2; 10], vec![3; 9_000]];
+        for block in 0..6 {
+            let mut bytes = file(&written);
+            bytes[block * BLOCK_BYTES + 2_000] ^= 1;
+            let found = records(&bytes, 7);
+            if block < 3 {
+                assert!(is_damage(&found, FILE), "block {block}");
+            } else {
+                assert_eq!(found.expect("it looks torn"), written[..2], "block {block}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_file_of_zeros_is_not_an_empty_one() {
+        assert!(is_damage(&records(&vec![0; FILE_BYTES], 7), FILE));
+    }
+
+    #[test]
+    fn a_block_in_another_place_is_not_used() {
+        let mut bytes = file(&[vec![1; 2 * PART_BYTES], vec![2; 10]]);
+        bytes.copy_within(..BLOCK_BYTES, BLOCK_BYTES);
+        assert!(is_damage(&records(&bytes, 7), FILE));
+    }
+}
