@@ -44,8 +44,8 @@ pub enum Error {
     },
     /// A file that the other files of the directory depend on does not exist.
     #[error(
-        "{file} is missing, and with it data that this node may have acknowledged: put the file back, or replace the node \
-         with `usher join --replace`"
+        "{file} is missing, and with it data that this node may have acknowledged: put the file back, or move the data \
+         directory away and replace the node with `usher join --replace`"
     )]
     Missing {
         /// The file's name.

@@ -112,14 +112,13 @@ impl LogFiles {
         let cycle = self.tables.wal_cycle()?;
         if !names.iter().any(|name| name == wal::FILE) {
             return match cycle {
-                Some(_) => Err(Error::Missing {
-                    file: wal::FILE.to_owned(),
-                }),
+                Some(_) => Err(missing(wal::FILE)),
                 None => self.create_wal(),
             };
         }
+        let (_, store) = format_file::find(&*self.disk)?.ok_or_else(|| missing(format_file::FILE))?;
         let (mut wal, records) = open_or_create(&self.disk, wal::FILE, |file| {
-            Wal::open(timed(file, &self.counters), cycle.unwrap_or(0))
+            Wal::open(timed(file, &self.counters), store, cycle.unwrap_or(0))
         })?;
         let mut tail = Record::default();
         for record in records {
@@ -139,13 +138,19 @@ impl LogFiles {
     /// Creates the WAL if the directory's format allows it. Its name is synced, and with it that of a new `FORMAT` file.
     fn create_wal(&self) -> Result<Option<Wal>, Error> {
         // The log works without a WAL, so it does not stop if the format cannot be read, as when no descriptor is free.
-        if !matches!(format_file::find(&*self.disk), Ok(Some((WAL_FORMAT.., _)))) {
+        let Ok(Some((WAL_FORMAT.., store))) = format_file::find(&*self.disk) else {
             return Ok(None);
-        }
-        let mut wal = open_or_create(&self.disk, wal::FILE, |file| Wal::create(timed(file, &self.counters)))?;
+        };
+        let mut wal = open_or_create(&self.disk, wal::FILE, |file| {
+            Wal::create(timed(file, &self.counters), store)
+        })?;
         self.commit(&mut wal, &[])?;
         Ok(Some(wal))
     }
+}
+
+fn missing(file: &str) -> Error {
+    Error::Missing { file: file.to_owned() }
 }
 
 fn timed(file: Box<dyn File>, counters: &Arc<Counters>) -> Box<dyn File> {

@@ -15,13 +15,14 @@
 use crate::codec::{self, Broken, Kind};
 use crate::disk::File;
 use crate::error::{Context, Error};
+use crate::format_file::StoreId;
 
 pub(crate) const FILE: &str = "raft-log.wal";
 
 const BLOCK_BYTES: usize = 4096;
 
-/// The blocks for records. One more follows, which is written only once: without it, a file that was overwritten with
-/// zeros would look empty.
+/// The blocks for records. One more follows, which is written only once and names the data directory. Without it, a
+/// file of zeros would look empty, and the file of another node could be replayed.
 const BLOCKS: usize = 127;
 const FILE_BYTES: usize = (BLOCKS + 1) * BLOCK_BYTES;
 
@@ -39,7 +40,7 @@ pub(super) struct Wal {
 
 impl Wal {
     /// Prepares an empty file. It has no room before the first cycle begins.
-    pub(super) fn create(file: Box<dyn File>) -> Result<Self, Error> {
+    pub(super) fn create(file: Box<dyn File>, store: StoreId) -> Result<Self, Error> {
         file.set_len(FILE_BYTES as u64).context(FILE, "create")?;
         // Written blocks are allocated, so later syncs change no metadata. One large write would let the kernel cache
         // the file in large pages, and each sync would handle a whole one.
@@ -47,20 +48,22 @@ impl Wal {
             file.write_at(offset(block), &[0; BLOCK_BYTES])
                 .context(FILE, "create")?;
         }
-        file.write_at(offset(BLOCKS), &last_block()).context(FILE, "create")?;
+        file.write_at(offset(BLOCKS), &last_block(store))
+            .context(FILE, "create")?;
         file.sync().context(FILE, "sync")?;
         Ok(Self::without_room(file, 0))
     }
 
     /// Opens the file and returns the records of `cycle`. It has no room before the next cycle begins, because a torn
     /// record may have left valid blocks.
-    pub(super) fn open(file: Box<dyn File>, cycle: u64) -> Result<(Self, Vec<Vec<u8>>), Error> {
+    pub(super) fn open(file: Box<dyn File>, store: StoreId, cycle: u64) -> Result<(Self, Vec<Vec<u8>>), Error> {
         let len = file.len().context(FILE, "read")?;
         if len != FILE_BYTES as u64 {
             return Err(Error::corrupt(FILE, format!("it has {len} bytes, not {FILE_BYTES}")));
         }
         let mut bytes = vec![0; FILE_BYTES];
         file.read_at(0, &mut bytes).context(FILE, "read")?;
+        check_last_block(&bytes[BLOCKS * BLOCK_BYTES..], store)?;
         Ok((Self::without_room(file, cycle), records(&bytes, cycle)?))
     }
 
@@ -144,8 +147,18 @@ fn encode_blocks(cycle: u64, first: usize, record: &[u8]) -> Vec<u8> {
     blocks
 }
 
-fn last_block() -> Vec<u8> {
-    encode_blocks(0, BLOCKS, &[])
+fn last_block(store: StoreId) -> Vec<u8> {
+    encode_blocks(0, BLOCKS, store.as_bytes())
+}
+
+fn check_last_block(bytes: &[u8], store: StoreId) -> Result<(), Error> {
+    match Block::read(BLOCKS, bytes)? {
+        None => Err(Error::corrupt(FILE, "its last block has changed")),
+        Some(_) if bytes != last_block(store) => Err(Error::NotADataDirectory {
+            what: format!("{FILE} belongs to another data directory; put this node's file back"),
+        }),
+        Some(_) => Ok(()),
+    }
 }
 
 /// The complete records of `cycle` in the bytes of the file. Only the newest record may be incomplete.
@@ -157,9 +170,6 @@ fn records(bytes: &[u8], cycle: u64) -> Result<Vec<Vec<u8>>, Error> {
             return Err(Error::corrupt(super::FILE, format!("it is older than {FILE}")));
         }
         blocks.push(block.filter(|block| block.cycle == cycle));
-    }
-    if !bytes.ends_with(&last_block()) {
-        return Err(Error::corrupt(FILE, "its last block has changed"));
     }
     let (mut records, mut next) = (Vec::new(), 0);
     while let Some(record) = record_at(&blocks, next) {
@@ -212,8 +222,7 @@ mod tests {
         for record in written {
             bytes.extend(encode_blocks(7, bytes.len() / BLOCK_BYTES, record));
         }
-        bytes.resize(BLOCKS * BLOCK_BYTES, 0);
-        bytes.extend(last_block());
+        bytes.resize(FILE_BYTES, 0);
         bytes
     }
 
@@ -262,11 +271,6 @@ mod tests {
                 assert_eq!(found.expect("it looks torn"), written[..2], "block {block}");
             }
         }
-    }
-
-    #[test]
-    fn a_file_of_zeros_is_not_an_empty_one() {
-        assert!(is_damage(&records(&vec![0; FILE_BYTES], 7), FILE));
     }
 
     #[test]

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use storage::disk::Disk;
 use storage::faulty::{Call, FaultyDisk, PowerLoss};
 use storage::log::RaftLog;
-use storage::{Contents, Error, MemoryDisk, contents, erase};
+use storage::{Contents, Error, MemoryDisk, StoreId, contents, erase};
 
 use crate::chance::simulate;
 use crate::formats::{WAL, has_wal, set_format};
@@ -137,14 +137,19 @@ fn a_closed_log_needs_no_record_of_its_wal() {
 }
 
 #[test]
-fn a_missing_or_shortened_wal_is_reported() {
+fn a_missing_shortened_or_zeroed_wal_is_reported() {
     simulate(async {
         let (disk, log) = fresh(9, 2).await;
         append_each(&log, 0..5).await;
-        let (missing, short) = (disk.process_end(), disk.copy());
+        let (missing, short, zeroed) = (disk.process_end(), disk.copy(), disk.copy());
+        zeroed.open(WAL).unwrap().write_at(0, &vec![0; 512 << 10]).unwrap();
         missing.remove(WAL).unwrap();
         short.open(WAL).unwrap().set_len(0).unwrap();
-        for (disk, why) in [(missing, "raft-log.wal is missing"), (short, "it has 0 bytes")] {
+        for (disk, why) in [
+            (missing, "raft-log.wal is missing"),
+            (short, "it has 0 bytes"),
+            (zeroed, "its last block has changed"),
+        ] {
             let error = all_entries(disk).await.unwrap_err();
             assert!(error.to_string().contains(why), "{error}");
         }
@@ -152,7 +157,7 @@ fn a_missing_or_shortened_wal_is_reported() {
 }
 
 #[test]
-fn the_wal_of_another_log_is_not_replayed() {
+fn a_wal_that_does_not_continue_the_log_is_not_replayed() {
     simulate(async {
         let (ours, log) = fresh(12, 2).await;
         append_each(&log, 0..5).await;
@@ -169,6 +174,25 @@ fn the_wal_of_another_log_is_not_replayed() {
             .unwrap();
         let error = all_entries(mixed).await.unwrap_err();
         assert!(error.to_string().contains("it starts with entry 3"), "{error}");
+    });
+}
+
+#[test]
+fn the_wal_of_another_directory_is_refused() {
+    simulate(async {
+        let (disk, log) = fresh(14, 2).await;
+        append_each(&log, 0..5).await;
+        let other = disk.process_end();
+        let format = format!(
+            "usher data directory\nformat 2\nstore {}\n",
+            StoreId::from_bytes([8; 16])
+        );
+        other.open("FORMAT").unwrap().write_at(0, format.as_bytes()).unwrap();
+        let error = all_entries(other).await.unwrap_err();
+        assert!(
+            error.to_string().contains("belongs to another data directory"),
+            "{error}"
+        );
     });
 }
 
