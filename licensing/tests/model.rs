@@ -6,47 +6,25 @@
 mod naive;
 mod random;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use licensing::catalogue::{LicenseStatus, PlanTerms};
-use licensing::command::{Actor, Command, Entry, Proposal};
+use licensing::command::{Actor, Entry, Proposal};
 use licensing::id::SecretHash;
-use licensing::invariant::{Before, Step, check_ledger, check_step};
+use licensing::invariant::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
-use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey, SINCE};
-use licensing::time::{At, Span};
+use licensing::time::At;
 use licensing::usage::UsageHour;
 use naive::{Model, ModelLicense, ModelPlan};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
+use random::licenses::TEMPORARY;
 use random::{
-    Caller, Event, LICENSES, PLANS, PRODUCT, START, catalogue, config, customer_id, event, license_id, license_start,
-    plan_code, plan_id, proposal, terms,
+    Caller, Event, LICENSES, PLANS, PRODUCT, START, apply_checked, catalogue, commands, config, customer_id, event,
+    license_id, license_start, plan_code, plan_id, proposal, terms,
 };
-
-/// A command of cluster version 2. It is not an [`Event`], because the recorder compiles those with the first release.
-#[derive(Debug, Clone, Copy)]
-enum Temporary {
-    ExtraSeats(u32),
-    EndExtraSeats,
-    Overlap,
-    Leak,
-    EndPreviousKey,
-}
-
-/// Such a command with its license and its duration in seconds.
-fn temporary() -> impl Strategy<Value = (Temporary, u8, u64)> {
-    let command = prop_oneof![
-        5 => (1_u32..3).prop_map(Temporary::ExtraSeats),
-        1 => Just(Temporary::EndExtraSeats),
-        3 => Just(Temporary::Overlap),
-        1 => Just(Temporary::Leak),
-        1 => Just(Temporary::EndPreviousKey),
-    ];
-    (command, 0..LICENSES, 1_u64..20)
-}
 
 struct World {
     ledger: Ledger,
@@ -103,34 +81,9 @@ impl World {
     }
 
     fn run(&mut self, event: Event) {
-        for (at, proposal) in self.caller.proposals(event) {
-            self.apply(at, proposal);
+        for (at, proposal) in self.caller.proposals(event, &self.ledger) {
+            self.apply(at, &proposal);
         }
-    }
-
-    fn run_temporary(&mut self, (what, license, seconds): (Temporary, u8, u64), key: SecretHash) {
-        let (license, if_version) = (license_id(license), None);
-        let until = self.caller.now.after(Span::from_secs(seconds));
-        let replace = |old| {
-            Command::ReplaceKey(ReplaceKey {
-                license,
-                if_version,
-                key,
-                key_hint: "HINT".into(),
-                old,
-            })
-        };
-        let command = match what {
-            Temporary::ExtraSeats(seats) => Command::SetExtraSeats {
-                extra: ExtraSeats { license, seats, until },
-                if_version,
-            },
-            Temporary::EndExtraSeats => Command::EndExtraSeats { license },
-            Temporary::Overlap => replace(OldKey::WorksUntil(until)),
-            Temporary::Leak => replace(OldKey::EndsWithSessions),
-            Temporary::EndPreviousKey => Command::EndPreviousKey { license },
-        };
-        self.apply(self.caller.now, proposal(Actor::System, command));
     }
 
     /// Checks that a key finds the same license in both.
@@ -143,22 +96,10 @@ impl World {
     }
 
     /// Applies to both, and checks that they agree and that every law holds.
-    fn apply(&mut self, at: At, proposal: Proposal) {
-        let before = Before::of(&self.ledger);
-        let entry = Entry::at(at, vec![proposal]);
-        let proposal = &entry.proposals[0];
-        let applied = self.ledger.apply(&entry).pop().unwrap();
+    fn apply(&mut self, at: At, proposal: &Proposal) {
+        let applied = apply_checked(&mut self.ledger, at, proposal);
         self.model.advance(at);
         assert_eq!(applied.outcome, self.model.apply(proposal), "to {proposal:?}");
-        check_step(Step {
-            before: &before,
-            at,
-            session_time: entry.session_time,
-            proposal,
-            applied: &applied,
-            after: &self.ledger,
-        })
-        .unwrap();
         for number in 0..LICENSES {
             let license = license_id(number);
             let seats = self.ledger.seats(license).unwrap();
@@ -227,18 +168,21 @@ proptest! {
     #[test]
     fn extra_seats_and_previous_keys_end_as_in_the_model(
         terms in [terms(), terms()],
-        events in prop::collection::vec((prop::option::weighted(0.2, temporary()), event()), 1..100),
+        events in prop::collection::vec((prop::option::weighted(0.2, commands(&[TEMPORARY])), event()), 1..100),
     ) {
         let mut world = World::new(terms);
-        world.apply(START, proposal(Actor::System, Command::RaiseClusterVersion { version: SINCE }));
-        let key = |number| SecretHash::from_bytes([number; 32]);
-        for (number, (temporary, event)) in (LICENSES..).zip(events) {
+        world.apply(START, &proposal(Actor::System, random::cluster::raise(2)));
+        let mut keys = BTreeSet::new();
+        for (temporary, event) in events {
+            keys.extend(world.model.licenses.iter().map(|license| license.key));
             if let Some(temporary) = temporary {
-                world.run_temporary(temporary, key(number));
+                world.run(temporary);
                 check_ledger(&world.ledger).unwrap();
             }
             world.run(event);
-            (0..=number).for_each(|number| world.check_key(key(number)));
+            for key in &keys {
+                world.check_key(*key);
+            }
         }
         check_ledger(&world.ledger).unwrap();
     }

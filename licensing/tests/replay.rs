@@ -7,7 +7,7 @@ mod random;
 use std::collections::BTreeMap;
 
 use licensing::audit::{AuditLeaf, AuditRecord};
-use licensing::command::{Actor, Entry};
+use licensing::command::{Actor, Command, Entry};
 use licensing::invariant::check_ledger;
 use licensing::ledger::{Changes, Ledger};
 use licensing::merkle::Frontier;
@@ -15,7 +15,7 @@ use licensing::outcome::Applied;
 use licensing::row::{Row, RowKey, Table};
 use licensing::usage::UsageHour;
 use proptest::prelude::*;
-use random::{Caller, START, catalogue, config, event, proposal, terms};
+use random::{Caller, Run, START, config, proposal, run};
 
 /// A disk: rows as bytes, and the history that is only appended to.
 #[derive(Clone, Default)]
@@ -67,25 +67,18 @@ struct Log {
     history: Changes,
 }
 
-fn record(terms: [licensing::catalogue::PlanTerms; 2], events: Vec<random::Event>) -> Log {
-    let mut ledger = Ledger::new();
-    let mut caller = Caller::new();
-    let (mut entries, mut answers) = (Vec::new(), Vec::new());
-    let mut apply = |entry: Entry| {
-        let applied = ledger.apply(&entry);
-        entries.push(entry);
-        answers.push(applied.clone());
-        applied
-    };
-    let proposals = catalogue(terms)
-        .into_iter()
-        .map(|command| proposal(Actor::System, command))
-        .collect();
-    apply(Entry::at(START, proposals));
-    for event in events {
-        for (at, proposal) in caller.proposals(event) {
-            let applied = apply(Entry::at(at, vec![proposal]));
+fn record(run: Run) -> Log {
+    let (mut ledger, mut caller) = (Ledger::new(), Caller::new());
+    let proposals = run.start.into_iter().map(|command| proposal(Actor::System, command));
+    let mut entries = vec![Entry::at(START, proposals.collect())];
+    let mut answers = vec![ledger.apply(&entries[0])];
+    for event in run.events {
+        for (at, proposal) in caller.proposals(event, &ledger) {
+            let entry = Entry::at(at, vec![proposal]);
+            let applied = ledger.apply(&entry);
             caller.hear(&applied[0]);
+            entries.push(entry);
+            answers.push(applied);
         }
     }
     let history = ledger.take_changes();
@@ -123,11 +116,10 @@ proptest! {
 
     #[test]
     fn checkpoints_and_crashes_change_nothing(
-        terms in [terms(), terms()],
-        events in prop::collection::vec(event(), 1..80),
+        run in run(1..80),
         fates in fates(),
     ) {
-        let log = record(terms, events);
+        let log = record(run);
         let (mut ledger, mut store, mut applied_in_store) = (Ledger::new(), Store::default(), 0);
         let mut fates = fates.into_iter().cycle();
         for (index, entry) in log.entries.iter().enumerate() {
@@ -165,14 +157,15 @@ proptest! {
 
     #[test]
     fn an_entry_is_its_proposals_one_after_the_other(
-        terms in [terms(), terms()],
-        events in prop::collection::vec(event(), 1..60),
+        run in run(1..60),
     ) {
-        let log = record(terms, events);
+        let log = record(run);
         let mut together: Vec<Entry> = Vec::new();
         for entry in log.entries {
+            // A command that sets the clock back is the last of its entry.
+            let goes_on = |last: &Entry| !last.proposals.iter().any(|last| matches!(last.command, Command::BeginEpochFrom(_)));
             match together.last_mut() {
-                Some(last) if last.at == entry.at => last.proposals.extend(entry.proposals),
+                Some(last) if last.at == entry.at && goes_on(last) => last.proposals.extend(entry.proposals),
                 _ => together.push(entry),
             }
         }
@@ -185,10 +178,9 @@ proptest! {
 
     #[test]
     fn the_audit_can_be_rebuilt_from_its_leaves(
-        terms in [terms(), terms()],
-        events in prop::collection::vec(event(), 1..60),
+        run in run(1..60),
     ) {
-        let log = record(terms, events);
+        let log = record(run);
         let mut frontier = Frontier::default();
         for (index, record) in (0..).zip(&log.history.audit) {
             let (leaf, _) = AuditLeaf::decode(&record.leaf).unwrap().into_parts();

@@ -4,19 +4,16 @@
 
 mod random;
 
-use licensing::catalogue::{Entitlement, Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
-use licensing::command::{
-    Command, CreateLicense, Entry, LicenseAction, LicenseChange, Proposal, UpdateLicense, WriteDocuments,
-};
-use licensing::id::{PlanId, ProductId, SecretHash};
-use licensing::invariant::{Before, Step, check_ledger, check_step};
+use licensing::catalogue::{Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
+use licensing::command::{Command, Proposal};
+use licensing::invariant::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
-use licensing::site::{GrantedTerms, InstallGrant, Named};
-use licensing::temporary::ExtraSeats;
+use licensing::site::InstallGrant;
 use licensing::time::{At, Span};
 use proptest::prelude::*;
-use random::{Caller, Change, Event, START, Vouched, customer_id, license_id, plan_code, plan_id};
+use random::licenses::{CATALOGUE, DOCUMENTS, GRANTS, LOANS, TEMPORARY};
+use random::{Caller, Change, Event, START, Vouched, apply_checked, commands, license_id, plan_id};
 
 const DAY: Span = Span::from_secs(86_400);
 
@@ -38,7 +35,7 @@ impl World {
         for command in random::catalogue(terms) {
             world.command(command);
         }
-        world.command(Command::RaiseClusterVersion { version: 2 });
+        world.command(random::cluster::raise(2));
         world.event(Event::TimePasses { ms: 5_000 });
         world
     }
@@ -48,7 +45,7 @@ impl World {
     }
 
     fn event(&mut self, event: Event) -> Option<Outcome> {
-        let proposals = self.caller.proposals(event);
+        let proposals = self.caller.proposals(event, &self.ledger);
         proposals
             .iter()
             .take(30)
@@ -88,19 +85,8 @@ impl World {
     }
 
     fn apply(&mut self, at: At, proposal: &Proposal) -> Outcome {
-        let (before, entry) = (&Before::of(&self.ledger), Entry::at(at, vec![proposal.clone()]));
-        let applied = self.ledger.apply(&entry).pop().unwrap();
-        let (after, session_time) = (&self.ledger, entry.session_time);
-        check_step(Step {
-            before,
-            at,
-            session_time,
-            proposal,
-            applied: &applied,
-            after,
-        })
-        .unwrap();
-        check_ledger(after).unwrap();
+        let applied = apply_checked(&mut self.ledger, at, proposal);
+        check_ledger(&self.ledger).unwrap();
         self.caller.hear(&applied);
         if let Command::InstallGrant(grant) = &proposal.command {
             let is_newer = self.grant.as_ref().is_none_or(|old| old.serial < grant.serial);
@@ -135,100 +121,8 @@ impl World {
     }
 }
 
-/// A grant of these plans. The vendor's licenses are numbered in order, so a renewal can move one to another plan.
 fn grant(serial: u8, plans: impl IntoIterator<Item = (u8, PlanTerms)>, life: Span) -> Command {
-    let granted = |(place, (plan, terms))| {
-        let id = (u128::from(serial) << 8 | u128::from(plan)).to_be_bytes();
-        GrantedTerms {
-            id: license_id(place),
-            product: Named {
-                new_id: ProductId::from_bytes(id),
-                code: random::PRODUCT.into(),
-                name: "P".into(),
-            },
-            key_prefix: "KEY".into(),
-            plan: Named {
-                new_id: PlanId::from_bytes(id),
-                code: plan_code(plan),
-                name: "Plan".into(),
-            },
-            terms,
-            ends_at: START.after(life),
-        }
-    };
-    Command::InstallGrant(InstallGrant {
-        serial: serial.into(),
-        file: "file".into(),
-        licenses: (100_u8..).zip(plans).map(granted).collect(),
-    })
-}
-
-fn any_grant() -> impl Strategy<Value = Command> {
-    let plans = prop::collection::btree_map(0_u8..3, random::terms(), 1..4);
-    (1_u8..20, plans, 1_u64..2_000).prop_map(|(serial, plans, life)| grant(serial, plans, Span::from_secs(life)))
-}
-
-/// The ways to get more that [`Event`] lacks, directly and together with documents.
-fn any_change() -> impl Strategy<Value = Command> {
-    let values = (
-        prop::option::of(0_u32..4),
-        prop::option::of(1_u64..2_000),
-        prop::bool::weighted(0.2),
-    );
-    (0_u8..7, 0_u8..6, 0_u8..2, values, 1_u32..4).prop_map(|(way, number, plan, (seats, end, gpu), if_version)| {
-        let (license, plan) = (license_id(number), plan_id(plan));
-        let expires_at = end.map(|seconds| START.after(Span::from_secs(seconds)));
-        let entitlements: Entitlements = gpu.then(|| ("gpu".into(), Entitlement::Granted)).into_iter().collect();
-        let update = UpdateLicense {
-            id: license,
-            if_version: None,
-            plan: Some(plan),
-            seats: Some(seats),
-            entitlements: Some(entitlements.clone()),
-            key: None,
-        };
-        let (key, key_hint) = (SecretHash::from_bytes([number; 32]), "HINT".into());
-        let create = CreateLicense {
-            id: license,
-            plan,
-            customer: customer_id(),
-            key,
-            key_hint,
-            seats,
-            starts_at: None,
-            expires_at,
-            entitlements,
-        };
-        let written = |change| {
-            Command::WriteDocuments(Box::new(WriteDocuments {
-                license: Some(change),
-                ..WriteDocuments::default()
-            }))
-        };
-        let act = |action| {
-            written(LicenseChange::Act {
-                license,
-                if_version,
-                action,
-            })
-        };
-        match way {
-            0 => Command::CreateLicense(create),
-            1 => Command::UpdateLicense(update),
-            2 => written(LicenseChange::Create(create)),
-            3 => written(LicenseChange::Update(update)),
-            4 => act(LicenseAction::Extend(expires_at)),
-            5 => act(LicenseAction::Reinstate),
-            _ => Command::SetExtraSeats {
-                extra: ExtraSeats {
-                    license,
-                    seats: 2,
-                    until: START.after(DAY),
-                },
-                if_version: None,
-            },
-        }
-    })
+    random::licenses::grant(serial, plans, START.after(life))
 }
 
 proptest! {
@@ -238,15 +132,18 @@ proptest! {
     fn no_command_exceeds_the_grant(
         terms in [random::terms(), random::terms()],
         steps in prop::collection::vec(
-            (random::event(), prop::option::weighted(0.3, any_change()), prop::option::weighted(0.06, any_grant())),
+            (
+                random::event(),
+                prop::option::weighted(0.4, commands(&[CATALOGUE, DOCUMENTS, TEMPORARY, LOANS])),
+                prop::option::weighted(0.06, commands(&[GRANTS])),
+            ),
             40..120,
         ),
     ) {
         let mut world = World::new(terms);
         for (event, change, grant) in steps {
-            world.event(event);
-            for command in change.into_iter().chain(grant) {
-                world.command(command);
+            for event in [event].into_iter().chain(change).chain(grant) {
+                world.event(event);
             }
         }
     }

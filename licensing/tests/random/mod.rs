@@ -1,23 +1,32 @@
-//! Random runs: what clients, operators and time may do to a small catalogue.
+//! Random runs: what clients, operators and time may do to a small catalogue. [`run`] makes every command of the ledger;
+//! a test of one subject mixes [`event`] with the [`commands`] that it needs.
+//!
+//! The recorder of releases compiles this module with a release's crate, so it uses only the public interface.
 
 // Each test that uses this module is a crate of its own and uses another part of it.
-#![allow(dead_code, reason = "shared by several tests")]
+#![allow(dead_code, unused_imports, reason = "shared by several tests")]
 
+pub(crate) mod access;
+mod caller;
+pub(crate) mod cluster;
+mod dice;
+pub(crate) mod licenses;
+
+use std::ops::Range;
 use std::sync::Arc;
 
+use dice::{Maker, Rolls};
 use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    Acquire, AcquireByAddress, AcquireByUser, Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct,
-    Proposal, Request, UpdateLicense, UpdatePlan,
-};
-use licensing::id::{
-    CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, RequestId, SecretHash, SessionHash, SessionNo,
-};
-use licensing::identity::User;
-use licensing::outcome::{Applied, Outcome};
+use licensing::command::{Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal};
+use licensing::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
+use licensing::invariant::{Before, Step, check_step};
+use licensing::ledger::Ledger;
+use licensing::outcome::Applied;
 use licensing::time::{At, Span};
 use proptest::prelude::*;
 use proptest::test_runner::Config;
+
+pub(crate) use caller::Caller;
 
 pub(crate) const START: At = At::from_ms(1_795_341_600_000);
 pub(crate) const PLANS: u8 = 2;
@@ -98,6 +107,56 @@ pub(crate) enum Event {
     Again {
         with_other_content: bool,
     },
+    /// Any other command.
+    Other(Maker, Rolls),
+}
+
+/// A cluster's first commands, and what happens afterwards.
+#[derive(Debug, Clone)]
+pub(crate) struct Run {
+    pub(crate) start: Vec<Command>,
+    pub(crate) events: Vec<Event>,
+}
+
+/// A run with every kind of command, from any cluster version.
+pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
+    let event = prop_oneof![
+        50 => event(),
+        10 => commands(&[licenses::CATALOGUE, licenses::DOCUMENTS]),
+        14 => commands(&[licenses::TEMPORARY, licenses::LOANS]),
+        1 => commands(&[licenses::GRANTS]),
+        18 => commands(&[access::PEOPLE, access::PROVIDERS, access::TOKENS]),
+        7 => commands(&[cluster::CLUSTER]),
+    ];
+    let events = prop::collection::vec(event, events);
+    (1_u32..=3, [terms(), terms()], events).prop_map(|(version, terms, events)| {
+        let start = [cluster::found(), cluster::raise(version)].into_iter();
+        let start = start.chain(lending_catalogue(terms)).collect();
+        Run { start, events }
+    })
+}
+
+/// One command of these families.
+pub(crate) fn commands(families: &[&[Maker]]) -> impl Strategy<Value = Event> + use<> {
+    let weighted = |maker: Maker| (0..maker.0).map(move |_| maker);
+    let makers: Vec<_> = families.concat().into_iter().flat_map(weighted).collect();
+    (prop::sample::select(makers), any::<Rolls>()).prop_map(|(maker, rolls)| Event::Other(maker, rolls))
+}
+
+/// Applies a proposal, and checks every invariant of the step.
+pub(crate) fn apply_checked(ledger: &mut Ledger, at: At, proposal: &Proposal) -> Applied {
+    let (before, entry) = (Before::of(ledger), Entry::at(at, vec![proposal.clone()]));
+    let applied = ledger.apply(&entry).remove(0);
+    let verdict = check_step(Step {
+        before: &before,
+        at,
+        session_time: entry.session_time,
+        proposal,
+        applied: &applied,
+        after: ledger,
+    });
+    assert!(verdict.is_ok(), "{verdict:?} after {proposal:?}");
+    applied
 }
 
 pub(crate) fn terms() -> impl Strategy<Value = PlanTerms> {
@@ -133,6 +192,7 @@ fn moment() -> impl Strategy<Value = u64> {
     prop_oneof![3 => round, 1 => 0_u64..3_000]
 }
 
+/// Seats, time, and the changes of licenses that the naive model knows.
 pub(crate) fn event() -> impl Strategy<Value = Event> {
     let license = 0..LICENSES;
     let session = 0_usize..5;
@@ -226,219 +286,15 @@ pub(crate) fn catalogue(terms: [PlanTerms; PLANS as usize]) -> Vec<Command> {
     commands
 }
 
-/// Turns events into proposals, with what clients remember of earlier answers.
-pub(crate) struct Caller {
-    pub(crate) now: At,
-    granted: Vec<SessionNo>,
-    last: Option<Proposal>,
-    calls: u64,
-}
-
-impl Caller {
-    pub(crate) fn new() -> Self {
-        Self {
-            now: START,
-            granted: Vec::new(),
-            last: None,
-            calls: 0,
+/// The same, with licenses that allow borrowing.
+pub(crate) fn lending_catalogue(terms: [PlanTerms; PLANS as usize]) -> Vec<Command> {
+    let mut commands = catalogue(terms);
+    for command in &mut commands {
+        if let Command::CreateLicense(create) = command {
+            create.entitlements = licenses::borrowing();
         }
     }
-
-    /// What an event proposes, and when.
-    pub(crate) fn proposals(&mut self, event: Event) -> Vec<(At, Proposal)> {
-        match event {
-            Event::TimePasses { ms } => {
-                self.now = self.now.after(Span::from_ms(ms));
-                Vec::new()
-            }
-            Event::Ticks { count, ms } => {
-                let tick = |_| {
-                    self.now = self.now.after(Span::from_ms(ms));
-                    (self.now, proposal(Actor::System, Command::Tick))
-                };
-                (0..count).map(tick).collect()
-            }
-            Event::Again { with_other_content } => {
-                let mut last = self.last.clone();
-                if let Some(last) = &mut last {
-                    let content = [u8::from(with_other_content); 8];
-                    last.request = last.request.map(|request| Request { content, ..request });
-                }
-                last.map(|last| (self.now, last)).into_iter().collect()
-            }
-            event => {
-                let proposal = self.proposal(event);
-                self.last = Some(proposal.clone());
-                vec![(self.now, proposal)]
-            }
-        }
-    }
-
-    /// Remembers an answer.
-    pub(crate) fn hear(&mut self, applied: &Applied) {
-        if let Outcome::Granted(grant) = &applied.outcome
-            && !self.granted.contains(&grant.session)
-        {
-            self.granted.push(grant.session);
-        }
-    }
-
-    fn proposal(&mut self, event: Event) -> Proposal {
-        let operator = |command| proposal(Actor::System, command);
-        match event {
-            Event::Acquire {
-                license,
-                holder,
-                instance,
-                request,
-                replaces,
-                in_time,
-                vouched,
-            } => {
-                self.calls += 1;
-                let call = request.map_or(self.calls << 8, u64::from);
-                let mut session = [0; 32];
-                session[..11].copy_from_slice(&[
-                    license,
-                    holder,
-                    instance.map_or(0xff, |instance| instance),
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                ]);
-                session[3..11].copy_from_slice(&call.to_be_bytes());
-                let mut name = [0; 16];
-                name.copy_from_slice(&session[..16]);
-                let not_after = if in_time {
-                    Some(self.now.after(Span::from_secs(8)))
-                } else {
-                    Some(START)
-                };
-                let ask = Acquire {
-                    license: license_id(license),
-                    session: SessionHash::from_bytes(session),
-                    by_fingerprint: HolderKey::from_bytes([holder; 16]),
-                    by_instance: instance.map(|instance| HolderKey::from_bytes([0x10 + 2 * holder + instance; 16])),
-                    fingerprint: FingerprintHash::from_bytes([holder; 32]),
-                    replaces: replaces.map(|back| self.session(back)),
-                    client: None,
-                };
-                let command = by(ask, holder, vouched);
-                let request = Some(Request {
-                    id: RequestId::from_bytes(name),
-                    content: [0; 8],
-                });
-                Proposal {
-                    actor: Actor::Client,
-                    request,
-                    not_after,
-                    command,
-                }
-            }
-            Event::Heartbeat(sessions) => {
-                let sessions = sessions.into_iter().map(|back| self.session(back)).collect();
-                proposal(Actor::Client, Command::Heartbeat { sessions })
-            }
-            Event::Release { session, request } => {
-                let session = self.session(session);
-                let id = |request| RequestId::from_bytes([0x80 + request; 16]);
-                let request = request.map(|request| Request {
-                    id: id(request),
-                    content: [0; 8],
-                });
-                Proposal {
-                    request,
-                    ..proposal(Actor::Client, Command::Release { session })
-                }
-            }
-            Event::Revoke { session } => operator(Command::RevokeSession {
-                session: self.session(session),
-                reason: "stolen".into(),
-            }),
-            Event::ChangePlan { plan, terms } => operator(Command::UpdatePlan(UpdatePlan {
-                id: plan_id(plan),
-                if_version: None,
-                name: None,
-                terms: Some(*terms),
-            })),
-            Event::ChangeLicense { license, seats, plan } => operator(Command::UpdateLicense(UpdateLicense {
-                id: license_id(license),
-                if_version: None,
-                plan: plan.map(plan_id),
-                seats: match seats {
-                    Change::Stays => None,
-                    Change::IsCleared => Some(None),
-                    Change::Becomes(seats) => Some(Some(seats)),
-                },
-                entitlements: None,
-                key: None,
-            })),
-            Event::Assign { license, address } => operator(Command::AssignSeat {
-                license: license_id(license),
-                holder: address_key(address),
-                email: email(address),
-            }),
-            Event::Unassign { license, address } => operator(Command::UnassignSeat {
-                license: license_id(license),
-                holder: address_key(address),
-                email: email(address),
-            }),
-            Event::Suspend(license) => operator(Command::SuspendLicense {
-                license: license_id(license),
-                reason: "unpaid".into(),
-            }),
-            Event::Reinstate(license) => operator(Command::ReinstateLicense {
-                license: license_id(license),
-            }),
-            Event::RevokeLicense(license) => operator(Command::RevokeLicense {
-                license: license_id(license),
-                reason: "sold".into(),
-            }),
-            Event::Extend { license, seconds } => operator(Command::ExtendLicense {
-                license: license_id(license),
-                expires_at: seconds.map(|seconds| At::from_ms(self.now.ms() - 10_000).after(Span::from_secs(seconds))),
-            }),
-            Event::TimePasses { .. } | Event::Ticks { .. } | Event::Again { .. } => unreachable!("run sees to these"),
-        }
-    }
-
-    fn session(&self, back: usize) -> SessionNo {
-        let place = self.granted.len().checked_sub(back + 1);
-        place.map_or(SessionNo::new(u64::MAX), |place| self.granted[place])
-    }
-}
-
-/// The acquire as whoever a token vouches for.
-fn by(ask: Acquire, holder: u8, vouched: Vouched) -> Command {
-    let address = holder % ADDRESSES;
-    let by_user = AcquireByUser {
-        ask,
-        by_user: HolderKey::from_bytes([0x40 + holder; 16]),
-        by_user_and_fingerprint: HolderKey::from_bytes([0x50 + holder; 16]),
-        user: Arc::new(User {
-            issuer: "https://id.example".into(),
-            account: "account".into(),
-            email: Some(email(address)),
-            person: None,
-        }),
-    };
-    match vouched {
-        Vouched::Nothing => Command::Acquire(by_user.ask),
-        Vouched::User => Command::AcquireByUser(by_user),
-        Vouched::Address => Command::AcquireByAddress(AcquireByAddress {
-            by_user,
-            by_address: address_key(address),
-        }),
-    }
-}
-
-fn address_key(address: u8) -> HolderKey {
-    HolderKey::from_bytes([0x60 + address; 16])
+    commands
 }
 
 fn email(address: u8) -> Arc<str> {

@@ -1,0 +1,234 @@
+//! Turns events into proposals.
+
+use std::sync::Arc;
+
+use licensing::command::{
+    Acquire, AcquireByAddress, AcquireByUser, Actor, Command, Proposal, Request, UpdateLicense, UpdatePlan,
+};
+use licensing::id::{FingerprintHash, HolderKey, RequestId, SessionHash, SessionNo};
+use licensing::identity::User;
+use licensing::ledger::Ledger;
+use licensing::outcome::{Applied, Outcome};
+use licensing::time::{At, Span};
+
+use super::dice::Dice;
+use super::{ADDRESSES, Change, Event, START, Vouched, email, license_id, plan_id, proposal};
+
+/// Turns events into proposals, with what clients remember of earlier answers.
+pub(crate) struct Caller {
+    pub(crate) now: At,
+    granted: Vec<SessionNo>,
+    last: Option<Proposal>,
+    calls: u64,
+}
+
+impl Caller {
+    pub(crate) fn new() -> Self {
+        Self {
+            now: START,
+            granted: Vec::new(),
+            last: None,
+            calls: 0,
+        }
+    }
+
+    /// What an event proposes, and when.
+    pub(crate) fn proposals(&mut self, event: Event, ledger: &Ledger) -> Vec<(At, Proposal)> {
+        match event {
+            Event::TimePasses { ms } => {
+                self.now = self.now.after(Span::from_ms(ms));
+                Vec::new()
+            }
+            Event::Ticks { count, ms } => {
+                let tick = |_| {
+                    self.now = self.now.after(Span::from_ms(ms));
+                    (self.now, proposal(Actor::System, Command::Tick))
+                };
+                (0..count).map(tick).collect()
+            }
+            Event::Again { with_other_content } => {
+                let mut last = self.last.clone();
+                if let Some(last) = &mut last {
+                    let content = [u8::from(with_other_content); 8];
+                    last.request = last.request.map(|request| Request { content, ..request });
+                }
+                last.map(|last| (self.now, last)).into_iter().collect()
+            }
+            event => {
+                let proposal = self.proposal(event, ledger);
+                self.last = Some(proposal.clone());
+                vec![(self.now, proposal)]
+            }
+        }
+    }
+
+    /// Remembers an answer.
+    pub(crate) fn hear(&mut self, applied: &Applied) {
+        if let Outcome::Granted(grant) = &applied.outcome
+            && !self.granted.contains(&grant.session)
+        {
+            self.granted.push(grant.session);
+        }
+    }
+
+    fn proposal(&mut self, event: Event, ledger: &Ledger) -> Proposal {
+        let operator = |command| proposal(Actor::System, command);
+        match event {
+            Event::Acquire {
+                license,
+                holder,
+                instance,
+                request,
+                replaces,
+                in_time,
+                vouched,
+            } => {
+                self.calls += 1;
+                let call = request.map_or(self.calls << 8, u64::from);
+                let mut session = [0; 32];
+                session[..11].copy_from_slice(&[
+                    license,
+                    holder,
+                    instance.map_or(0xff, |instance| instance),
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                ]);
+                session[3..11].copy_from_slice(&call.to_be_bytes());
+                let mut name = [0; 16];
+                name.copy_from_slice(&session[..16]);
+                let not_after = if in_time {
+                    Some(self.now.after(Span::from_secs(8)))
+                } else {
+                    Some(START)
+                };
+                let ask = Acquire {
+                    license: license_id(license),
+                    session: SessionHash::from_bytes(session),
+                    by_fingerprint: HolderKey::from_bytes([holder; 16]),
+                    by_instance: instance.map(|instance| HolderKey::from_bytes([0x10 + 2 * holder + instance; 16])),
+                    fingerprint: FingerprintHash::from_bytes([holder; 32]),
+                    replaces: replaces.map(|back| self.session(back)),
+                    client: None,
+                };
+                let command = by(ask, holder, vouched);
+                let request = Some(Request {
+                    id: RequestId::from_bytes(name),
+                    content: [0; 8],
+                });
+                Proposal {
+                    actor: Actor::Client,
+                    request,
+                    not_after,
+                    command,
+                }
+            }
+            Event::Heartbeat(sessions) => {
+                let sessions = sessions.into_iter().map(|back| self.session(back)).collect();
+                proposal(Actor::Client, Command::Heartbeat { sessions })
+            }
+            Event::Release { session, request } => {
+                let session = self.session(session);
+                let id = |request| RequestId::from_bytes([0x80 + request; 16]);
+                let request = request.map(|request| Request {
+                    id: id(request),
+                    content: [0; 8],
+                });
+                Proposal {
+                    request,
+                    ..proposal(Actor::Client, Command::Release { session })
+                }
+            }
+            Event::Revoke { session } => operator(Command::RevokeSession {
+                session: self.session(session),
+                reason: "stolen".into(),
+            }),
+            Event::ChangePlan { plan, terms } => operator(Command::UpdatePlan(UpdatePlan {
+                id: plan_id(plan),
+                if_version: None,
+                name: None,
+                terms: Some(*terms),
+            })),
+            Event::ChangeLicense { license, seats, plan } => operator(Command::UpdateLicense(UpdateLicense {
+                id: license_id(license),
+                if_version: None,
+                plan: plan.map(plan_id),
+                seats: match seats {
+                    Change::Stays => None,
+                    Change::IsCleared => Some(None),
+                    Change::Becomes(seats) => Some(Some(seats)),
+                },
+                entitlements: None,
+                key: None,
+            })),
+            Event::Assign { license, address } => operator(Command::AssignSeat {
+                license: license_id(license),
+                holder: address_key(address),
+                email: email(address),
+            }),
+            Event::Unassign { license, address } => operator(Command::UnassignSeat {
+                license: license_id(license),
+                holder: address_key(address),
+                email: email(address),
+            }),
+            Event::Suspend(license) => operator(Command::SuspendLicense {
+                license: license_id(license),
+                reason: "unpaid".into(),
+            }),
+            Event::Reinstate(license) => operator(Command::ReinstateLicense {
+                license: license_id(license),
+            }),
+            Event::RevokeLicense(license) => operator(Command::RevokeLicense {
+                license: license_id(license),
+                reason: "sold".into(),
+            }),
+            Event::Extend { license, seconds } => operator(Command::ExtendLicense {
+                license: license_id(license),
+                expires_at: seconds.map(|seconds| At::from_ms(self.now.ms() - 10_000).after(Span::from_secs(seconds))),
+            }),
+            Event::Other(maker, rolls) => {
+                let (now, rolls) = (self.now, rolls.iter());
+                operator(maker.1(&mut Dice { ledger, now, rolls }))
+            }
+            Event::TimePasses { .. } | Event::Ticks { .. } | Event::Again { .. } => unreachable!("run sees to these"),
+        }
+    }
+
+    fn session(&self, back: usize) -> SessionNo {
+        let place = self.granted.len().checked_sub(back + 1);
+        place.map_or(SessionNo::new(u64::MAX), |place| self.granted[place])
+    }
+}
+
+/// The acquire as whoever a token vouches for.
+fn by(ask: Acquire, holder: u8, vouched: Vouched) -> Command {
+    let address = holder % ADDRESSES;
+    let by_user = AcquireByUser {
+        ask,
+        by_user: HolderKey::from_bytes([0x40 + holder; 16]),
+        by_user_and_fingerprint: HolderKey::from_bytes([0x50 + holder; 16]),
+        user: Arc::new(User {
+            issuer: "https://id.example".into(),
+            account: "account".into(),
+            email: Some(email(address)),
+            person: None,
+        }),
+    };
+    match vouched {
+        Vouched::Nothing => Command::Acquire(by_user.ask),
+        Vouched::User => Command::AcquireByUser(by_user),
+        Vouched::Address => Command::AcquireByAddress(AcquireByAddress {
+            by_user,
+            by_address: address_key(address),
+        }),
+    }
+}
+
+fn address_key(address: u8) -> HolderKey {
+    HolderKey::from_bytes([0x60 + address; 16])
+}
