@@ -10,9 +10,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::{DocumentId, Seq};
 
-/// The cluster version that introduced documents.
-pub const SINCE: u32 = 2;
-
 /// The maximum number of documents in one command.
 pub const WRITES_MAX: usize = 256;
 

@@ -6,10 +6,11 @@
 //!
 //! Nodes of two releases must also agree, and replaying an old log must give the same result. So a corrected rule keeps its
 //! old result until the cluster version shows that every member supports the new one. It checks
-//! [`Ledger::has_reached`](ledger::Ledger::has_reached): `if self.has_reached(2) { corrected } else { as_before }`.
+//! [`Ledger::has_reached`](ledger::Ledger::has_reached): `if self.has_reached(V3) { corrected } else { as_before }`.
 //!
 //! Reading order: [`command`] (commands), [`outcome`] (their results), [`catalogue`], [`assignment`], [`session`],
 //! [`temporary`], [`person`], [`identity`], [`retention`], [`document`], [`cluster`] and [`epoch`] (the stored types),
+//! [`seats`] (the seat limit), [`version`] (what mixed clusters may use),
 //! [`loan`] (borrowed seats), [`site`] (grants), [`ledger`] (the state and how it
 //! changes), `apply` (the rules, one file per family of commands, `acquire` first), `state` (the tables with their
 //! indexes), [`row`] (the encoding of rows), [`audit`] and [`merkle`] (the audit log), [`invariant`] (the invariants).
@@ -38,12 +39,14 @@ pub mod outcome;
 pub mod person;
 pub mod retention;
 pub mod row;
+pub mod seats;
 pub mod session;
 pub mod site;
 mod state;
 pub mod temporary;
 pub mod time;
 pub mod usage;
+pub mod version;
 
 use time::Span;
 

@@ -13,9 +13,6 @@ use crate::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo};
 use crate::session::ClientInfo;
 use crate::time::At;
 
-/// The cluster version that introduced loans.
-pub const SINCE: u32 = 2;
-
 /// The entitlement that allows borrowing, with the longest loan in days. As an entitlement, the limit can be overridden
 /// by a license and is bounded by a site's grant.
 pub const DAYS_ENTITLEMENT: &str = "usher.borrow_days";

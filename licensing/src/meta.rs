@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::id::{ClusterId, Seq};
 use crate::merkle::Frontier;
 use crate::time::{At, SessionTime};
+use crate::version::ClusterVersion;
 
 /// The ledger's state after its last entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -12,7 +13,7 @@ pub struct Meta {
     /// The cluster's id; `None` until it was created.
     pub cluster: Option<ClusterId>,
     /// Selects the commands and rules in use: only those that every member supports.
-    pub cluster_version: u32,
+    pub cluster_version: ClusterVersion,
     /// The sequence number of the last command, with the recovery epoch in its top bits.
     pub seq: Seq,
     /// The cluster's clock as of the last entry.
@@ -23,20 +24,11 @@ pub struct Meta {
     pub audit: Frontier,
 }
 
-impl Meta {
-    /// The version that every ledger starts with. A new cluster raises it immediately to the newest one that its first node
-    /// supports.
-    pub const CLUSTER_VERSION_FIRST: u32 = 1;
-
-    /// The newest version that this release supports. A node stops if its ledger has a newer one.
-    pub const CLUSTER_VERSION_NEWEST: u32 = 2;
-}
-
 impl Default for Meta {
     fn default() -> Self {
         Self {
             cluster: None,
-            cluster_version: Self::CLUSTER_VERSION_FIRST,
+            cluster_version: ClusterVersion::V1,
             seq: Seq::default(),
             at: At::default(),
             session_time: SessionTime::default(),

@@ -7,9 +7,6 @@ use serde::{Deserialize, Serialize};
 use crate::id::{LicenseId, SecretHash};
 use crate::time::At;
 
-/// The cluster version that introduced the rows and commands of this module.
-pub const SINCE: u32 = 2;
-
 /// The reason that clients read when their session is ended together with a key.
 pub const KEY_REPLACED: &str = "the license key was replaced; ask for the new one";
 

@@ -84,7 +84,26 @@ impl Refusal {
             Rejection::LicenseSuspended { .. } => Self::LicenseSuspended,
             Rejection::LicenseRevoked { .. } => Self::LicenseRevoked,
             Rejection::SeatNotAssigned { .. } => Self::NotAssigned,
-            _ => Self::Other,
+            Rejection::SessionNotFound
+            | Rejection::SessionExpired
+            | Rejection::SessionRevoked { .. }
+            | Rejection::SessionReleased
+            | Rejection::RequestTooLate
+            | Rejection::RequestIdReused
+            | Rejection::NotFound { .. }
+            | Rejection::AlreadyExists { .. }
+            | Rejection::VersionConflict { .. }
+            | Rejection::NotAllowed { .. }
+            | Rejection::InvalidField { .. }
+            | Rejection::JoinTokenInvalid
+            | Rejection::InvitationInvalid
+            | Rejection::SignInRefused
+            | Rejection::EmailNotVerified
+            | Rejection::AccountUnknown
+            | Rejection::AccountMoved
+            | Rejection::UserRequired
+            | Rejection::SeatsAllAssigned { .. }
+            | Rejection::DocumentChanged => Self::Other,
         }
     }
 

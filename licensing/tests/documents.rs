@@ -10,11 +10,12 @@ use licensing::catalogue::LicenseStatus;
 use licensing::command::{
     AuditNote, Command, DocumentWrite, Entry, LicenseAction, LicenseChange, Proposal, WriteDocuments,
 };
-use licensing::document::{BODY_BYTES_MAX, Collection, DocumentKey, SINCE};
+use licensing::document::{BODY_BYTES_MAX, Collection, DocumentKey};
 use licensing::id::DocumentId;
 use licensing::invariant::{Before, Step, audit_complete};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
+use licensing::version::ClusterVersion;
 use proptest::prelude::*;
 
 const COLLECTIONS: [Collection; 2] = [Collection::named("mail"), Collection::named("mails")];
@@ -61,7 +62,12 @@ fn a_write_is_refused_before_the_upgrade_and_beyond_its_limits() {
     let is_refused = |outcome| matches!(outcome, Outcome::Rejected(Rejection::NotAllowed { .. }));
     let (mut ledger, largest) = (Ledger::new(), "1".repeat(BODY_BYTES_MAX));
     assert!(is_refused(create(&mut ledger, &[(0, "1")])));
-    apply(&mut ledger, Command::RaiseClusterVersion { version: SINCE });
+    apply(
+        &mut ledger,
+        Command::RaiseClusterVersion {
+            version: ClusterVersion::V2,
+        },
+    );
     assert!(is_refused(create(&mut ledger, &[(0, "1"), (0, "2")])));
     assert!(is_refused(create(&mut ledger, &[(0, &largest), (1, "1")])));
     assert_eq!(create(&mut ledger, &[(0, &largest)]), Outcome::Done);
@@ -87,7 +93,7 @@ proptest! {
         writers in prop::collection::vec(writer(), 1..40),
     ) {
         let mut ledger = Ledger::new();
-        apply(&mut ledger, Command::RaiseClusterVersion { version: SINCE });
+        apply(&mut ledger, Command::RaiseClusterVersion { version: ClusterVersion::V2 });
         for command in random::catalogue([terms.clone(), terms]) {
             apply(&mut ledger, command);
         }

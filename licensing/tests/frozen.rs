@@ -13,6 +13,7 @@ use std::fmt::{Debug, Write};
 use std::fs;
 use std::path::PathBuf;
 
+use examples::variant_name;
 use licensing::row::{Row, Table};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -110,12 +111,6 @@ fn check_small<T: Serialize + DeserializeOwned + Debug + PartialEq>(file: &str, 
         .collect();
     check_every_variant_is_there(&named);
     check_file(file, &encoded(named));
-}
-
-/// A variant's name, from how it prints.
-fn variant_name(value: &impl Debug) -> String {
-    let text = format!("{value:?}");
-    text.split(['(', ' ', '{']).next().unwrap().to_owned()
 }
 
 fn encoded<N: ToString, T: Serialize + DeserializeOwned + Debug + PartialEq>(examples: Vec<(N, T)>) -> Examples {

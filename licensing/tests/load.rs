@@ -16,10 +16,6 @@ use licensing::session::Session;
 use licensing::time::Hour;
 use proptest::prelude::*;
 
-fn variant_name(value: &impl std::fmt::Debug) -> String {
-    format!("{value:?}")
-}
-
 /// A row of each table that belong together: those that are frozen, less the ended session, which cannot be live too,
 /// and the ghost, whose holder has a session.
 fn rows() -> Vec<Row> {

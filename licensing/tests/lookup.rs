@@ -11,10 +11,6 @@ use licensing::ledger::{Ledger, SessionState};
 use licensing::row::Row;
 use licensing::time::Span;
 
-fn variant_name(value: &impl std::fmt::Debug) -> String {
-    format!("{value:?}")
-}
-
 /// The frozen examples as a ledger, with some changes.
 fn ledger(change: impl FnOnce(&mut Vec<Row>)) -> Ledger {
     let mut rows = examples::rows();
@@ -51,7 +47,7 @@ fn rows_are_found_by_id_and_by_code_and_by_secret() {
     assert_eq!(ledger.join_token(token.id), Some(token));
     assert_eq!(ledger.api_tokens(None).count(), 1);
     assert_eq!(
-        (ledger.cluster_version(), ledger.seq().get(), ledger.audit_size()),
+        (ledger.cluster_version().get(), ledger.seq().get(), ledger.audit_size()),
         (1, 300, 5)
     );
     assert!(ledger.cluster_id().is_some());

@@ -15,4 +15,7 @@ pub enum ProposeError {
     /// The node is shutting down; nothing was proposed.
     #[error("this node is shutting down; nothing was changed")]
     ShuttingDown,
+    /// The command is newer than the cluster version, so a node may be unable to decode it; nothing was proposed.
+    #[error("this is available after the upgrade is finished; see `usher cluster upgrade status`")]
+    NotUpgraded,
 }

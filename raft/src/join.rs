@@ -415,6 +415,6 @@ mod tests {
         let Ok(JoinReply::Refused(why)) = answer else {
             panic!("it is refused");
         };
-        assert_eq!(Some(why), supports.refusal(2));
+        assert_eq!(Some(why), supports.refusal(licensing::version::ClusterVersion::NEWEST));
     }
 }

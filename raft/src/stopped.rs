@@ -8,9 +8,9 @@ use licensing::command::{Command, Entry, Proposal};
 use licensing::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode};
 use licensing::id::{ClusterId, EpochId};
 use licensing::ledger::Ledger;
-use licensing::meta::Meta;
 use licensing::outcome::Outcome;
 use licensing::time::At;
+use licensing::version::ClusterVersion;
 use openraft::alias::CommittedLeaderIdOf;
 use openraft::entry::RaftEntry;
 use openraft::impls::BasicNode;
@@ -179,7 +179,8 @@ impl StoppedNode {
 }
 
 fn first_entry(ledger: &Ledger, new: NewEpoch) -> Entry {
-    let version = Meta::CLUSTER_VERSION_NEWEST;
+    // Epochs need version 2. A later version is left to the upgrade, so that the way back stays open.
+    let version = ClusterVersion::V2;
     let raise = (ledger.cluster_version() < version).then_some(Command::RaiseClusterVersion { version });
     let last = ledger.seq().epoch().max(new.after.unwrap_or(0));
     let skipped = (ledger.seq().epoch()..last).map(|before| Command::BeginEpoch { epoch: before + 1 });

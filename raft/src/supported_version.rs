@@ -1,6 +1,6 @@
 //! How nodes of different releases exchange which cluster versions they support.
 
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 use serde::{Deserialize, Deserializer, Serialize};
 
 /// The newest cluster version that a node supports.
@@ -8,20 +8,20 @@ use serde::{Deserialize, Deserializer, Serialize};
 /// It follows the members of the first release, which neither sends nor expects it. That release
 /// ignores it, since postcard does not read behind the members that it knows. A message without it is read as version 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-pub struct SupportedVersion(u32);
+pub struct SupportedVersion(ClusterVersion);
 
 impl SupportedVersion {
     /// What this release supports.
-    pub const OURS: Self = Self(Meta::CLUSTER_VERSION_NEWEST);
+    pub const OURS: Self = Self(ClusterVersion::NEWEST);
 
     /// The version.
-    pub const fn get(self) -> u32 {
+    pub const fn version(self) -> ClusterVersion {
         self.0
     }
 
     /// Why a node that supports no newer version than this cannot be a member of a cluster that uses `version`. `None` if it
     /// can.
-    pub(crate) fn refusal(self, version: u32) -> Option<String> {
+    pub(crate) fn refusal(self, version: ClusterVersion) -> Option<String> {
         let supported = self.0;
         (supported < version).then(|| {
             format!(
@@ -36,7 +36,7 @@ impl SupportedVersion {
 impl<'de> Deserialize<'de> for SupportedVersion {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         // Reading it fails only if the message ends before it.
-        Ok(Self(u32::deserialize(from).unwrap_or(Meta::CLUSTER_VERSION_FIRST)))
+        Ok(Self(ClusterVersion::deserialize(from).unwrap_or(ClusterVersion::V1)))
     }
 }
 
@@ -83,10 +83,10 @@ mod tests {
             (hello.protocol, hello.from, hello.to),
             (PROTOCOL, NodeId::new(1), NodeId::new(2))
         );
-        assert_eq!(hello.supports.get(), Meta::CLUSTER_VERSION_FIRST);
+        assert_eq!(hello.supports.version(), ClusterVersion::V1);
         let request: JoinRequest = read(&bytes(FIRST_JOIN_REQUEST));
         assert_eq!((&*request.name, request.replaces), ("two", Some(NodeId::new(1))));
-        assert_eq!(request.supports.get(), Meta::CLUSTER_VERSION_FIRST);
+        assert_eq!(request.supports.version(), ClusterVersion::V1);
     }
 
     /// The first release reads its own members from the start of a frame and ignores the rest.
@@ -101,13 +101,13 @@ mod tests {
             greeting: None,
             address: None,
         };
-        assert_eq!(written(&hello), [&bytes(FIRST_HELLO)[4..], &[2, 0, 0]].concat());
+        assert_eq!(written(&hello), [&bytes(FIRST_HELLO)[4..], &[3, 0, 0]].concat());
         let request: JoinRequest = read(&bytes(FIRST_JOIN_REQUEST));
         let request = JoinRequest {
             supports: SupportedVersion::OURS,
             ..request
         };
-        assert_eq!(written(&request), [&bytes(FIRST_JOIN_REQUEST)[4..], &[2]].concat());
+        assert_eq!(written(&request), [&bytes(FIRST_JOIN_REQUEST)[4..], &[3]].concat());
         assert_eq!(
             read::<JoinRequest>(&frame_of(&written(&request))).supports,
             SupportedVersion::OURS
@@ -143,9 +143,9 @@ mod tests {
 
     #[test]
     fn a_refusal_names_both_versions_and_what_to_install() {
-        let first = SupportedVersion(1);
-        assert_eq!(first.refusal(1), None);
-        let why = first.refusal(2).unwrap();
+        let first = SupportedVersion(ClusterVersion::V1);
+        assert_eq!(first.refusal(ClusterVersion::V1), None);
+        let why = first.refusal(ClusterVersion::V2).unwrap();
         assert!(
             why.contains("uses version 2") && why.contains("versions up to 1"),
             "{why}"

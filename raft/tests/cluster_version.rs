@@ -9,6 +9,7 @@ use licensing::command::{Command, NewNode, Proposal};
 use licensing::id::ClusterId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
+use licensing::version::ClusterVersion;
 use raft::seams::Seams;
 use raft::{Identity, Node, NodeConfig, Tuning};
 use storage::{Directory, Error};
@@ -55,7 +56,9 @@ fn format(dir: &Path) -> String {
 }
 
 async fn raise(node: &Node, version: u32) -> Result<Outcome, raft::ProposeError> {
-    let proposal = Proposal::by_system(Command::RaiseClusterVersion { version });
+    let proposal = Proposal::by_system(Command::RaiseClusterVersion {
+        version: version.into(),
+    });
     node.cluster().propose(proposal).await.map(|applied| applied.outcome)
 }
 
@@ -65,8 +68,8 @@ async fn a_new_cluster_starts_at_the_newest_version() {
     let node = start(&identity, dir.path()).await.unwrap();
     assert_eq!(format(dir.path()), "format 1");
     node.found(first(&identity)).await.unwrap();
-    assert_eq!(node.cluster().ledger(Ledger::cluster_version), 2);
-    assert_eq!(format(dir.path()), "format 2");
+    assert_eq!(node.cluster().ledger(Ledger::cluster_version), ClusterVersion::V3);
+    assert_eq!(format(dir.path()), "format 3");
     let history = node.cluster().latest_history().await.unwrap();
     let audit = history.audit(0..2, 2).await.unwrap();
     let told: Vec<String> = audit
@@ -88,18 +91,34 @@ async fn a_new_cluster_starts_at_the_newest_version() {
 async fn a_cluster_of_the_first_version_keeps_it_until_it_is_raised() {
     let (dir, identity) = (tempfile::tempdir().unwrap(), identity());
     let node = start(&identity, dir.path()).await.unwrap();
-    node.found_at(first(&identity), 1).await.unwrap();
+    node.found_at(first(&identity), ClusterVersion::V1).await.unwrap();
     // Killed before its first checkpoint, so all its data is in the log.
     drop(node);
     let node = start(&identity, dir.path()).await.unwrap();
     node.found(first(&identity)).await.unwrap();
-    assert_eq!(node.cluster().ledger(Ledger::cluster_version), 1);
+    assert_eq!(node.cluster().ledger(Ledger::cluster_version), ClusterVersion::V1);
     assert_eq!(format(dir.path()), "format 1");
     assert_eq!(raise(&node, 2).await, Ok(Outcome::Done));
     assert_eq!(format(dir.path()), "format 2");
     node.shutdown().await;
     let node = start(&identity, dir.path()).await.unwrap();
-    assert_eq!(node.cluster().ledger(Ledger::cluster_version), 2);
+    assert_eq!(node.cluster().ledger(Ledger::cluster_version), ClusterVersion::V2);
+}
+
+#[tokio::test]
+async fn a_command_that_is_newer_than_the_cluster_never_enters_the_log() {
+    let (dir, identity) = (tempfile::tempdir().unwrap(), identity());
+    let node = start(&identity, dir.path()).await.unwrap();
+    node.found_at(first(&identity), ClusterVersion::V1).await.unwrap();
+    let write = || Proposal::by_system(Command::WriteDocuments(Box::default()));
+    let records = node.cluster().ledger(Ledger::audit_size);
+    assert_eq!(
+        node.cluster().propose(write()).await,
+        Err(raft::ProposeError::NotUpgraded)
+    );
+    assert_eq!(node.cluster().ledger(Ledger::audit_size), records);
+    assert_eq!(raise(&node, 2).await, Ok(Outcome::Done));
+    assert_eq!(node.cluster().propose(write()).await.unwrap().outcome, Outcome::Done);
 }
 
 /// Why a node that could start stops later.
@@ -119,12 +138,12 @@ async fn a_node_stops_at_an_unknown_version_and_names_the_release_to_install() {
     node.found(first(&identity)).await.unwrap();
     let cluster = node.cluster().clone();
     let raised = tokio::spawn(async move {
-        let command = Command::RaiseClusterVersion { version: 3 };
+        let command = Command::RaiseClusterVersion { version: 99.into() };
         cluster.propose(Proposal::by_system(command)).await
     });
     let why = ending(Ok(node)).await;
     assert!(
-        why.contains("version 3") && why.contains("install the newer release"),
+        why.contains("version 99") && why.contains("install the newer release"),
         "{why}"
     );
     assert!(
@@ -134,8 +153,8 @@ async fn a_node_stops_at_an_unknown_version_and_names_the_release_to_install() {
     // The entry is in its log, so it stops again.
     let why = ending(start(&identity, dir.path()).await).await;
     assert!(
-        why.contains("version 3") && why.contains("install the newer release"),
+        why.contains("version 99") && why.contains("install the newer release"),
         "{why}"
     );
-    assert_eq!(format(dir.path()), "format 2");
+    assert_eq!(format(dir.path()), "format 3");
 }

@@ -12,6 +12,7 @@ use licensing::id::{DocumentId, RequestId, Seq};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::Span;
+use licensing::version::ClusterVersion;
 use raft::seams::Entropy;
 use raft::{Cluster, ProposeError};
 use serde::Serialize;
@@ -109,13 +110,10 @@ const fn key<T: Document>(id: DocumentId) -> DocumentKey {
 /// Why a transaction was not committed, or is not known to be.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum CommitError {
-    /// A node may be unable to read the command.
-    #[error("this is available after the upgrade is finished; see `usher cluster upgrade status`")]
-    NotUpgraded,
     /// Nothing was changed. After [`Rejection::DocumentChanged`], read again and repeat.
     #[error(transparent)]
     Rejected(#[from] Rejection),
-    /// The cluster did not answer.
+    /// The cluster did not answer, or cannot store documents before its upgrade is finished.
     #[error(transparent)]
     Unavailable(#[from] ProposeError),
 }
@@ -205,8 +203,8 @@ impl Transaction {
         self.changes.writes.len() >= document::WRITES_MAX / 2 || bytes >= document::BODY_BYTES_MAX / 2
     }
 
-    /// The command, if every node can read it.
-    pub fn command(mut self, ledger: &Ledger) -> Result<Command, CommitError> {
+    /// The command that commits it.
+    pub fn command(mut self) -> Command {
         for (collection, (id, written)) in self.journals {
             self.changes.writes.push(DocumentWrite {
                 key: DocumentKey { collection, id },
@@ -214,11 +212,7 @@ impl Transaction {
                 body: Some(serde_json::json!(written).to_string().into()),
             });
         }
-        let command = Command::WriteDocuments(Box::new(self.changes));
-        ledger
-            .has_reached(document::SINCE)
-            .then_some(command)
-            .ok_or(CommitError::NotUpgraded)
+        Command::WriteDocuments(Box::new(self.changes))
     }
 
     /// Commits in the name of the cluster, and waits until this node has applied it.
@@ -232,7 +226,7 @@ impl Transaction {
                 content: [0; 8],
             }),
             not_after: Some(cluster.ledger(Ledger::at).after(COMMIT_VALID)),
-            ..Proposal::by_system(cluster.ledger(|ledger| self.command(ledger))?)
+            ..Proposal::by_system(self.command())
         };
         let applied = cluster.propose(proposal).await?;
         if cluster.ledger(Ledger::seq) < applied.seq {
@@ -248,5 +242,6 @@ impl Transaction {
 /// Whether workers should run on this node. Two nodes can believe so for a moment, so a worker commits its claim on a
 /// piece of work before it calls another service.
 pub fn works_here(cluster: &Cluster) -> bool {
-    cluster.known_leader().leader == Some(cluster.me()) && cluster.ledger(|ledger| ledger.has_reached(document::SINCE))
+    cluster.known_leader().leader == Some(cluster.me())
+        && cluster.ledger(|ledger| ledger.has_reached(ClusterVersion::V2))
 }

@@ -5,7 +5,7 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 
 /// The failure, with the file and what to do next. Cheap to clone, because one failure ends many waiting calls.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -95,7 +95,7 @@ pub enum Error {
     #[error(
         "the cluster uses version {version}, but this release of usher supports only versions up to {}: install the newer \
          release that the other nodes run, then start this node again",
-        Meta::CLUSTER_VERSION_NEWEST
+        ClusterVersion::NEWEST
     )]
     NewerCluster {
         /// The cluster's version.

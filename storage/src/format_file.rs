@@ -6,7 +6,7 @@
 use std::fmt;
 
 use licensing::id::{decode_base32, encode_base32};
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 
 use crate::disk::Disk;
 use crate::error::{Context, Error};
@@ -16,10 +16,10 @@ pub(crate) const FILE: &str = "FORMAT";
 const TITLE: &str = "usher data directory";
 
 /// The format of a new directory.
-const FORMAT_FIRST: u32 = Meta::CLUSTER_VERSION_FIRST;
+const FORMAT_FIRST: u32 = ClusterVersion::V1.get();
 
 /// The newest format that this release opens.
-const FORMAT_NEWEST: u32 = Meta::CLUSTER_VERSION_NEWEST;
+const FORMAT_NEWEST: u32 = ClusterVersion::NEWEST.get();
 
 /// One life of a data directory. A directory that was wiped gets another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -49,7 +49,8 @@ pub(crate) fn create(disk: &dyn Disk, id: StoreId) -> Result<(), Error> {
 }
 
 /// Raises the format to the ledger's cluster version. After a crash the file has either the old format or the new one.
-pub(crate) fn raise(disk: &dyn Disk, version: u32) -> Result<(), Error> {
+pub(crate) fn raise(disk: &dyn Disk, version: ClusterVersion) -> Result<(), Error> {
+    let version = version.get();
     if version > FORMAT_NEWEST {
         return Err(Error::NewerCluster { version });
     }

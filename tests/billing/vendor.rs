@@ -2,11 +2,11 @@
 
 use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
 use licensing::command::{Acquire, Command, CreateCustomer, CreatePlan, CreateProduct, Entry, Proposal};
-use licensing::document::SINCE;
 use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SessionHash};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::{At, Span};
+use licensing::version::ClusterVersion;
 use usher::billing::days;
 use usher::billing::offer::Mapping;
 use usher::billing::record::Record;
@@ -51,7 +51,9 @@ impl Vendor {
         };
         let (product, mut prices) = (ProductId::from_bytes([4; 16]), Transaction::default());
         let mut commands = vec![
-            Command::RaiseClusterVersion { version: SINCE },
+            Command::RaiseClusterVersion {
+                version: ClusterVersion::V2,
+            },
             Command::CreateCustomer(CreateCustomer {
                 id: CUSTOMER,
                 name: "Acme".into(),
@@ -96,7 +98,7 @@ impl Vendor {
     }
 
     pub(crate) fn commit(&mut self, transaction: Transaction) -> Result<(), Rejection> {
-        self.apply(transaction.command(&self.ledger).unwrap())
+        self.apply(transaction.command())
     }
 
     pub(crate) fn wait(&mut self, span: Span) {

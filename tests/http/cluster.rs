@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use licensing::id::NodeId;
 use licensing::ledger::Ledger;
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 use serde_json::json;
 
 use crate::gate::Gate;
@@ -13,11 +13,11 @@ use crate::support::{Answer, Options, TestServer, free_address, text, until};
 
 /// Nodes of one cluster, all voters, the first node first.
 async fn cluster_of(count: usize) -> Vec<TestServer> {
-    cluster_at(Meta::CLUSTER_VERSION_NEWEST, count).await
+    cluster_at(ClusterVersion::NEWEST, count).await
 }
 
 /// The same with an initial cluster version.
-async fn cluster_at(cluster_version: u32, count: usize) -> Vec<TestServer> {
+async fn cluster_at(cluster_version: ClusterVersion, count: usize) -> Vec<TestServer> {
     let options = Options {
         peer_address: free_address(),
         cluster_version,
@@ -102,7 +102,7 @@ async fn a_node_is_removed_only_if_a_majority_of_the_rest_answers() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_upgrade_is_finished_only_while_every_node_responds() {
-    let mut nodes = cluster_at(1, 3).await;
+    let mut nodes = cluster_at(ClusterVersion::V1, 3).await;
     let last = nodes.pop().unwrap();
     let stopped = me(&last);
     last.server.shutdown().await;
@@ -132,11 +132,11 @@ async fn an_upgrade_is_finished_only_while_every_node_responds() {
                 &progress["supported_by_all"],
                 &progress["waiting_for"]
             ),
-            (&json!(2), &json!(2), &json!([]))
+            (&json!(3), &json!(3), &json!([]))
         );
     }
     until("the version on the other node", async || {
-        (first.server.node().cluster().ledger(Ledger::cluster_version) == 2).then_some(())
+        (first.server.node().cluster().ledger(Ledger::cluster_version) == ClusterVersion::NEWEST).then_some(())
     })
     .await;
 }

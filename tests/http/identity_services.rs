@@ -1,5 +1,6 @@
 //! Stand-ins that answer as the documentation of each identity service says: its claims, user info and errors.
 
+use licensing::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::identity::{World as SignIns, error_of, login_of};
@@ -64,7 +65,7 @@ async fn all_addresses_count_as_verified_if_an_owner_trusts_the_provider() {
 #[tokio::test]
 async fn a_provider_is_trusted_only_after_the_upgrade_is_finished() {
     let options = Options {
-        cluster_version: 1,
+        cluster_version: ClusterVersion::V1,
         ..Options::default()
     };
     let server = TestServer::with(options).await;

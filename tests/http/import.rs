@@ -6,6 +6,7 @@ use licensing::command::{Command, Proposal};
 use licensing::id::{LicenseId, PlanId, ProductId};
 use licensing::site::{GrantedTerms, InstallGrant, Named};
 use licensing::time::At;
+use licensing::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, Options, TestServer, text};
@@ -25,7 +26,7 @@ async fn import_table(server: &TestServer, table: &str) -> Answer {
     }
 }
 
-async fn start(cluster_version: u32) -> TestServer {
+async fn start(cluster_version: ClusterVersion) -> TestServer {
     let server = TestServer::with(Options {
         cluster_version,
         ..Options::default()
@@ -37,7 +38,7 @@ async fn start(cluster_version: u32) -> TestServer {
 
 #[tokio::test]
 async fn a_key_from_another_system_takes_a_seat_and_is_compared_exactly() {
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     let report = import(&server, &format!("A,Acme,pro, {KEY} ")).await.expect(200);
     let id = text(&report["licenses"][0]["id"]);
     server
@@ -73,7 +74,7 @@ async fn a_key_from_another_system_takes_a_seat_and_is_compared_exactly() {
 
 #[tokio::test]
 async fn keys_are_imported_only_after_the_upgrade_is_finished() {
-    let server = start(1).await;
+    let server = start(ClusterVersion::V1).await;
     let refused = import(&server, &format!("A,Acme,pro\nB,Bee,pro,{KEY}"))
         .await
         .expect(400);
@@ -85,7 +86,7 @@ async fn keys_are_imported_only_after_the_upgrade_is_finished() {
 
 #[tokio::test]
 async fn a_repetition_leaves_replaced_keys_and_revocations_alone() {
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     let first = import(&server, &format!("A,Acme,pro,{KEY}\nB,Bee,pro\nC,Cee,pro"))
         .await
         .expect(200);
@@ -117,7 +118,7 @@ async fn a_repetition_leaves_replaced_keys_and_revocations_alone() {
 
 #[tokio::test]
 async fn two_imports_at_the_same_time_create_everything_once() {
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     let rows: Vec<String> = (0..200)
         .map(|at| format!("R{at},Name,pro,,u{at}@example.com"))
         .collect();
@@ -134,7 +135,7 @@ async fn two_imports_at_the_same_time_create_everything_once() {
 
 #[tokio::test]
 async fn a_reference_that_was_changed_can_be_given_to_a_new_customer() {
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     import(&server, "A,First").await.expect(200);
     server
         .patch("/customers/A", json!({"reference": "B"}))
@@ -146,7 +147,7 @@ async fn a_reference_that_was_changed_can_be_given_to_a_new_customer() {
 
 #[tokio::test]
 async fn the_seat_limits_in_the_consoles_lists_do_not_become_own_seats() {
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     let table = format!(
         "Reference,Name,Plan,Seats,Own seats,Id\nA,A,pro,9,plan\nB,B,pro,9,7\nC,C,pro,9\nD,D,,9,,cus_{}",
         "0".repeat(26)
@@ -158,7 +159,7 @@ async fn the_seat_limits_in_the_consoles_lists_do_not_become_own_seats() {
 
 #[tokio::test]
 async fn the_check_allows_as_many_entitlements_as_the_ledger() {
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     let plan = json!({"product": "coditect", "code": "big", "name": "Big", "entitlements": {"a": "x".repeat(129)}});
     server.post("/plans", plan).await.expect(201);
     for (length, imported, created) in [(100, 200, 201), (101, 400, 400)] {
@@ -173,7 +174,7 @@ async fn the_check_allows_as_many_entitlements_as_the_ledger() {
 
 #[tokio::test]
 async fn a_replaced_key_with_as_many_characters_as_ushers_is_not_called_mistyped() {
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     for (at, key) in [
         "A48310-A4D1B2-4C8CA7-1E5D3F-9B3C21-7F8E90",
         "A4831-A4D1B-4C8CA-1E5D3-9B3C2-7F8E9-55AB0",
@@ -191,7 +192,7 @@ async fn a_replaced_key_with_as_many_characters_as_ushers_is_not_called_mistyped
 
 #[tokio::test]
 async fn a_status_that_the_dates_contradict_creates_no_active_license() {
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     let table = |row| format!("Reference,Customer,Plan,Status,Starts,Ends\nA,Acme,pro,{row}");
     for (row, fault) in [
         ("expired,,", "column ends"),
@@ -221,7 +222,7 @@ async fn site() -> TestServer {
         let (code, name) = (code.into(), code.into());
         Named { new_id, code, name }
     }
-    let server = start(2).await;
+    let server = start(ClusterVersion::NEWEST).await;
     let cluster = server.server.node().cluster();
     let mut terms = cluster.ledger(|ledger| ledger.plans(None).next().unwrap().terms.clone());
     terms.seats = 10;

@@ -3,6 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use licensing::time::Span;
+use licensing::version::ClusterVersion;
 use raft::seams::{Clock, SystemClock};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -100,7 +101,7 @@ async fn a_refused_loan_names_the_field_and_takes_no_seat() {
 #[tokio::test]
 async fn loans_and_checkpoints_wait_for_the_end_of_the_upgrade() {
     let server = TestServer::with(Options {
-        cluster_version: 1,
+        cluster_version: ClusterVersion::V1,
         ..Options::default()
     })
     .await;

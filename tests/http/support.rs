@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use licensing::command::{Command, NewNode, Proposal};
 use licensing::ledger::Ledger;
-use licensing::meta::Meta;
 use licensing::row::Row;
 use licensing::time::Span;
+use licensing::version::ClusterVersion;
 use raft::seams::{Clock, Net, Seams, SystemClock, Tcp};
 use raft::{Joiner, Tuning};
 use reqwest::header::HeaderMap;
@@ -101,7 +101,7 @@ pub(crate) struct Options {
     /// The advertised URL.
     pub(crate) api_url: &'static str,
     /// The initial cluster version.
-    pub(crate) cluster_version: u32,
+    pub(crate) cluster_version: ClusterVersion,
 }
 
 impl Default for Options {
@@ -117,7 +117,7 @@ impl Default for Options {
             clock: Arc::new(SystemClock),
             peer_address: "127.0.0.1:0".to_owned(),
             api_url: "http://127.0.0.1:4600",
-            cluster_version: Meta::CLUSTER_VERSION_NEWEST,
+            cluster_version: ClusterVersion::NEWEST,
         }
     }
 }

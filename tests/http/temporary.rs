@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use licensing::ledger::Ledger;
+use licensing::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::gate::Gate;
@@ -145,7 +146,7 @@ async fn a_leaked_key_gets_no_seat_from_a_node_that_has_not_learned_of_the_chang
 #[tokio::test]
 async fn no_new_command_enters_the_log_before_the_upgrade_is_finished() {
     let server = TestServer::with(Options {
-        cluster_version: 1,
+        cluster_version: ClusterVersion::V1,
         ..Options::default()
     })
     .await;

@@ -9,6 +9,7 @@ use std::time::Duration;
 use anyhow::Result;
 use licensing::command::NewNode;
 use licensing::id::SecretHash;
+use licensing::version::ClusterVersion;
 use raft::seams::Seams;
 use raft::{Cluster, Tuning};
 use storage::faulty::FaultyDisk;
@@ -159,7 +160,7 @@ pub(super) struct Setting {
     /// The nodes' timing.
     pub(super) tuning: Tuning,
     /// The version with which the cluster is created.
-    pub(super) version: u32,
+    pub(super) version: ClusterVersion,
 }
 
 /// The node's certificate. The simulation does not use TLS, so the key is just a unique number.

@@ -12,9 +12,9 @@ use hyper::Method;
 use licensing::command::{Command, NewNode, Proposal};
 use licensing::id::{JoinTokenId, NodeId, SecretHash};
 use licensing::ledger::Ledger;
-use licensing::meta::Meta;
 use licensing::outcome::{Kind, Outcome, Rejection};
 use licensing::time::Span;
+use licensing::version::ClusterVersion;
 use raft::Cluster;
 use serde_json::{Value, json};
 use tokio::time::{sleep, timeout};
@@ -96,7 +96,7 @@ impl Operator {
     /// Whether the cluster uses the newest version, as far as any of its nodes knows.
     fn is_upgraded(&self) -> bool {
         let reached = |(_, cluster): (String, Cluster)| cluster.ledger(Ledger::cluster_version);
-        self.clusters().into_iter().map(reached).max() == Some(Meta::CLUSTER_VERSION_NEWEST)
+        self.clusters().into_iter().map(reached).max() == Some(ClusterVersion::NEWEST)
     }
 
     /// Asks a node to finish the upgrade. This is refused while a node does not answer.

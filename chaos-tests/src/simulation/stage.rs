@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 use raft::seams::Entropy;
 use raft::{Tuning, runtime};
 use trust::UnixSeconds;
@@ -128,16 +128,22 @@ pub(super) fn build(seed: u64, world: &Arc<World>, nodes: &[String]) -> Result<(
     Ok((sim, machines))
 }
 
-/// Every fourth run starts with the cluster version of the first release.
-const fn founded_at(seed: u64) -> u32 {
-    if seed.is_multiple_of(4) {
-        Meta::CLUSTER_VERSION_FIRST
-    } else {
-        Meta::CLUSTER_VERSION_NEWEST
+/// Every fourth run starts with the cluster version of an earlier release.
+const fn founded_at(seed: u64) -> ClusterVersion {
+    match seed % 8 {
+        0 => ClusterVersion::V1,
+        4 => ClusterVersion::V2,
+        _ => ClusterVersion::NEWEST,
     }
 }
 
-fn power_on_all(sim: &mut Sim<'_>, world: &Arc<World>, nodes: &[String], tuning: Tuning, version: u32) -> Machines {
+fn power_on_all(
+    sim: &mut Sim<'_>,
+    world: &Arc<World>,
+    nodes: &[String],
+    tuning: Tuning,
+    version: ClusterVersion,
+) -> Machines {
     let machines: Machines = Rc::default();
     let setting = Setting {
         world: Arc::clone(world),

@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use crate::apply::{already_exists, not_allowed, not_found, validate};
 use crate::cluster::{JoinToken, Node};
-use crate::command::NewNode;
+use crate::command::{Command, NewNode};
 use crate::id::{ClusterId, JoinTokenId, NodeId, SecretHash, Seq};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::time::At;
+use crate::version::ClusterVersion;
 
 impl Ledger {
     /// Sets the cluster's id and admits its first node. This must be the first command, because that node's number is
@@ -133,9 +134,27 @@ impl Ledger {
         Ok(Outcome::Done)
     }
 
+    /// Rejects a command that is newer than the cluster version. Nodes do not propose such a command, because an older
+    /// node could not decode it.
+    pub(super) fn check_upgraded(&self, command: &Command) -> Result<(), Rejection> {
+        // Release 0.2.0 applies these at version 1 too, and the results must stay the same.
+        let is_exempt = command.since() == ClusterVersion::V2
+            && matches!(
+                command,
+                Command::EndExtraSeats { .. }
+                    | Command::EndPreviousKey { .. }
+                    | Command::EndLoan { .. }
+                    | Command::CreateIdentityProvider(_)
+            );
+        if self.has_reached(command.since()) || is_exempt {
+            return Ok(());
+        }
+        Err(not_allowed("the command is available after the upgrade is finished"))
+    }
+
     /// Does not check whether this node supports the version: a node that does not must stop, because its result would
     /// differ from that of the others.
-    pub(super) fn raise_cluster_version(&mut self, version: u32) -> Result<Outcome, Rejection> {
+    pub(super) fn raise_cluster_version(&mut self, version: ClusterVersion) -> Result<Outcome, Rejection> {
         if version <= self.meta.cluster_version {
             return Err(not_allowed("the cluster version only goes up"));
         }

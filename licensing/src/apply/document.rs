@@ -11,7 +11,6 @@ use crate::outcome::{Kind, Outcome, Rejection};
 
 impl Ledger {
     pub(super) fn write_documents(&mut self, actor: Actor, command: &WriteDocuments) -> Result<Outcome, Rejection> {
-        self.check_upgraded()?;
         check_bounds(command)?;
         let revision = |key| self.documents.get(key).map(|document| document.revision);
         if command

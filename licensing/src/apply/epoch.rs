@@ -5,16 +5,10 @@ use crate::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode, UNSETTLED_FOR};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 
-/// The cluster version with [`Command::BeginEpochFrom`](crate::command::Command::BeginEpochFrom).
-const SINCE: u32 = 2;
-
 impl Ledger {
     /// Begins an epoch: all nodes but one are removed, and sequence numbers continue in the new epoch, so that they cannot
     /// repeat those of the nodes that were lost.
     pub(super) fn begin_epoch_from(&mut self, begin: &BeginEpoch) -> Result<Outcome, Rejection> {
-        if !self.has_reached(SINCE) {
-            return Err(not_allowed("the command is available after the upgrade is finished"));
-        }
         if self.meta.cluster.is_none() {
             return Err(not_allowed("the ledger belongs to no cluster yet"));
         }

@@ -23,7 +23,6 @@ const LOANS_PER_SEAT_MAX: usize = 8;
 impl Ledger {
     /// Lends a seat, or returns the loan that the same request of the machine got before.
     pub(super) fn borrow_seat(&mut self, actor: Actor, borrow: &Borrow) -> Result<Outcome, Rejection> {
-        self.check_upgraded()?;
         self.license(borrow.license).ok_or(not_found(Kind::License))?;
         validate::client(borrow.client.as_deref())?;
         self.settle(borrow.license);

@@ -71,6 +71,7 @@ impl Ledger {
     }
 
     fn run(&mut self, actor: Actor, command: &Command) -> Result<Outcome, Rejection> {
+        self.check_upgraded(command)?;
         self.check_grant(command)?;
         match command {
             Command::Tick => Ok(self.tick()),

@@ -1,11 +1,13 @@
 //! Keeps commands at a site within its grant.
 
+use crate::administration;
 use crate::apply::not_allowed;
 use crate::catalogue::{Entitlements, LicenseStatus};
 use crate::command::{Command, CreateLicense, UpdateLicense};
 use crate::id::{HolderKey, LicenseId, PlanId};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
+use crate::seats::SeatLimit;
 use crate::site::{Allotment, POOLS_MAX, Site};
 use crate::state::Terms;
 use crate::time::At;
@@ -46,7 +48,27 @@ impl Ledger {
             Command::SetExtraSeats { .. } => Err(not_allowed(
                 "the grant of a site has no extra seats; change the seats of the pool instead",
             )),
-            _ => Ok(()),
+            // Acquires and loans are checked with their seats, and a change inside `WriteDocuments` when it runs.
+            Command::Tick
+            | Command::Acquire(_)
+            | Command::Heartbeat { .. }
+            | Command::Release { .. }
+            | Command::RevokeSession { .. }
+            | Command::UpdateProduct(_)
+            | Command::SuspendLicense { .. }
+            | Command::RevokeLicense { .. }
+            | Command::AcquireByUser(_)
+            | Command::AcquireByAddress(_)
+            | Command::AssignSeat { .. }
+            | Command::UnassignSeat { .. }
+            | Command::EndExtraSeats { .. }
+            | Command::ReplaceKey(_)
+            | Command::EndPreviousKey { .. }
+            | Command::WriteDocuments(_)
+            | Command::InstallGrant(_)
+            | Command::Borrow(_)
+            | Command::EndLoan { .. }
+            | administration!() => Ok(()),
         }
     }
 
@@ -72,9 +94,8 @@ impl Ledger {
     }
 
     fn check_pool_seats(&self, allotment: &Allotment, pool: LicenseId, seats: Option<u32>) -> Checked {
-        let seats = seats
-            .or(self.plan(allotment.plan).map(|plan| plan.terms.seats))
-            .unwrap_or(0);
+        let plan = self.plan(allotment.plan);
+        let seats = plan.map_or(0, |plan| SeatLimit::new(&plan.terms, seats, 0).seats());
         let others = allotment.sum(|other| if other == pool { 0 } else { self.pooled_seats(other) });
         let current = self.catalogue.terms(pool).map_or(0, |terms| terms.seats());
         let (limit, most) = (allotment.limit, allotment.limit.saturating_sub(others).max(current));

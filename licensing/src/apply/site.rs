@@ -70,7 +70,6 @@ impl Ledger {
     }
 
     fn check_installable(&self, grant: &InstallGrant) -> Result<(), Rejection> {
-        self.check_upgraded()?;
         if let Some(site) = self.site().filter(|site| site.serial >= grant.serial) {
             return Err(not_allowed(&format!(
                 "the grant has serial {}, but serial {} is installed; only a newer grant can replace it",

@@ -9,12 +9,11 @@ use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::session::EndCause;
-use crate::temporary::{ExtraSeats, KEY_REPLACED, OldKey, PreviousKey, ReplaceKey, SINCE};
+use crate::temporary::{ExtraSeats, KEY_REPLACED, OldKey, PreviousKey, ReplaceKey};
 
 impl Ledger {
     /// Replaces the extra seats that the license had.
     pub(super) fn set_extra_seats(&mut self, extra: ExtraSeats, if_version: Option<u32>) -> Result<Outcome, Rejection> {
-        self.check_upgraded()?;
         validate::extra_seats(extra.seats)?;
         validate::future("until", extra.until, self.meta.at)?;
         let license = self.standing_license(extra.license)?;
@@ -32,7 +31,6 @@ impl Ledger {
     }
 
     pub(super) fn replace_key(&mut self, actor: Actor, replace: &ReplaceKey) -> Result<Outcome, Rejection> {
-        self.check_upgraded()?;
         if let OldKey::WorksUntil(until) = replace.old {
             validate::future("old_key_until", until, self.meta.at)?;
         }
@@ -86,12 +84,5 @@ impl Ledger {
             let command = Command::EndPreviousKey { license };
             self.record(Actor::System, AuditEvent::Changed { command });
         }
-    }
-
-    pub(super) fn check_upgraded(&self) -> Result<(), Rejection> {
-        if self.has_reached(SINCE) {
-            return Ok(());
-        }
-        Err(not_allowed("the command is available after the upgrade is finished"))
     }
 }

@@ -17,6 +17,7 @@ use crate::outcome::Rejection;
 use crate::retention::History;
 use crate::session::EndCause;
 use crate::time::At;
+use crate::version::ClusterVersion;
 
 pub use topic::Topic;
 
@@ -154,7 +155,7 @@ impl AuditEvent {
 
 impl AuditLeaf {
     /// The cluster version that introduced [`Self::WithHost`].
-    pub(crate) const HOST_SINCE: u32 = 2;
+    pub(crate) const HOST_SINCE: ClusterVersion = ClusterVersion::V2;
 
     /// The content, regardless of the layout.
     pub const fn content(&self) -> &LeafV1 {

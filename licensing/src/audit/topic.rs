@@ -1,5 +1,6 @@
 //! The topics of a leaf: an index for finding the records of one thing without reading all of them.
 
+use crate::administration;
 use crate::audit::AuditEvent;
 use crate::command::Command;
 use crate::id::{LicenseId, PlanId};
@@ -62,7 +63,22 @@ impl Topic {
                 | Command::ExtendLicense { license, .. } => vec![Self::License(*license)],
                 Command::CreatePlan(create) => vec![Self::Plan(create.id)],
                 Command::UpdatePlan(update) => vec![Self::Plan(update.id)],
-                _ => Vec::new(),
+                Command::Tick
+                | Command::Acquire(_)
+                | Command::Heartbeat { .. }
+                | Command::Release { .. }
+                | Command::RevokeSession { .. }
+                | Command::CreateProduct(_)
+                | Command::UpdateProduct(_)
+                | Command::AcquireByUser(_)
+                | Command::AcquireByAddress(_)
+                | Command::AssignSeat { .. }
+                | Command::UnassignSeat { .. }
+                | Command::WriteDocuments(_)
+                | Command::InstallGrant(_)
+                | Command::Borrow(_)
+                | Command::EndLoan { .. }
+                | administration!() => Vec::new(),
             },
         }
     }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::administration;
 use crate::command::{Acquire, Command};
 use crate::id::{CustomerId, HolderKey, LoginId, PersonId, ProviderId, SecretHash, SubjectHash};
 use crate::identity::{ProviderKind, ProviderTerms, User};
@@ -136,7 +137,31 @@ impl Command {
             Self::Acquire(ask) => Some(ask.into()),
             Self::AcquireByUser(by_user) => Some(by_user.into()),
             Self::AcquireByAddress(by_address) => Some(by_address.into()),
-            _ => None,
+            Self::Tick
+            | Self::Heartbeat { .. }
+            | Self::Release { .. }
+            | Self::RevokeSession { .. }
+            | Self::CreateProduct(_)
+            | Self::UpdateProduct(_)
+            | Self::CreatePlan(_)
+            | Self::UpdatePlan(_)
+            | Self::CreateLicense(_)
+            | Self::UpdateLicense(_)
+            | Self::SuspendLicense { .. }
+            | Self::ReinstateLicense { .. }
+            | Self::RevokeLicense { .. }
+            | Self::ExtendLicense { .. }
+            | Self::AssignSeat { .. }
+            | Self::UnassignSeat { .. }
+            | Self::SetExtraSeats { .. }
+            | Self::EndExtraSeats { .. }
+            | Self::ReplaceKey(_)
+            | Self::EndPreviousKey { .. }
+            | Self::WriteDocuments(_)
+            | Self::InstallGrant(_)
+            | Self::Borrow(_)
+            | Self::EndLoan { .. }
+            | administration!() => None,
         }
     }
 }

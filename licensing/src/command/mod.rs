@@ -1,20 +1,23 @@
 //! Commands to the ledger. These types are stored in the log: variants and fields must never be changed or removed, and
-//! new ones are added at the end. Those added after the first release are used only after
-//! [`Command::RaiseClusterVersion`] has confirmed that every node supports them.
+//! new ones are added at the end. [`Command::since`] says from which cluster version on a command may be used.
 
 pub(crate) mod actor;
+mod administration;
 mod catalogue;
 mod document;
+mod entry;
 mod identity;
 mod name;
 mod people;
 mod record;
+mod since;
 
 pub use actor::Actor;
 pub use catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
 };
 pub use document::{AuditNote, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments};
+pub use entry::{Entry, Proposal, Request};
 pub(crate) use identity::Asked;
 pub use identity::{AcquireByAddress, AcquireByUser, CreateIdentityProvider, SignInByProvider, UpdateIdentityProvider};
 pub use people::{AcceptInvitation, AllowUserToken, CreatePerson, NewInvitation, SignIn, UpdatePerson, UserTokenStep};
@@ -27,70 +30,14 @@ use crate::cluster::Scope;
 use crate::epoch::BeginEpoch;
 use crate::id::{
     ApiTokenId, ClusterId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, ProviderId,
-    RequestId, SecretHash, SessionHash, SessionNo,
+    SecretHash, SessionHash, SessionNo,
 };
 use crate::loan::Borrow;
 use crate::session::ClientInfo;
 use crate::site::InstallGrant;
 use crate::temporary::{ExtraSeats, ReplaceKey};
-use crate::time::{At, SessionTime};
-
-/// A log entry: commands that share a time.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Entry {
-    /// The leader's cluster clock when it created the entry. `apply` never lets the clock go backward.
-    pub at: At,
-    /// The commands, in order.
-    pub proposals: Vec<Proposal>,
-    /// Session time as measured by the leader on its own machine when it created the entry. The ledger's session time
-    /// never exceeds it, even if the clock is stepped or jumps after a change of leader.
-    pub session_time: SessionTime,
-}
-
-impl Entry {
-    /// An entry whose leader measured as much time as its clock advanced.
-    pub const fn at(at: At, proposals: Vec<Proposal>) -> Self {
-        Self {
-            at,
-            proposals,
-            session_time: SessionTime::MAX,
-        }
-    }
-}
-
-/// A command with its sender and the data for detecting repetitions.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Proposal {
-    /// The sender.
-    pub actor: Actor,
-    /// Detects a repeated request; `None` for commands that are idempotent anyway.
-    pub request: Option<Request>,
-    /// The command is rejected after this time, so that a delayed duplicate changes nothing.
-    pub not_after: Option<At>,
-    /// The command.
-    pub command: Command,
-}
-
-impl Proposal {
-    /// A command by the cluster itself that may be repeated.
-    pub const fn by_system(command: Command) -> Self {
-        Self {
-            actor: Actor::System,
-            request: None,
-            not_after: None,
-            command,
-        }
-    }
-}
-
-/// The id of a request and the hash of its content.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Request {
-    /// The id, hashed by the API together with the sender and the resource.
-    pub id: RequestId,
-    /// A hash of the request's content: reusing an id for another content is rejected.
-    pub content: [u8; 8],
-}
+use crate::time::At;
+use crate::version::ClusterVersion;
 
 /// A command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -227,7 +174,7 @@ pub enum Command {
     /// From now on every member supports the commands of this version.
     RaiseClusterVersion {
         /// The new version, higher than the one before.
-        version: u32,
+        version: ClusterVersion,
     },
     /// The cluster was recovered from one node's copy after it had lost its majority. Sequence numbers contain the new
     /// epoch, starting with this command, so that they cannot repeat numbers from the lost majority.

@@ -26,7 +26,63 @@ impl Command {
                 ..
             }) => *sealed = Arc::default(),
             Self::WriteDocuments(write) => (write.writes, write.license) = (Vec::new(), None),
-            _ => {}
+            Self::Tick
+            | Self::Acquire(_)
+            | Self::Heartbeat { .. }
+            | Self::Release { .. }
+            | Self::RevokeSession { .. }
+            | Self::CreateProduct(_)
+            | Self::UpdateProduct(_)
+            | Self::CreatePlan(_)
+            | Self::UpdatePlan(_)
+            | Self::CreateCustomer(_)
+            | Self::UpdateCustomer(_)
+            | Self::CreateLicense(_)
+            | Self::UpdateLicense(_)
+            | Self::SuspendLicense { .. }
+            | Self::ReinstateLicense { .. }
+            | Self::RevokeLicense { .. }
+            | Self::ExtendLicense { .. }
+            | Self::FoundCluster { .. }
+            | Self::CreateJoinToken { .. }
+            | Self::AdmitNode { .. }
+            | Self::UpdateNode { .. }
+            | Self::RemoveNode { .. }
+            | Self::CreateApiToken { .. }
+            | Self::RevokeApiToken { .. }
+            | Self::StepClock { .. }
+            | Self::RaiseClusterVersion { .. }
+            | Self::BeginEpoch { .. }
+            | Self::CreatePerson(_)
+            | Self::UpdatePerson(_)
+            | Self::RemovePerson { .. }
+            | Self::CreateInvitation { .. }
+            | Self::SetTotp { .. }
+            | Self::SignIn(_)
+            | Self::SignOut { .. }
+            | Self::SignOutEverywhere { .. }
+            | Self::NoteUse { .. }
+            | Self::IssueApiToken { .. }
+            | Self::SetBranding(_)
+            | Self::CreateIdentityProvider(_)
+            | Self::UpdateIdentityProvider(_)
+            | Self::RemoveIdentityProvider { .. }
+            | Self::SignInByProvider(_)
+            | Self::UnlinkIdentities { .. }
+            | Self::AcquireByUser(_)
+            | Self::AcquireByAddress(_)
+            | Self::AssignSeat { .. }
+            | Self::UnassignSeat { .. }
+            | Self::SetRetention(_)
+            | Self::AllowUserToken(_)
+            | Self::BeginEpochFrom(_)
+            | Self::SetExtraSeats { .. }
+            | Self::EndExtraSeats { .. }
+            | Self::ReplaceKey(_)
+            | Self::EndPreviousKey { .. }
+            | Self::InstallGrant(_)
+            | Self::Borrow(_)
+            | Self::EndLoan { .. } => {}
         }
         command
     }

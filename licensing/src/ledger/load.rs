@@ -17,6 +17,10 @@ impl Ledger {
             let key = row.key();
             let is_first = match row {
                 Row::Meta(row) => meta.replace(row).is_none(),
+                Row::Session(mut row) => {
+                    row.client = row.client.map(|client| ledger.texts.share_client(&client));
+                    ledger.load(Row::Session(row))
+                }
                 row => ledger.load(row),
             };
             if !is_first {
@@ -29,44 +33,6 @@ impl Ledger {
         ledger.build_indexes()?;
         ledger.check_rows()?;
         Ok(ledger)
-    }
-
-    /// Adds a row to its table. Returns whether its key is new.
-    fn load(&mut self, row: Row) -> bool {
-        match row {
-            Row::Meta(_) => false,
-            Row::Product(row) => self.catalogue.products.load(row),
-            Row::Plan(row) => self.catalogue.plans.load(row),
-            Row::Customer(row) => self.catalogue.customers.load(row),
-            Row::License(row) => self.catalogue.licenses.load(row),
-            Row::Session(mut row) => {
-                row.client = row.client.map(|client| self.texts.share_client(&client));
-                self.sessions.live.load(row)
-            }
-            Row::EndedSession(row) => self.sessions.ended.load(row),
-            Row::Ghost(row) => self.ghosts.rows.load(row),
-            Row::Answer(row) => self.answers.rows.load(row),
-            Row::UsageHour(row) => self.hours.rows.load(row),
-            Row::Node(row) => self.members.nodes.load(row),
-            Row::JoinToken(row) => self.members.join_tokens.load(row),
-            Row::ApiToken(row) => self.members.api_tokens.load(row),
-            Row::Person(row) => self.people.rows.load(row),
-            Row::Login(row) => self.people.logins.load(row),
-            Row::Invitation(row) => self.people.invitations.load(row),
-            Row::TokenUse(row) => self.members.token_uses.load(row),
-            Row::Branding(row) => self.branding.load(row),
-            Row::IdentityProvider(row) => self.identities.providers.load(row),
-            Row::Identity(row) => self.identities.links.load(row),
-            Row::SessionUser(row) => self.identities.users.load(row),
-            Row::Assignment(row) => self.assignments.rows.load(row),
-            Row::Retention(row) => self.retention.load(row),
-            Row::Epoch(row) => self.epochs.load(row),
-            Row::ExtraSeats(row) => self.catalogue.temporary.seats.load(row),
-            Row::PreviousKey(row) => self.catalogue.temporary.keys.load(row),
-            Row::Document(row) => self.documents.load(row),
-            Row::Site(row) => self.site.load(row),
-            Row::Loan(row) => self.sessions.loans.rows.load(row),
-        }
     }
 
     fn build_indexes(&mut self) -> Result<(), LoadError> {

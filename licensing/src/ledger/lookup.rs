@@ -16,26 +16,13 @@ use crate::ledger::Ledger;
 use crate::merkle::{Frontier, TreeHash};
 use crate::person::{Invitation, Login, Person, TokenUse};
 use crate::retention::{KeptFrom, Retention};
+use crate::seats::{SeatLimit, Seats};
 use crate::session::{EndedSession, Ghost, Session};
 use crate::state::{Record, Rows, SessionState};
 use crate::temporary::{ExtraSeats, PreviousKey};
 use crate::time::{At, Hour, SessionTime};
 use crate::usage::UsageHour;
-
-/// The seats of a license.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Seats {
-    /// The seat limit, including overage and extra seats.
-    pub limit: u32,
-    /// How much of it is overage.
-    pub overage: u32,
-    /// Seats in use: holders with a live session.
-    pub in_use: u32,
-    /// Live sessions.
-    pub sessions: u32,
-    /// Holders whose session expired while the grace period of its token continues.
-    pub ghosts: u32,
-}
+use crate::version::ClusterVersion;
 
 /// The ledger itself.
 impl Ledger {
@@ -60,13 +47,13 @@ impl Ledger {
     }
 
     /// Selects the commands and rules in use: only those that every member supports.
-    pub const fn cluster_version(&self) -> u32 {
+    pub const fn cluster_version(&self) -> ClusterVersion {
         self.meta.cluster_version
     }
 
-    /// Returns whether every member supports what `version` introduced. Check this before you use a corrected rule, a new
-    /// command or a new type of row. If it returns false, keep the old behavior.
-    pub const fn has_reached(&self, version: u32) -> bool {
+    /// Returns whether every member supports what `version` introduced. A corrected rule asks this, and keeps the
+    /// old behavior if it returns false.
+    pub fn has_reached(&self, version: ClusterVersion) -> bool {
         self.meta.cluster_version >= version
     }
 
@@ -212,6 +199,11 @@ impl Ledger {
         self.sessions.seats(license)
     }
 
+    /// The seats that a license has.
+    pub fn seat_limit(&self, license: &License) -> Option<SeatLimit> {
+        self.catalogue.terms_of(license).map(|terms| terms.seat_limit)
+    }
+
     /// A license's seats. Expired sessions count until a command or a tick ends them.
     pub fn seats(&self, license: LicenseId) -> Option<Seats> {
         self.seats_of(self.license(license)?)
@@ -223,7 +215,7 @@ impl Ledger {
         let held = self.sessions.held(license.id);
         Some(Seats {
             limit: terms.limit(),
-            overage: terms.plan.terms.overage_max,
+            overage: terms.seat_limit.overage,
             in_use: held.map_or(0, |held| held.seats),
             sessions: held.map_or(0, |held| held.sessions),
             ghosts: self.ghosts.count(license.id),

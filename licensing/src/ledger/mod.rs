@@ -9,8 +9,8 @@ mod load;
 mod loans;
 mod lookup;
 
+pub use crate::seats::Seats;
 pub use crate::state::{LoadError, SessionState};
-pub use lookup::Seats;
 
 use crate::audit::AuditRecord;
 use crate::branding::Branding;
@@ -21,6 +21,7 @@ use crate::epoch::Epoch;
 use crate::meta::Meta;
 use crate::outcome::Applied;
 use crate::retention::{KeptFrom, Retention};
+use crate::row::tables::tables;
 use crate::row::{self, Row, RowKey, Table};
 use crate::site::Site;
 use crate::state::{
@@ -111,40 +112,18 @@ impl Ledger {
         }
     }
 
+    /// Whether anything was applied since the last [`Ledger::take_changes`].
+    pub const fn has_changes(&self) -> bool {
+        self.applied
+    }
+
     /// Returns the changes since the last call and clears them. The cost is proportional to the number of changed rows.
     pub fn take_changes(&mut self) -> Changes {
         let mut rows = Vec::with_capacity(self.changed_rows());
         if std::mem::take(&mut self.applied) {
             rows.push((RowKey::Meta, Some(Row::Meta(self.meta.clone()))));
         }
-        self.catalogue.products.take_changes(&mut rows);
-        self.catalogue.plans.take_changes(&mut rows);
-        self.catalogue.customers.take_changes(&mut rows);
-        self.catalogue.licenses.take_changes(&mut rows);
-        self.sessions.live.take_changes(&mut rows);
-        self.sessions.ended.take_changes(&mut rows);
-        self.ghosts.rows.take_changes(&mut rows);
-        self.answers.rows.take_changes(&mut rows);
-        self.hours.rows.take_changes(&mut rows);
-        self.members.nodes.take_changes(&mut rows);
-        self.members.join_tokens.take_changes(&mut rows);
-        self.members.api_tokens.take_changes(&mut rows);
-        self.people.rows.take_changes(&mut rows);
-        self.people.logins.take_changes(&mut rows);
-        self.people.invitations.take_changes(&mut rows);
-        self.members.token_uses.take_changes(&mut rows);
-        self.branding.take_changes(&mut rows);
-        self.identities.providers.take_changes(&mut rows);
-        self.identities.links.take_changes(&mut rows);
-        self.identities.users.take_changes(&mut rows);
-        self.assignments.rows.take_changes(&mut rows);
-        self.retention.take_changes(&mut rows);
-        self.epochs.take_changes(&mut rows);
-        self.catalogue.temporary.seats.take_changes(&mut rows);
-        self.catalogue.temporary.keys.take_changes(&mut rows);
-        self.documents.take_changes(&mut rows);
-        self.site.take_changes(&mut rows);
-        self.sessions.loans.rows.take_changes(&mut rows);
+        self.take_changed_rows(&mut rows);
         Changes {
             rows,
             audit: std::mem::take(&mut self.audit),
@@ -152,113 +131,45 @@ impl Ledger {
             kept_from: self.kept_from(),
         }
     }
-
-    /// The number of rows that [`Ledger::take_changes`] would return, or slightly more.
-    pub fn changed_rows(&self) -> usize {
-        usize::from(self.applied)
-            + self.catalogue.products.changed()
-            + self.catalogue.plans.changed()
-            + self.catalogue.customers.changed()
-            + self.catalogue.licenses.changed()
-            + self.sessions.live.changed()
-            + self.sessions.ended.changed()
-            + self.ghosts.rows.changed()
-            + self.answers.rows.changed()
-            + self.hours.rows.changed()
-            + self.members.nodes.changed()
-            + self.members.join_tokens.changed()
-            + self.members.api_tokens.changed()
-            + self.people.rows.changed()
-            + self.people.logins.changed()
-            + self.people.invitations.changed()
-            + self.members.token_uses.changed()
-            + self.branding.changed()
-            + self.identities.providers.changed()
-            + self.identities.links.changed()
-            + self.identities.users.changed()
-            + self.assignments.rows.changed()
-            + self.retention.changed()
-            + self.epochs.changed()
-            + self.catalogue.temporary.seats.changed()
-            + self.catalogue.temporary.keys.changed()
-            + self.documents.changed()
-            + self.site.changed()
-            + self.sessions.loans.rows.changed()
-    }
-
-    /// Whether anything was applied since the last [`Ledger::take_changes`].
-    pub const fn has_changes(&self) -> bool {
-        self.applied
-    }
-
-    /// Every row in key order, for checks and examples. Storage uses the changed rows instead.
-    pub fn rows(&self) -> impl Iterator<Item = Row> + '_ {
-        std::iter::once(Row::Meta(self.meta.clone()))
-            .chain(self.catalogue.products.iter().cloned().map(Row::Product))
-            .chain(self.catalogue.plans.iter().cloned().map(Row::Plan))
-            .chain(self.catalogue.customers.iter().cloned().map(Row::Customer))
-            .chain(self.catalogue.licenses.iter().cloned().map(Row::License))
-            .chain(self.sessions.live.iter().cloned().map(Row::Session))
-            .chain(self.sessions.ended.iter().cloned().map(Row::EndedSession))
-            .chain(self.ghosts.rows.iter().cloned().map(Row::Ghost))
-            .chain(self.answers.rows.iter().cloned().map(Row::Answer))
-            .chain(self.hours.rows.iter().cloned().map(Row::UsageHour))
-            .chain(self.members.nodes.iter().cloned().map(Row::Node))
-            .chain(self.members.join_tokens.iter().cloned().map(Row::JoinToken))
-            .chain(self.members.api_tokens.iter().cloned().map(Row::ApiToken))
-            .chain(self.people.rows.iter().cloned().map(Row::Person))
-            .chain(self.people.logins.iter().cloned().map(Row::Login))
-            .chain(self.people.invitations.iter().cloned().map(Row::Invitation))
-            .chain(self.members.token_uses.iter().cloned().map(Row::TokenUse))
-            .chain(self.branding.iter().cloned().map(Row::Branding))
-            .chain(self.identities.providers.iter().cloned().map(Row::IdentityProvider))
-            .chain(self.identities.links.iter().cloned().map(Row::Identity))
-            .chain(self.identities.users.iter().cloned().map(Row::SessionUser))
-            .chain(self.assignments.rows.iter().cloned().map(Row::Assignment))
-            .chain(self.retention.iter().cloned().map(Row::Retention))
-            .chain(self.epochs.iter().cloned().map(Row::Epoch))
-            .chain(self.catalogue.temporary.seats.iter().copied().map(Row::ExtraSeats))
-            .chain(self.catalogue.temporary.keys.iter().cloned().map(Row::PreviousKey))
-            .chain(self.documents.iter().cloned().map(Row::Document))
-            .chain(self.site.iter().cloned().map(Row::Site))
-            .chain(self.sessions.loans.rows.iter().copied().map(Row::Loan))
-    }
-
-    /// The digest of all rows: equal exactly if the rows are equal. The cost does not depend on the size of the ledger.
-    pub fn digest(&self) -> Digest {
-        let mut sum = Sum::of(&[&[Table::Meta.number()], &row::encode(&self.meta)]);
-        for table in [
-            self.catalogue.products.sum(),
-            self.catalogue.plans.sum(),
-            self.catalogue.customers.sum(),
-            self.catalogue.licenses.sum(),
-            self.sessions.live.sum(),
-            self.sessions.ended.sum(),
-            self.ghosts.rows.sum(),
-            self.answers.rows.sum(),
-            self.hours.rows.sum(),
-            self.members.nodes.sum(),
-            self.members.join_tokens.sum(),
-            self.members.api_tokens.sum(),
-            self.people.rows.sum(),
-            self.people.logins.sum(),
-            self.people.invitations.sum(),
-            self.members.token_uses.sum(),
-            self.branding.sum(),
-            self.identities.providers.sum(),
-            self.identities.links.sum(),
-            self.identities.users.sum(),
-            self.assignments.rows.sum(),
-            self.retention.sum(),
-            self.epochs.sum(),
-            self.catalogue.temporary.seats.sum(),
-            self.catalogue.temporary.keys.sum(),
-            self.documents.sum(),
-            self.site.sum(),
-            self.sessions.loans.rows.sum(),
-        ] {
-            sum += table;
-        }
-        sum.digest()
-    }
 }
+
+macro_rules! all_tables {
+    ($(
+        $number:literal $name:literal $table:ident since $since:ident: $module:ident::$row:ident $(($($key:tt)+))?
+        in $($field:ident).+ $(, sum $sum:path)?;
+    )+) => {
+        impl Ledger {
+            fn take_changed_rows(&mut self, into: &mut Vec<(RowKey, Option<Row>)>) {
+                $(self.$($field).+.take_changes(into);)+
+            }
+
+            /// The number of rows that [`Ledger::take_changes`] would return, or slightly more.
+            pub fn changed_rows(&self) -> usize {
+                usize::from(self.applied) $(+ self.$($field).+.changed())+
+            }
+
+            /// Every row in key order, for checks and examples. Storage uses the changed rows instead.
+            pub fn rows(&self) -> impl Iterator<Item = Row> + '_ {
+                std::iter::once(Row::Meta(self.meta.clone()))
+                    $(.chain(self.$($field).+.iter().cloned().map(Row::$row)))+
+            }
+
+            /// The digest of all rows: equal exactly if the rows are equal. The cost does not depend on the size of the
+            /// ledger.
+            pub fn digest(&self) -> Digest {
+                let mut sum = Sum::of(&[&[Table::Meta.number()], &row::encode(&self.meta)]);
+                $(sum += self.$($field).+.sum();)+
+                sum.digest()
+            }
+
+            /// Adds a row from disk to its table. Returns whether its key is new.
+            fn load(&mut self, row: Row) -> bool {
+                match row {
+                    Row::Meta(_) => false,
+                    $(Row::$row(row) => self.$($field).+.load(row),)+
+                }
+            }
+        }
+    };
+}
+tables!(all_tables);

@@ -1,8 +1,8 @@
 //! Errors in stored rows.
 
-use crate::row::key::Table;
+use crate::row::table::Table;
 
-/// The current version byte of rows.
+/// The version byte of rows.
 pub(super) const ROW_VERSION: u8 = 1;
 
 /// Bytes that cannot be decoded as a row. They are damaged, or a newer release wrote them. This release can repair

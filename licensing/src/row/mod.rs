@@ -1,201 +1,150 @@
-//! The rows of the ledger, as in checkpoints and snapshots.
+//! The rows of the ledger, as in checkpoints and snapshots. `tables` lists them.
 //!
-//! A row is encoded as a version byte and postcard. A layout must never change: a new one gets the next version byte.
+//! A row is encoded as a version byte and postcard. The byte is the same for all rows, because layouts never change.
 
 mod error;
 mod key;
+mod table;
+pub(crate) mod tables;
 
 pub use error::RowError;
-pub use key::{KeyBytes, RowKey, Table};
+pub use key::KeyBytes;
+pub use table::Table;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::answer::Answer;
-use crate::assignment::Assignment;
-use crate::branding::Branding;
-use crate::catalogue::{Customer, License, Plan, Product};
-use crate::cluster::{ApiToken, JoinToken, Node};
-use crate::document::Document;
-use crate::epoch::Epoch;
-use crate::identity::{Identity, IdentityProvider, SessionUser};
-use crate::loan::Loan;
+use crate::document::DocumentKey;
+use crate::id::{
+    ApiTokenId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, PlanId, ProductId,
+    ProviderId, RequestId, SecretHash, SessionNo, SubjectHash,
+};
 use crate::meta::Meta;
-use crate::person::{Invitation, Login, Person, TokenUse};
-use crate::retention::Retention;
-use crate::session::{EndedSession, Ghost, Session};
-use crate::site::Site;
-use crate::temporary::{ExtraSeats, PreviousKey};
-use crate::usage::UsageHour;
+use crate::time::Hour;
 use error::ROW_VERSION;
+use key::KeyPart;
+use tables::tables;
 
-/// A row with its content.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Row {
-    /// The single row about the ledger itself.
-    Meta(Meta),
-    /// A product.
-    Product(Product),
-    /// A plan.
-    Plan(Plan),
-    /// A customer.
-    Customer(Customer),
-    /// A license.
-    License(License),
-    /// A live session.
-    Session(Session),
-    /// An ended session.
-    EndedSession(EndedSession),
-    /// A ghost.
-    Ghost(Ghost),
-    /// A stored result.
-    Answer(Answer),
-    /// An open usage hour.
-    UsageHour(UsageHour),
-    /// A node.
-    Node(Node),
-    /// A join token.
-    JoinToken(JoinToken),
-    /// An API token.
-    ApiToken(ApiToken),
-    /// A person.
-    Person(Person),
-    /// A login.
-    Login(Login),
-    /// An invitation.
-    Invitation(Invitation),
-    /// Additional data of an API token.
-    TokenUse(TokenUse),
-    /// The single row with the vendor's branding.
-    Branding(Branding),
-    /// An identity provider.
-    IdentityProvider(IdentityProvider),
-    /// An account at a provider that is linked to a person.
-    Identity(Identity),
-    /// The verified user of a live session.
-    SessionUser(SessionUser),
-    /// A named seat.
-    Assignment(Assignment),
-    /// The single row with the retention settings.
-    Retention(Retention),
-    /// An epoch that began from a copy of the ledger.
-    Epoch(Epoch),
-    /// The extra seats of a license.
-    ExtraSeats(ExtraSeats),
-    /// The previous key of a license.
-    PreviousKey(PreviousKey),
-    /// A document.
-    Document(Document),
-    /// The installed grant.
-    Site(Site),
-    /// The loan of a session.
-    Loan(Loan),
+/// A type that is stored as a row.
+pub(crate) trait Keyed {
+    /// Its key; keys sort like the stored rows.
+    type Key: Copy + Ord;
+
+    fn key(&self) -> Self::Key;
+
+    fn row_key(key: Self::Key) -> RowKey;
+
+    fn into_row(self) -> Row;
 }
 
-impl Row {
-    /// The row's key.
-    pub const fn key(&self) -> RowKey {
-        match self {
-            Self::Meta(_) => RowKey::Meta,
-            Self::Product(row) => RowKey::Product(row.id),
-            Self::Plan(row) => RowKey::Plan(row.id),
-            Self::Customer(row) => RowKey::Customer(row.id),
-            Self::License(row) => RowKey::License(row.id),
-            Self::Session(row) => RowKey::Session(row.no),
-            Self::EndedSession(row) => RowKey::EndedSession(row.no),
-            Self::Ghost(row) => RowKey::Ghost(row.license, row.holder),
-            Self::Answer(row) => RowKey::Answer(row.request.id),
-            Self::UsageHour(row) => RowKey::UsageHour(row.license, row.hour),
-            Self::Node(row) => RowKey::Node(row.id),
-            Self::JoinToken(row) => RowKey::JoinToken(row.id),
-            Self::ApiToken(row) => RowKey::ApiToken(row.id),
-            Self::Person(row) => RowKey::Person(row.id),
-            Self::Login(row) => RowKey::Login(row.id),
-            Self::Invitation(row) => RowKey::Invitation(row.secret),
-            Self::TokenUse(row) => RowKey::TokenUse(row.token),
-            Self::Branding(_) => RowKey::Branding,
-            Self::IdentityProvider(row) => RowKey::IdentityProvider(row.id),
-            Self::Identity(row) => RowKey::Identity(row.subject),
-            Self::SessionUser(row) => RowKey::SessionUser(row.session),
-            Self::Assignment(row) => RowKey::Assignment(row.license, row.holder),
-            Self::Retention(_) => RowKey::Retention,
-            Self::Epoch(row) => RowKey::Epoch(row.number),
-            Self::ExtraSeats(row) => RowKey::ExtraSeats(row.license),
-            Self::PreviousKey(row) => RowKey::PreviousKey(row.license),
-            Self::Document(row) => RowKey::Document(row.key),
-            Self::Site(_) => RowKey::Site,
-            Self::Loan(row) => RowKey::Loan(row.session),
+macro_rules! rows {
+    ($(
+        $number:literal $name:literal $table:ident since $since:ident:
+        $module:ident::$row:ident $(($($part:ident $(.$inner:ident)*: $type:ty),+))?
+        in $($field:ident).+ $(, sum $sum:path)?;
+    )+) => {
+        /// A row with its content.
+        #[derive(Debug, Clone, PartialEq, Eq)]
+        pub enum Row {
+            /// The single row about the ledger itself.
+            Meta(Meta),
+            $(
+                #[doc = concat!("A row of `", $name, "`.")]
+                $row(crate::$module::$row),
+            )+
         }
-    }
 
-    /// The row's bytes, without its key's table.
-    pub fn encode(&self) -> Vec<u8> {
-        match self {
-            Self::Meta(row) => encode(row),
-            Self::Product(row) => encode(row),
-            Self::Plan(row) => encode(row),
-            Self::Customer(row) => encode(row),
-            Self::License(row) => encode(row),
-            Self::Session(row) => encode(row),
-            Self::EndedSession(row) => encode(row),
-            Self::Ghost(row) => encode(row),
-            Self::Answer(row) => encode(row),
-            Self::UsageHour(row) => encode(row),
-            Self::Node(row) => encode(row),
-            Self::JoinToken(row) => encode(row),
-            Self::ApiToken(row) => encode(row),
-            Self::Person(row) => encode(row),
-            Self::Login(row) => encode(row),
-            Self::Invitation(row) => encode(row),
-            Self::TokenUse(row) => encode(row),
-            Self::Branding(row) => encode(row),
-            Self::IdentityProvider(row) => encode(row),
-            Self::Identity(row) => encode(row),
-            Self::SessionUser(row) => encode(row),
-            Self::Assignment(row) => encode(row),
-            Self::Retention(row) => encode(row),
-            Self::Epoch(row) => encode(row),
-            Self::ExtraSeats(row) => encode(row),
-            Self::PreviousKey(row) => encode(row),
-            Self::Document(row) => encode(row),
-            Self::Site(row) => encode(row),
-            Self::Loan(row) => encode(row),
+        /// The key of a row. Keys are ordered by table, then by their bytes.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        pub enum RowKey {
+            /// The single row about the ledger itself.
+            Meta,
+            $(
+                #[doc = concat!("A key in `", $name, "`.")]
+                $row $(($($type),+))?,
+            )+
         }
-    }
 
-    /// Decodes a row of `table`.
-    pub fn decode(table: Table, bytes: &[u8]) -> Result<Self, RowError> {
-        Ok(match table {
-            Table::Meta => Self::Meta(decode(table, bytes)?),
-            Table::Products => Self::Product(decode(table, bytes)?),
-            Table::Plans => Self::Plan(decode(table, bytes)?),
-            Table::Customers => Self::Customer(decode(table, bytes)?),
-            Table::Licenses => Self::License(decode(table, bytes)?),
-            Table::Sessions => Self::Session(decode(table, bytes)?),
-            Table::EndedSessions => Self::EndedSession(decode(table, bytes)?),
-            Table::Ghosts => Self::Ghost(decode(table, bytes)?),
-            Table::Answers => Self::Answer(decode(table, bytes)?),
-            Table::UsageHours => Self::UsageHour(decode(table, bytes)?),
-            Table::Nodes => Self::Node(decode(table, bytes)?),
-            Table::JoinTokens => Self::JoinToken(decode(table, bytes)?),
-            Table::ApiTokens => Self::ApiToken(decode(table, bytes)?),
-            Table::People => Self::Person(decode(table, bytes)?),
-            Table::Logins => Self::Login(decode(table, bytes)?),
-            Table::Invitations => Self::Invitation(decode(table, bytes)?),
-            Table::TokenUses => Self::TokenUse(decode(table, bytes)?),
-            Table::Branding => Self::Branding(decode(table, bytes)?),
-            Table::IdentityProviders => Self::IdentityProvider(decode(table, bytes)?),
-            Table::Identities => Self::Identity(decode(table, bytes)?),
-            Table::SessionUsers => Self::SessionUser(decode(table, bytes)?),
-            Table::Assignments => Self::Assignment(decode(table, bytes)?),
-            Table::Retention => Self::Retention(decode(table, bytes)?),
-            Table::Epochs => Self::Epoch(decode(table, bytes)?),
-            Table::ExtraSeats => Self::ExtraSeats(decode(table, bytes)?),
-            Table::PreviousKeys => Self::PreviousKey(decode(table, bytes)?),
-            Table::Documents => Self::Document(decode(table, bytes)?),
-            Table::Site => Self::Site(decode(table, bytes)?),
-            Table::Loans => Self::Loan(decode(table, bytes)?),
-        })
+        impl Row {
+            /// The row's key.
+            pub fn key(&self) -> RowKey {
+                match self {
+                    Self::Meta(_) => RowKey::Meta,
+                    $(Self::$row(row) => crate::$module::$row::row_key(row.key()),)+
+                }
+            }
+
+            /// The row's bytes, without its key's table.
+            pub fn encode(&self) -> Vec<u8> {
+                match self {
+                    Self::Meta(row) => encode(row),
+                    $(Self::$row(row) => encode(row),)+
+                }
+            }
+
+            /// Decodes a row of `table`.
+            pub fn decode(table: Table, bytes: &[u8]) -> Result<Self, RowError> {
+                match table {
+                    Table::Meta => decode(table, bytes).map(Self::Meta),
+                    $(Table::$table => decode(table, bytes).map(Self::$row),)+
+                }
+            }
+        }
+
+        impl RowKey {
+            /// The table it belongs to.
+            pub const fn table(&self) -> Table {
+                match self {
+                    Self::Meta => Table::Meta,
+                    $(Self::$row { .. } => Table::$table,)+
+                }
+            }
+
+            /// The key within its table.
+            pub fn to_bytes(&self) -> KeyBytes {
+                let mut bytes = KeyBytes::default();
+                match self {
+                    Self::Meta => {}
+                    $(Self::$row $(($($part),+))? => { $($($part.write(&mut bytes);)+)? })+
+                }
+                bytes
+            }
+
+            fn read(table: Table, bytes: &mut &[u8]) -> Option<Self> {
+                Some(match table {
+                    Table::Meta => Self::Meta,
+                    $(Table::$table => Self::$row $(($(<$type>::read(bytes)?),+))?,)+
+                })
+            }
+        }
+
+        $(
+            #[allow(unused_parens, clippy::unused_unit, reason = "a key has none, one or two fields")]
+            impl Keyed for crate::$module::$row {
+                type Key = ($($($type),+)?);
+
+                fn key(&self) -> Self::Key {
+                    ($($(self.$part $(.$inner)*),+)?)
+                }
+
+                fn row_key(($($($part),+)?): Self::Key) -> RowKey {
+                    RowKey::$row $(($($part),+))?
+                }
+
+                fn into_row(self) -> Row {
+                    Row::$row(self)
+                }
+            }
+        )+
+    };
+}
+tables!(rows);
+
+impl RowKey {
+    /// Decodes the result of [`RowKey::to_bytes`] for a key of `table`.
+    pub fn from_bytes(table: Table, mut bytes: &[u8]) -> Result<Self, RowError> {
+        let key = Self::read(table, &mut bytes);
+        key.filter(|_| bytes.is_empty()).ok_or(RowError::Key { table })
     }
 }
 

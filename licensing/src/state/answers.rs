@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::answer::Answer;
 use crate::id::RequestId;
 use crate::state::bulk::bulk;
-use crate::state::rows::{Rows, record};
+use crate::state::rows::Rows;
 use crate::time::SessionTime;
 
 /// Stored results.
@@ -57,5 +57,3 @@ impl Answers {
         bulk(self.rows.iter().map(|answer| (answer.forget_at, answer.request.id)))
     }
 }
-
-record!(Answer by request.id: RequestId);

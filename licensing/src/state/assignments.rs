@@ -5,8 +5,7 @@ use std::ops::Bound;
 
 use crate::assignment::Assignment;
 use crate::id::{HolderKey, LicenseId};
-use crate::row::{Row, RowKey};
-use crate::state::rows::{Record, Rows};
+use crate::state::rows::Rows;
 
 /// Assignments, one per license and holder.
 #[derive(Debug, Default)]
@@ -66,21 +65,5 @@ impl Assignments {
             *counts.entry(assignment.license).or_default() += 1;
         }
         counts
-    }
-}
-
-impl Record for Assignment {
-    type Key = (LicenseId, HolderKey);
-
-    fn key(&self) -> Self::Key {
-        (self.license, self.holder)
-    }
-
-    fn row_key((license, holder): Self::Key) -> RowKey {
-        RowKey::Assignment(license, holder)
-    }
-
-    fn into_row(self) -> Row {
-        Row::Assignment(self)
     }
 }

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use crate::catalogue::{Customer, Entitlements, License, Plan, Product};
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::row::{RowKey, Table};
+use crate::seats::SeatLimit;
 use crate::state::entitlements::{json_bytes, merge};
 use crate::state::load_error::LoadError;
 use crate::state::rows::Rows;
-use crate::state::rows::record;
 use crate::state::temporary::Temporary;
 use crate::time::At;
 
@@ -46,21 +46,18 @@ pub(crate) struct Terms<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) product: &'a Product,
     pub(crate) entitlements: &'a Arc<Entitlements>,
-    extra_seats: u32,
+    pub(crate) seat_limit: SeatLimit,
 }
 
 impl Terms<'_> {
     /// The license's seats, including extra seats.
-    pub(crate) fn seats(&self) -> u32 {
-        self.license
-            .seats
-            .unwrap_or(self.plan.terms.seats)
-            .saturating_add(self.extra_seats)
+    pub(crate) const fn seats(&self) -> u32 {
+        self.seat_limit.seats()
     }
 
     /// The seat limit, including overage.
-    pub(crate) fn limit(&self) -> u32 {
-        self.seats().saturating_add(self.plan.terms.overage_max)
+    pub(crate) const fn limit(&self) -> u32 {
+        self.seat_limit.total()
     }
 }
 
@@ -119,12 +116,13 @@ impl Catalogue {
             self.index.of_license.get(&license.id)
         };
         let entitlements = own.or_else(|| self.index.of_plan.get(&plan.id))?;
+        let extra = self.temporary.seats.get(license.id).map_or(0, |extra| extra.seats);
         Some(Terms {
             license,
             plan,
             product,
             entitlements,
-            extra_seats: self.temporary.seats.get(license.id).map_or(0, |extra| extra.seats),
+            seat_limit: SeatLimit::new(&plan.terms, license.seats, extra),
         })
     }
 
@@ -288,8 +286,3 @@ impl Index {
             .remove(&(license.plan, json_bytes(&license.entitlements), license.id));
     }
 }
-
-record!(Product by id: ProductId);
-record!(Plan by id: PlanId);
-record!(Customer by id: CustomerId);
-record!(License by id: LicenseId);

@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::id::{HolderKey, LicenseId};
-use crate::row::{Row, RowKey};
 use crate::session::Ghost;
-use crate::state::rows::{Record, Rows};
+use crate::state::rows::Rows;
 use crate::time::At;
 
 /// Ghosts, one per license and holder.
@@ -141,21 +140,5 @@ impl Index {
                 self.counts.remove(&license);
             }
         }
-    }
-}
-
-impl Record for Ghost {
-    type Key = (LicenseId, HolderKey);
-
-    fn key(&self) -> Self::Key {
-        (self.license, self.holder)
-    }
-
-    fn row_key((license, holder): Self::Key) -> RowKey {
-        RowKey::Ghost(license, holder)
-    }
-
-    fn into_row(self) -> Row {
-        Row::Ghost(self)
     }
 }

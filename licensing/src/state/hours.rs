@@ -8,9 +8,9 @@ use std::collections::BTreeSet;
 
 use crate::digest::Sum;
 use crate::id::LicenseId;
-use crate::row::{Row, RowKey, Table};
+use crate::row::Table;
 use crate::state::load_error::LoadError;
-use crate::state::rows::{Record, Rows};
+use crate::state::rows::Rows;
 use crate::time::Hour;
 use crate::usage::{Refusal, UsageHour};
 
@@ -206,33 +206,18 @@ fn times(unit: Sum, n: u64) -> Sum {
     unit.times(Sum::of_limbs([n, 0, 0, 0]))
 }
 
-impl Record for UsageHour {
-    type Key = (LicenseId, Hour);
-
-    fn key(&self) -> Self::Key {
-        (self.license, self.hour)
+/// An hour's part of the digest. Each counter has its own hash, so that counting needs only that one.
+pub(super) fn sum(row: &UsageHour) -> Sum {
+    let unit = |what| unit(row.license, row.hour, what);
+    let mut sum = unit(None);
+    sum += times(peak_unit(row.license, row.hour), u64::from(row.peak));
+    sum += times(unit(Some(Counted::Grant)), row.grants);
+    sum += times(unit(Some(Counted::Renewal)), row.renewals);
+    sum += times(unit(Some(Counted::Release)), row.releases);
+    sum += times(unit(Some(Counted::Expiry)), row.expiries);
+    sum += times(unit(Some(Counted::Revocation)), row.revocations);
+    for (reason, count) in &row.refusals {
+        sum += times(unit(Some(Counted::Refusal(*reason))), *count);
     }
-
-    fn row_key((license, hour): Self::Key) -> RowKey {
-        RowKey::UsageHour(license, hour)
-    }
-
-    fn into_row(self) -> Row {
-        Row::UsageHour(self)
-    }
-
-    fn sum(&self) -> Sum {
-        let unit = |what| unit(self.license, self.hour, what);
-        let mut sum = unit(None);
-        sum += times(peak_unit(self.license, self.hour), u64::from(self.peak));
-        sum += times(unit(Some(Counted::Grant)), self.grants);
-        sum += times(unit(Some(Counted::Renewal)), self.renewals);
-        sum += times(unit(Some(Counted::Release)), self.releases);
-        sum += times(unit(Some(Counted::Expiry)), self.expiries);
-        sum += times(unit(Some(Counted::Revocation)), self.revocations);
-        for (reason, count) in &self.refusals {
-            sum += times(unit(Some(Counted::Refusal(*reason))), *count);
-        }
-        sum
-    }
+    sum
 }

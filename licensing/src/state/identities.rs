@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::id::{PersonId, ProviderId, SessionNo, SubjectHash};
+use crate::id::{PersonId, ProviderId, SubjectHash};
 use crate::identity::{Identity, IdentityProvider, SessionUser};
-use crate::state::rows::{Rows, record};
+use crate::state::rows::Rows;
 
 /// Identity providers and their users.
 #[derive(Debug, Default)]
@@ -72,7 +72,3 @@ impl Identities {
         self.links.iter().map(|link| (link.person, link.subject)).collect()
     }
 }
-
-record!(IdentityProvider by id: ProviderId);
-record!(Identity by subject: SubjectHash);
-record!(SessionUser by session: SessionNo);

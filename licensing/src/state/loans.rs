@@ -5,7 +5,7 @@ use std::ops::Bound;
 
 use crate::id::{LicenseId, SessionNo};
 use crate::loan::Loan;
-use crate::state::rows::{Rows, record};
+use crate::state::rows::Rows;
 
 type Index = BTreeMap<LicenseId, BTreeSet<SessionNo>>;
 
@@ -60,5 +60,3 @@ impl Loans {
         index
     }
 }
-
-record!(Loan by session: SessionNo);

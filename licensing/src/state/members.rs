@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 
 use crate::cluster::{ApiToken, JoinToken, Node};
-use crate::epoch::Epoch;
-use crate::id::{ApiTokenId, JoinTokenId, NodeId, SecretHash};
+use crate::id::{ApiTokenId, SecretHash};
 use crate::person::TokenUse;
 use crate::row::Table;
 use crate::state::load_error::LoadError;
-use crate::state::rows::{Rows, record};
+use crate::state::rows::Rows;
 
 /// Nodes, join tokens and API tokens. There are few, so only the lookup of every request has an index.
 #[derive(Debug, Default)]
@@ -57,9 +56,3 @@ impl Members {
         self.api_tokens.iter().map(|token| (token.secret, token.id)).collect()
     }
 }
-
-record!(Node by id: NodeId);
-record!(JoinToken by id: JoinTokenId);
-record!(ApiToken by id: ApiTokenId);
-record!(TokenUse by token: ApiTokenId);
-record!(Epoch by number: u16);

@@ -7,7 +7,7 @@ use crate::id::{LoginId, PersonId, SecretHash};
 use crate::person::{Invitation, Login, Person};
 use crate::row::Table;
 use crate::state::load_error::LoadError;
-use crate::state::rows::{Rows, record};
+use crate::state::rows::Rows;
 use crate::time::At;
 
 /// People with their logins and invitations.
@@ -184,7 +184,3 @@ impl People {
         index
     }
 }
-
-record!(Person by id: PersonId);
-record!(Login by id: LoginId);
-record!(Invitation by secret: SecretHash);

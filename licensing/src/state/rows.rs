@@ -6,51 +6,15 @@ use std::ops::RangeBounds;
 use serde::Serialize;
 
 use crate::digest::Sum;
-use crate::row::{self, Row, RowKey};
+use crate::row::{self, Keyed, Row, RowKey};
 
-/// A type that is stored as a row.
-pub(crate) trait Record: Clone + PartialEq + Serialize {
-    /// Its key; keys sort like the stored rows.
-    type Key: Copy + Ord;
-
-    fn key(&self) -> Self::Key;
-
-    fn row_key(key: Self::Key) -> RowKey;
-
-    fn into_row(self) -> Row;
-
+/// A row that is part of the digest.
+pub(crate) trait Record: Keyed + Clone + PartialEq + Serialize {
     /// The row's part of the digest: a hash of its table and its bytes.
     fn sum(&self) -> Sum {
         Sum::of(&[&[Self::row_key(self.key()).table().number()], &row::encode(self)])
     }
 }
-
-/// Implements [`Record`] for a stored type whose key is one field. Its variants of `Row` and `RowKey` have the same
-/// name.
-macro_rules! record {
-    ($record:ident by $($field:ident).+: $key:ty $(, sum $sum:path)?) => {
-        impl $crate::state::rows::Record for $record {
-            type Key = $key;
-
-            fn key(&self) -> $key {
-                self.$($field).+
-            }
-
-            fn row_key(key: $key) -> $crate::row::RowKey {
-                $crate::row::RowKey::$record(key)
-            }
-
-            fn into_row(self) -> $crate::row::Row {
-                $crate::row::Row::$record(self)
-            }
-
-            $(fn sum(&self) -> $crate::digest::Sum {
-                $sum(self)
-            })?
-        }
-    };
-}
-pub(crate) use record;
 
 /// The rows of one table. Rows can only be changed through this type.
 #[derive(Debug)]

@@ -9,7 +9,6 @@ use crate::state::holder::HolderSessions;
 use crate::state::load_error::LoadError;
 use crate::state::loans::Loans;
 use crate::state::rows::Rows;
-use crate::state::rows::record;
 use crate::state::session_index::{Held, Index};
 use crate::time::{At, SessionTime};
 
@@ -250,7 +249,7 @@ fn beat_unit(no: SessionNo) -> Sum {
 }
 
 /// A session's part of the digest: a hash of its constant fields, plus the changing ones times their own hash.
-fn session_sum(session: &Session) -> Sum {
+pub(super) fn sum(session: &Session) -> Sum {
     let Session {
         no,
         hash,
@@ -266,6 +265,3 @@ fn session_sum(session: &Session) -> Sum {
     sum += beat(session).times(beat_unit(*no));
     sum
 }
-
-record!(Session by no: SessionNo, sum session_sum);
-record!(EndedSession by no: SessionNo);

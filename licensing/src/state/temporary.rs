@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::id::{LicenseId, SecretHash};
 use crate::row::Table;
 use crate::state::load_error::LoadError;
-use crate::state::rows::{Rows, record};
+use crate::state::rows::Rows;
 use crate::temporary::{ExtraSeats, PreviousKey};
 use crate::time::At;
 
@@ -87,6 +87,3 @@ impl Temporary {
         }
     }
 }
-
-record!(ExtraSeats by license: LicenseId);
-record!(PreviousKey by license: LicenseId);

@@ -36,6 +36,7 @@ use licensing::session::{ClientInfo, EndCause, EndedSession, Ghost, Session};
 use licensing::temporary::{ExtraSeats, OldKey, PreviousKey, ReplaceKey};
 use licensing::time::{At, Hour, SessionTime, Span};
 use licensing::usage::{Refusal, UsageHour};
+use licensing::version::ClusterVersion;
 
 const AT: At = At::from_ms(1_795_341_600_000);
 const LATER: At = At::from_ms(1_795_428_000_000);
@@ -271,7 +272,9 @@ fn cluster_commands() -> Vec<Command> {
         },
         Command::RevokeApiToken { id: API_TOKEN },
         Command::StepClock { from: AT, to: LATER },
-        Command::RaiseClusterVersion { version: 2 },
+        Command::RaiseClusterVersion {
+            version: ClusterVersion::V2,
+        },
         Command::BeginEpoch { epoch: 1 },
     ]
 }
@@ -680,7 +683,7 @@ pub(crate) fn rejections() -> Vec<(String, Rejection)> {
     ];
     rejections
         .into_iter()
-        .map(|rejection| (super::variant_name(&rejection), rejection))
+        .map(|rejection| (variant_name(&rejection), rejection))
         .collect()
 }
 
@@ -853,7 +856,7 @@ pub(crate) fn rows() -> Vec<Row> {
     (0..5_u8).for_each(|leaf| audit.append(&[leaf]));
     let meta = Meta {
         cluster: Some(CLUSTER),
-        cluster_version: 1,
+        cluster_version: ClusterVersion::V1,
         seq: Seq::new(300),
         at: AT,
         session_time: NOW,
@@ -1100,4 +1103,10 @@ fn people_rows() -> [Row; 4] {
             used_at: Some(LATER),
         }),
     ]
+}
+
+/// A variant's name, from how it prints.
+pub(crate) fn variant_name(value: &impl std::fmt::Debug) -> String {
+    let text = format!("{value:?}");
+    text.split(['(', ' ', '{']).next().unwrap().to_owned()
 }

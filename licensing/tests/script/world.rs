@@ -532,7 +532,7 @@ impl World {
                 id: ApiTokenId::from_bytes(bytes(words.plain(1))),
             },
             "raise-version" => Command::RaiseClusterVersion {
-                version: words.plain(1).parse().unwrap(),
+                version: words.plain(1).parse::<u32>().unwrap().into(),
             },
             "epoch" => Command::BeginEpoch {
                 epoch: words.plain(1).parse().unwrap(),

@@ -9,6 +9,7 @@ use licensing::id::{NodeId, Seq};
 use licensing::ledger::Ledger;
 use licensing::outcome::Applied;
 use licensing::time::At;
+use licensing::version::ClusterVersion;
 use openraft::rt::WatchReceiver;
 use storage::checkpoint::StateFile;
 use tokio::sync::{broadcast, watch};
@@ -69,7 +70,20 @@ impl Cluster {
 
     /// Proposes a command and waits for its outcome. Works on any node.
     pub async fn propose(&self, proposal: Proposal) -> Result<Applied, ProposeError> {
+        self.require(proposal.command.since()).await?;
         self.proposer.propose(proposal).await
+    }
+
+    /// Fails with [`ProposeError::NotUpgraded`] unless the cluster has reached a version.
+    pub async fn require(&self, version: ClusterVersion) -> Result<(), ProposeError> {
+        // Seat calls do not wait for the ledger's lock.
+        let is_reached = || version == ClusterVersion::V1 || self.ledger(|ledger| ledger.has_reached(version));
+        if is_reached() {
+            return Ok(());
+        }
+        // Another node may have finished the upgrade a moment ago.
+        self.barrier().await?;
+        is_reached().then_some(()).ok_or(ProposeError::NotUpgraded)
     }
 
     /// Sends heartbeats for sessions, at most 10,000.

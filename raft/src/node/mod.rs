@@ -9,8 +9,8 @@ use std::sync::{Arc, Mutex};
 
 use futures::future::join;
 use licensing::command::{Command, NewNode, Proposal};
-use licensing::meta::Meta;
 use licensing::outcome::Outcome;
+use licensing::version::ClusterVersion;
 use openraft::impls::BasicNode;
 use openraft::rt::WatchReceiver;
 use storage::disk::Disk;
@@ -244,11 +244,11 @@ impl Node {
     /// Creates a cluster with this node as its first. The cluster starts at the newest version that this release
     /// supports. Does nothing if the cluster exists.
     pub async fn found(&self, node: NewNode) -> Result<(), StartError> {
-        self.found_at(node, Meta::CLUSTER_VERSION_NEWEST).await
+        self.found_at(node, ClusterVersion::NEWEST).await
     }
 
     /// Creates a cluster at a given cluster version. Tests use this to get a cluster like that of an earlier release.
-    pub async fn found_at(&self, node: NewNode, version: u32) -> Result<(), StartError> {
+    pub async fn found_at(&self, node: NewNode, version: ClusterVersion) -> Result<(), StartError> {
         let failed = |why: String| StartError::Found(why);
         let cluster = &self.cluster;
         let is_founded = || cluster.ledger(|ledger| ledger.cluster_id().is_some());
@@ -278,7 +278,7 @@ impl Node {
             cluster: cluster.peers.cluster,
             node,
         };
-        let raise = (version > Meta::CLUSTER_VERSION_FIRST).then_some(Command::RaiseClusterVersion { version });
+        let raise = (version > ClusterVersion::V1).then_some(Command::RaiseClusterVersion { version });
         // One entry for both, so that no other command comes between them and a crash cannot separate them.
         let proposals = [found].into_iter().chain(raise).map(Proposal::by_system).collect();
         let applied = cluster.carrier.propose_together(proposals).await;

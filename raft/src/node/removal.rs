@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use licensing::id::NodeId;
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, timeout_at};
 
@@ -115,7 +115,7 @@ impl Cluster {
         let histories = self.peers.fence.histories();
         let missing = histories.missing();
         // A node that has just received its snapshot has not reported its gaps yet. Only the first release never does.
-        let all_report = self.ledger(|ledger| ledger.cluster_version() > Meta::CLUSTER_VERSION_FIRST);
+        let all_report = self.ledger(|ledger| ledger.cluster_version() > ClusterVersion::V1);
         let others: Vec<NodeId> = others
             .into_iter()
             .filter(|other| !all_report || missing.contains_key(other))

@@ -2,9 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use licensing::administration;
 use licensing::audit::{AuditEvent, LeafV1};
+use licensing::catalogue::PlanTerms;
 use licensing::command::{Command, UpdateLicense};
 use licensing::id::{HolderKey, LicenseId, PlanId, SessionNo};
+use licensing::seats::SeatLimit;
 use licensing::time::At;
 use licensing::usage::Refusal;
 
@@ -142,7 +145,7 @@ fn unknown(no: SessionNo) -> Held {
 /// The seat limit of a license, calculated from the changes of the license and its plans.
 #[derive(Debug, Default)]
 pub(crate) struct Limits {
-    plans: BTreeMap<PlanId, (u32, u32)>,
+    plans: BTreeMap<PlanId, PlanTerms>,
     plan: Option<PlanId>,
     seats: Option<u32>,
     extra_seats: u32,
@@ -153,12 +156,11 @@ impl Limits {
     pub(crate) fn take(&mut self, license: LicenseId, command: &Command) -> Option<u32> {
         match command {
             Command::CreatePlan(create) => {
-                let terms = (create.terms.seats, create.terms.overage_max);
-                self.plans.insert(create.id, terms);
+                self.plans.insert(create.id, create.terms.clone());
             }
             Command::UpdatePlan(update) => {
                 if let Some(terms) = &update.terms {
-                    self.plans.insert(update.id, (terms.seats, terms.overage_max));
+                    self.plans.insert(update.id, terms.clone());
                 }
             }
             Command::CreateLicense(create) if create.id == license => {
@@ -167,7 +169,33 @@ impl Limits {
             Command::UpdateLicense(update) if update.id == license => self.update(update),
             Command::SetExtraSeats { extra, .. } if extra.license == license => self.extra_seats = extra.seats,
             Command::EndExtraSeats { license: of } if *of == license => self.extra_seats = 0,
-            _ => {}
+            // Grants and documents are recorded as the commands with the same effect.
+            Command::Tick
+            | Command::Acquire(_)
+            | Command::Heartbeat { .. }
+            | Command::Release { .. }
+            | Command::RevokeSession { .. }
+            | Command::CreateProduct(_)
+            | Command::UpdateProduct(_)
+            | Command::CreateLicense(_)
+            | Command::UpdateLicense(_)
+            | Command::SuspendLicense { .. }
+            | Command::ReinstateLicense { .. }
+            | Command::RevokeLicense { .. }
+            | Command::ExtendLicense { .. }
+            | Command::AcquireByUser(_)
+            | Command::AcquireByAddress(_)
+            | Command::AssignSeat { .. }
+            | Command::UnassignSeat { .. }
+            | Command::SetExtraSeats { .. }
+            | Command::EndExtraSeats { .. }
+            | Command::ReplaceKey(_)
+            | Command::EndPreviousKey { .. }
+            | Command::WriteDocuments(_)
+            | Command::InstallGrant(_)
+            | Command::Borrow(_)
+            | Command::EndLoan { .. }
+            | administration!() => {}
         }
         self.limit()
     }
@@ -178,8 +206,7 @@ impl Limits {
     }
 
     fn limit(&self) -> Option<u32> {
-        let (seats, overage) = self.plans.get(&self.plan?)?;
-        let seats = self.seats.unwrap_or(*seats).saturating_add(self.extra_seats);
-        Some(seats.saturating_add(*overage))
+        let plan = self.plans.get(&self.plan?)?;
+        Some(SeatLimit::new(plan, self.seats, self.extra_seats).total())
     }
 }

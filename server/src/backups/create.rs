@@ -46,7 +46,7 @@ impl Source {
             epoch_since: epoch.map(|epoch| timestamp(epoch.began_at.max(epoch.continues_from))),
             node: self.cluster.me().get(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
-            cluster_version: meta.cluster_version,
+            cluster_version: meta.cluster_version.get(),
             digest: export.digest().to_string(),
             audit_records: meta.audit.size(),
             audit_missing: export.audit_missing(),

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use backup::{Location, PrivateKey, Reader, Sealed, Store};
 use licensing::invariant::check_ledger;
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 use storage::archive::{Import, Imported};
 use storage::disk::Disk;
 
@@ -63,7 +63,7 @@ pub async fn open(location: &Location, key_file: &Path) -> Result<Reader> {
     let sealed = find(location).await?;
     let (manifest, file) = (sealed.manifest(), sealed.location());
     ensure!(
-        manifest.cluster_version <= Meta::CLUSTER_VERSION_NEWEST,
+        manifest.cluster_version <= ClusterVersion::NEWEST.get(),
         "{file} has cluster version {}, which this release does not support; use usher {} or newer",
         manifest.cluster_version,
         manifest.version

@@ -292,10 +292,7 @@ mod tests {
             set_up.put(ONLY, None, &serde_json::from_str::<Settings>(settings).unwrap());
             let mut ledger = ledger_with_pending::<Message>(pending, set_up);
             assert!(Message::new(Kind::Key, Some("b@example.com"), "/", ledger.at()).queue(&ledger, &mut queued, ONLY));
-            ledger.apply(&Entry::at(
-                ledger.at(),
-                vec![Proposal::by_system(queued.command(&ledger).unwrap())],
-            ));
+            ledger.apply(&Entry::at(ledger.at(), vec![Proposal::by_system(queued.command())]));
             assert_eq!(Message::is_mailed(&ledger, ONLY), is_mailed);
         }
     }

@@ -123,10 +123,11 @@ fn values(ledger: &Ledger, message: &Message) -> Vec<(&'static str, String)> {
     if let Some(license) = message.license.and_then(|id| ledger.license(id))
         && let Some(plan) = ledger.plan(license.plan)
         && let Some(product) = ledger.product(plan.product)
+        && let Some(limit) = ledger.seat_limit(license)
     {
         values.push(("product", product.name.to_string()));
         values.push(("plan", plan.name.to_string()));
-        values.push(("seats", license.seats.unwrap_or(plan.terms.seats).to_string()));
+        values.push(("seats", limit.seats().to_string()));
     }
     values
 }

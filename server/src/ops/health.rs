@@ -44,7 +44,7 @@ impl Health {
             status: cluster.status(),
             has_majority,
             cluster: cluster.ledger(Ledger::cluster_id),
-            version: cluster.ledger(Ledger::cluster_version),
+            version: cluster.ledger(Ledger::cluster_version).get(),
             epoch: cluster.ledger(|ledger| ledger.seq().epoch()),
             conflicts: cluster.notices().iter().filter(is_conflict).count(),
             nodes: cluster.ledger(|ledger| ledger.nodes().filter(is_present).cloned().collect()),

@@ -154,11 +154,14 @@ impl<T: Scheduled> Schedule<T> {
 #[cfg(test)]
 pub(crate) fn ledger_with_pending<T: Scheduled>(pending: usize, mut more: Transaction) -> Ledger {
     use licensing::command::{Command, Entry, Proposal};
+    use licensing::version::ClusterVersion;
 
     let mut ledger = Ledger::new();
     let entry = |command| Entry::at(At::from_ms(0), vec![Proposal::by_system(command)]);
-    ledger.apply(&entry(Command::RaiseClusterVersion { version: 2 }));
+    ledger.apply(&entry(Command::RaiseClusterVersion {
+        version: ClusterVersion::V2,
+    }));
     more.put(Progress::id::<T>(), None, &Progress { mark: 0, pending });
-    ledger.apply(&entry(more.command(&ledger).expect("the version was raised")));
+    ledger.apply(&entry(more.command()));
     ledger
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use licensing::ledger::Ledger;
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, Notify, watch};
@@ -194,7 +194,7 @@ impl Keeper {
         let ((keys, cluster), seal_key) = (self.running()?, self.wanted());
         // The first release cannot read a sealed file, and the node must be able to return to it.
         ensure!(
-            self.recorded() != SealKey::Off || cluster.ledger(Ledger::cluster_version) > Meta::CLUSTER_VERSION_FIRST,
+            self.recorded() != SealKey::Off || cluster.ledger(Ledger::cluster_version) > ClusterVersion::V1,
             "sealing is available after the upgrade is finished"
         );
         let (key, data) = (sealer.new_key(&seal_key).await?, self.data.clone());

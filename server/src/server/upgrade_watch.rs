@@ -6,7 +6,8 @@ use licensing::command::{Command, Proposal};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::time::Span;
-use raft::{Cluster, SupportedVersion};
+use licensing::version::ClusterVersion;
+use raft::Cluster;
 use tokio::time::sleep;
 
 use crate::api::cluster::upgrade;
@@ -19,7 +20,7 @@ const DECISION_VALID: Span = Span::from_secs(5);
 
 /// Runs until the cluster uses the newest version that this node supports. `wait` is this node's own waiting time.
 pub(super) async fn run(cluster: Cluster, wait: Span) {
-    let version = SupportedVersion::OURS.get();
+    let version = ClusterVersion::NEWEST;
     sleep(Duration::from_millis(wait.ms())).await;
     while cluster.ledger(Ledger::cluster_version) < version {
         let not_after = Some(cluster.ledger(Ledger::at).after(DECISION_VALID));
@@ -33,7 +34,10 @@ pub(super) async fn run(cluster: Cluster, wait: Span) {
             match cluster.propose(proposal).await.map(|applied| applied.outcome) {
                 Ok(Outcome::Rejected(why)) => tracing::warn!(%why, "could not finish the upgrade"),
                 Err(why) => tracing::warn!(%why, "could not finish the upgrade"),
-                Ok(_) => tracing::info!(version, "finished the upgrade; earlier releases now refuse the data"),
+                Ok(_) => tracing::info!(
+                    version = version.get(),
+                    "finished the upgrade; earlier releases now refuse the data"
+                ),
             }
         }
         sleep(ASK_EVERY).await;

@@ -61,7 +61,7 @@ impl Account {
             _ if !Confirmed::is(ledger, link.person, &email) => {
                 let mut transaction = Confirmed::record(ledger, link.person, email);
                 Registered::mark(&mut transaction, customer, ledger.at());
-                transaction.command(ledger)?
+                transaction.command()
             }
             _ if ledger.customer(customer).is_none() => Command::CreateCustomer(CreateCustomer {
                 id: customer,
@@ -84,7 +84,7 @@ impl Account {
                 stored.value.is_used = true;
                 let mut transaction = Transaction::default();
                 transaction.update(&stored);
-                transaction.command(ledger)?
+                transaction.command()
             }
             Some(person) => Command::SetPassword {
                 person: person.id,
@@ -100,6 +100,7 @@ impl Account {
 mod tests {
     use licensing::command::{Entry, Proposal};
     use licensing::outcome::Outcome;
+    use licensing::version::ClusterVersion;
 
     use super::*;
     use crate::sign_up::confirmed_email;
@@ -112,7 +113,9 @@ mod tests {
     impl World {
         fn new() -> Self {
             let mut world = Self(Ledger::new(), LookupKey::from_bytes([1; 32]));
-            world.apply(Command::RaiseClusterVersion { version: 2 });
+            world.apply(Command::RaiseClusterVersion {
+                version: ClusterVersion::V2,
+            });
             world.request("first");
             world
         }
@@ -131,7 +134,7 @@ mod tests {
                 email: EMAIL,
                 return_to: "/",
             };
-            self.apply(request.sign_up(&self.0).command(&self.0).unwrap());
+            self.apply(request.sign_up(&self.0).command());
         }
 
         fn step(&mut self, secret: &str) -> bool {

@@ -17,7 +17,7 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedTe
     let plan = ledger.plan(license.plan)?.clone();
     let product = ledger.product(plan.product)?.clone();
     let mut terms = plan.terms;
-    terms.seats = license.seats.unwrap_or(terms.seats);
+    terms.seats = ledger.seat_limit(license)?.regular;
     terms.entitlements.extend(license.entitlements.clone());
     Some(GrantedTerms {
         id: license.id,

@@ -94,7 +94,7 @@ fn license(ledger: &Ledger, id: LicenseId) -> Option<Value> {
         "customer_reference": ledger.customer(license.customer)?.reference,
         "product": ledger.product(plan.product)?.code,
         "plan": plan.code,
-        "seats": license.seats.unwrap_or(plan.terms.seats),
+        "seats": ledger.seat_limit(license)?.seats(),
         "status": Status::of(ledger, license),
         "starts_at": Timestamp(license.starts_at),
         "expires_at": license.expires_at.map(Timestamp),

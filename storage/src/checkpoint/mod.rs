@@ -33,6 +33,7 @@ use licensing::digest::Digest;
 use licensing::ledger::{Changes, Ledger};
 use licensing::merkle::TreeHash;
 use licensing::row::Row;
+use licensing::version::ClusterVersion;
 
 use crate::disk::{Disk, Lane, guarded, open_or_create, run};
 use crate::error::Error;
@@ -194,7 +195,7 @@ impl StateFile {
     }
 
     /// Raises the format of the disk to this cluster version. Call it before rows of that version are written.
-    pub(crate) async fn raise_format(&self, version: u32) -> Result<(), Error> {
+    pub(crate) async fn raise_format(&self, version: ClusterVersion) -> Result<(), Error> {
         let shared = Arc::clone(&self.shared);
         run(&self.shared.disk, Lane::State, FILE, move || {
             shared.raise_format(version)
@@ -289,10 +290,10 @@ impl Shared {
     }
 
     /// Raises the format of the disk, if it is lower.
-    fn raise_format(&self, version: u32) -> Result<(), Error> {
-        if version > self.held().format {
+    fn raise_format(&self, version: ClusterVersion) -> Result<(), Error> {
+        if version.get() > self.held().format {
             format_file::raise(&*self.disk, version)?;
-            self.held().format = version;
+            self.held().format = version.get();
         }
         Ok(())
     }
@@ -334,7 +335,7 @@ impl Checkpoint {
 }
 
 /// The cluster version after these changes.
-fn cluster_version(changes: &Changes) -> Option<u32> {
+fn cluster_version(changes: &Changes) -> Option<ClusterVersion> {
     changes.rows.iter().find_map(|(_, row)| match row {
         Some(Row::Meta(meta)) => Some(meta.cluster_version),
         _ => None,
@@ -356,7 +357,7 @@ mod tests {
     /// A checkpoint that only a newer release can write.
     fn newer() -> Checkpoint {
         let meta = Meta {
-            cluster_version: Meta::CLUSTER_VERSION_NEWEST + 1,
+            cluster_version: (ClusterVersion::NEWEST.get() + 1).into(),
             ..Meta::default()
         };
         let row = Row::Meta(meta);
@@ -400,7 +401,7 @@ mod tests {
             settles_at: SessionTime::default(),
         });
         let meta = Row::Meta(Meta {
-            cluster_version: 2,
+            cluster_version: ClusterVersion::V2,
             ..Meta::default()
         });
         let ledger = Ledger::from_rows([meta.clone(), epoch.clone()]).expect("they are enough");
@@ -425,7 +426,7 @@ mod tests {
     }
 
     fn is_newer(error: &Error) -> bool {
-        matches!(error, Error::NewerCluster { version } if *version == Meta::CLUSTER_VERSION_NEWEST + 1)
+        matches!(error, Error::NewerCluster { version } if *version == ClusterVersion::NEWEST.get() + 1)
     }
 
     #[tokio::test]

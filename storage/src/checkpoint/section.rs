@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use licensing::meta::Meta;
 use licensing::row::{Row, RowError, RowKey, Table};
 use licensing::usage::UsageHour;
+use licensing::version::ClusterVersion;
 use redb::TableDefinition;
 
 use crate::codec::{self, Kind};
@@ -36,9 +36,9 @@ impl Section {
     }
 
     /// Whether a store can lack the section.
-    pub(crate) const fn is_optional(self) -> bool {
+    pub(crate) fn is_optional(self) -> bool {
         match self {
-            Self::Ledger(table) => table.since() > Meta::CLUSTER_VERSION_FIRST,
+            Self::Ledger(table) => table.since() > ClusterVersion::V1,
             Self::ClosedUsage => false,
         }
     }

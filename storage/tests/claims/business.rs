@@ -20,11 +20,11 @@ use licensing::id::{
 use licensing::identity::{ProviderKind, ProviderTerms, User};
 use licensing::ledger::Ledger;
 use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
-use licensing::meta::Meta;
 use licensing::person::Role;
 use licensing::row::Row;
 use licensing::time::{At, Hour, Span};
 use licensing::usage::UsageHour;
+use licensing::version::ClusterVersion;
 use storage::checkpoint::{Checkpoint, Loaded, StateFile};
 
 use crate::chance::Chance;
@@ -137,7 +137,7 @@ impl Business {
 
     /// Raises the cluster's version to the newest.
     pub(crate) fn raise_cluster_version(&mut self) {
-        let version = Meta::CLUSTER_VERSION_NEWEST;
+        let version = ClusterVersion::NEWEST;
         self.apply(vec![(None, Command::RaiseClusterVersion { version })]);
     }
 

@@ -73,7 +73,7 @@ fn the_random_commands_fill_every_table() {
         business.work();
         tables.extend(business.ledger.rows().map(|row| row.key().table()));
     }
-    assert!(tables.iter().all(|table| table.since() == 1));
+    assert!(tables.iter().all(|table| table.since().get() == 1));
     business.raise_cluster_version();
     business.borrow_seat();
     let (license, until) = (license(0), business.ledger.at().after(Span::from_secs(30 * 86_400)));

@@ -101,7 +101,7 @@ fn an_incomplete_store_is_refused_and_not_changed() {
 #[test]
 fn a_directory_of_a_newer_format_is_refused() {
     let path = tempfile::tempdir().unwrap();
-    fs::write(path.path().join("FORMAT"), "usher data directory\nformat 3\n").unwrap();
+    fs::write(path.path().join("FORMAT"), "usher data directory\nformat 99\n").unwrap();
     assert!(matches!(Directory::open(path.path()), Err(Error::NewerFormat { .. })));
 }
 
@@ -114,8 +114,8 @@ fn a_newer_or_unreadable_format_is_refused() {
         file.write_at(0, text.as_bytes()).unwrap();
         identify(&disk, FIRST)
     };
-    let newer = says("usher data directory\nformat 3\nanything else\n");
-    assert!(matches!(newer, Err(Error::NewerFormat { what, .. }) if what == "format 3"));
+    let newer = says("usher data directory\nformat 99\nanything else\n");
+    assert!(matches!(newer, Err(Error::NewerFormat { what, .. }) if what == "format 99"));
     assert!(matches!(says("shopping list\n"), Err(Error::NotADataDirectory { .. })));
     assert!(matches!(says(""), Err(Error::NotADataDirectory { .. })));
     assert!(matches!(

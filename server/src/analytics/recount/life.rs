@@ -12,8 +12,9 @@ use licensing::id::{
 };
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
-use licensing::temporary::{ExtraSeats, SINCE};
+use licensing::temporary::ExtraSeats;
 use licensing::time::{At, Hour, Span};
+use licensing::version::ClusterVersion;
 use proptest::prelude::*;
 
 use crate::analytics::DAY_MS;
@@ -310,7 +311,9 @@ fn found() -> Vec<Command> {
         })
     };
     vec![
-        Command::RaiseClusterVersion { version: SINCE },
+        Command::RaiseClusterVersion {
+            version: ClusterVersion::V2,
+        },
         Command::CreateProduct(CreateProduct {
             id: product,
             code: "coditect".into(),

@@ -40,10 +40,8 @@ pub(super) async fn create_audit_checkpoint(
     // Retention never deletes a change, so the tree up to this record can always be calculated again.
     let mut note = Transaction::default();
     note.audit(ACTION, None);
-    let (before, command) = api
-        .cluster()
-        .ledger(|ledger| (ledger.audit_tree().clone(), note.command(ledger)));
-    let applied = api.propose(caller.one_of_many(&api, command?)).await?;
+    let before = api.cluster().ledger(|ledger| ledger.audit_tree().clone());
+    let applied = api.propose(caller.one_of_many(&api, note.command())).await?;
     if let Outcome::Rejected(rejection) = applied.outcome {
         return Err(rejection.into());
     }

@@ -197,8 +197,7 @@ impl Caller {
 
     /// Like [`change`](Self::change), for documents.
     pub(crate) async fn commit(&self, api: &Api, content: &[u8], transaction: Transaction) -> Result<(), ApiError> {
-        let command = api.cluster().ledger(|ledger| transaction.command(ledger))?;
-        self.change(api, content, command).await.map(drop)
+        self.change(api, content, transaction.command()).await.map(drop)
     }
 
     /// Like [`change`](Self::change), for callers that handle rejections themselves.

@@ -178,7 +178,7 @@ pub(super) async fn view(api: &Api) -> ClusterView {
             size: ledger.audit_size(),
             root: ledger.audit_root().to_string(),
         };
-        (nodes, audit, ledger.cluster_version())
+        (nodes, audit, ledger.cluster_version().get())
     };
     let (nodes, audit, cluster_version) = api.cluster().ledger(read);
     ClusterView {

@@ -5,6 +5,7 @@ use axum::extract::State;
 use licensing::command::Command;
 use licensing::ledger::Ledger;
 use licensing::time::Span;
+use licensing::version::ClusterVersion;
 use raft::{Cluster, SupportedVersion};
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -69,7 +70,7 @@ impl NodeUpgrade {
             id,
             name,
             answers: about.is_some(),
-            supported_version: about.as_ref().map(|about| about.supports.get()),
+            supported_version: about.as_ref().map(|about| about.supports.version().get()),
             version: about.map(|about| about.version),
         }
     }
@@ -103,12 +104,15 @@ pub(crate) async fn get_upgrade(State(api): State<Api>, _: Caller, _: NoQuery) -
 
 pub(crate) async fn view(cluster: &Cluster) -> UpgradeView {
     let asked = ask_all(cluster).await;
-    let target = SupportedVersion::OURS.get();
-    let cluster_version = cluster.ledger(Ledger::cluster_version);
+    let target = ClusterVersion::NEWEST.get();
+    let cluster_version = cluster.ledger(Ledger::cluster_version).get();
     let finished = cluster_version >= target;
     let (mut held_by, mut longest_wait) = (Vec::new(), None);
     for node in asked.iter().filter(|_| !finished) {
-        let upgraded = node.about.as_ref().filter(|about| about.supports.get() >= target);
+        let upgraded = node
+            .about
+            .as_ref()
+            .filter(|about| about.supports >= SupportedVersion::OURS);
         match upgraded.map(|about| about.finishes_in) {
             Some(None) => held_by.push(node.name.clone()),
             wait => longest_wait = longest_wait.max(wait.flatten()),
@@ -154,9 +158,11 @@ pub(crate) async fn finish_upgrade(
         return Err(ApiError::new(Code::Conflict, detail));
     }
     let version = before.target_version;
-    let command = Command::RaiseClusterVersion { version };
+    let command = Command::RaiseClusterVersion {
+        version: version.into(),
+    };
     let refused = caller.decide(&api, &request.bytes, command).await?.err();
-    let reached = api.cluster().ledger(Ledger::cluster_version);
+    let reached = api.cluster().ledger(Ledger::cluster_version).get();
     match refused {
         // Of two concurrent calls, both succeed.
         Some(rejection) if reached < version => Err(rejection.into()),

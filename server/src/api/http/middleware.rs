@@ -15,6 +15,7 @@ use jiff::fmt::rfc2822::DateTimePrinter;
 use licensing::id::{Seq, prefixed_base32};
 use licensing::ledger::Ledger;
 use licensing::time::Span;
+use licensing::version::ClusterVersion;
 use raft::seams::Entropy;
 use tokio::time::Instant;
 
@@ -176,7 +177,7 @@ pub(crate) async fn console(State(api): State<Api>, request: Request) -> Respons
     match console::answer(&*api.0.config.seams.entropy, &api.base_path(), &request) {
         Ok(response) => response,
         Err(Miss::Path) => {
-            let is_upgrading = api.cluster().ledger(Ledger::cluster_version) < raft::SupportedVersion::OURS.get();
+            let is_upgrading = api.cluster().ledger(Ledger::cluster_version) < ClusterVersion::NEWEST;
             let again = console::mixed_releases::ask_again(request.uri()).filter(|_| is_upgrading);
             again.unwrap_or_else(|| unknown_route(request.uri()).into_response())
         }

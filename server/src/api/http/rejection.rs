@@ -189,10 +189,6 @@ impl From<Rejection> for ApiError {
 impl From<CommitError> for ApiError {
     fn from(error: CommitError) -> Self {
         match error {
-            CommitError::NotUpgraded => Self::new(
-                Code::Conflict,
-                "This is available after the upgrade is finished; see `usher cluster upgrade status`.",
-            ),
             CommitError::Rejected(rejection) => rejection.into(),
             CommitError::Unavailable(error) => error.into(),
         }
@@ -202,6 +198,10 @@ impl From<CommitError> for ApiError {
 impl From<ProposeError> for ApiError {
     fn from(error: ProposeError) -> Self {
         match error {
+            ProposeError::NotUpgraded => Self::new(
+                Code::Conflict,
+                "This is available after the upgrade is finished; see `usher cluster upgrade status`.",
+            ),
             ProposeError::NoLeader => Self::new(
                 Code::NoLeader,
                 "The cluster currently has no leader. Nothing was changed. Retry in a second, on this or another node.",

@@ -9,8 +9,10 @@ use licensing::catalogue::{self, LicenseStatus};
 use licensing::command::{Command, CreateCustomer, CreateLicense};
 use licensing::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use licensing::ledger::Ledger;
+use licensing::seats::SeatLimit;
 use licensing::site::POOLS_MAX;
 use licensing::time::At;
+use licensing::version::ClusterVersion;
 use pasted::LicenseKey;
 use spreadsheet::Fault;
 
@@ -198,7 +200,7 @@ impl Missing {
             ));
         }
         // Nodes of version 0.1 refuse such keys, so the customer would be locked out by some nodes.
-        if terms.key.is_some() && !ledger.has_reached(2) {
+        if terms.key.is_some() && !ledger.has_reached(ClusterVersion::V2) {
             return Err(row.fault(
                 "key",
                 "available after the upgrade is finished; see `usher cluster upgrade status`",
@@ -274,14 +276,14 @@ impl Missing {
         let mut users: Vec<_> = holders.collect();
         let (stored, assigned) = api.cluster().ledger(|ledger| {
             users.retain(|(_, _, holder)| ledger.assignment(id, *holder).is_none());
-            (ledger.seats(id), ledger.assigned(id))
+            let limit = ledger.license(id).and_then(|stored| ledger.seat_limit(stored));
+            (limit.map(SeatLimit::seats), ledger.assigned(id))
         });
         if !users.is_empty() && known.is_some_and(|known| matches!(known.status, LicenseStatus::Revoked { .. })) {
             self.note(REVOKED, license);
             return Ok(());
         }
         users.sort_by_key(|(row, ..)| row.number);
-        let stored = stored.map(|seats| seats.limit.saturating_sub(seats.overage));
         let seats = stored.or(license.terms.seats).unwrap_or(license.plan.seats);
         if let Some((row, email, _)) = users.get(seats.saturating_sub(assigned) as usize) {
             let problem =

@@ -12,7 +12,6 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::list::LicenseWithKey;
-use super::temporary::check_upgraded;
 use super::view::{named, view};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
@@ -40,7 +39,7 @@ pub(crate) struct KeyRotation {
 
 impl KeyRotation {
     /// `None` for a plain rotation, which every cluster version supports.
-    fn old_key(&self, api: &Api) -> Result<Option<OldKey>, ApiError> {
+    fn old_key(&self) -> Result<Option<OldKey>, ApiError> {
         let old = match (self.old_key_until, self.end_sessions) {
             (None, false) => return Ok(None),
             (None, true) => OldKey::EndsWithSessions,
@@ -50,7 +49,6 @@ impl KeyRotation {
                 return Err(ApiError::field("end_sessions", problem));
             }
         };
-        check_upgraded(api, "Key changes that keep the old key or end sessions")?;
         Ok(Some(old))
     }
 }
@@ -70,7 +68,7 @@ pub(crate) async fn rotate_license_key(
     request: MaybeJson<KeyRotation>,
 ) -> Result<Shown<LicenseWithKey>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    let old = request.value.old_key(&api)?;
+    let old = request.value.old_key()?;
     let mut rotation = Rotation { license, caller, old };
     for _ in 0..TRIES_MAX {
         let (version, prefix) = api

@@ -2,14 +2,13 @@
 
 use axum::extract::State;
 use licensing::command::Command;
-use licensing::temporary::{self, SINCE};
+use licensing::temporary;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::view::{License, named, shown};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
-use crate::api::http::code::Code;
 use crate::api::http::extract::{InPath, Json, MaybeJson};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
@@ -43,7 +42,6 @@ pub(crate) async fn set_extra_seats(
     request: Json<NewExtraSeats>,
 ) -> Result<Shown<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    check_upgraded(&api, "Extra seats")?;
     let NewExtraSeats {
         if_version,
         seats,
@@ -68,7 +66,6 @@ pub(crate) async fn end_extra_seats(
     request: MaybeJson<Nothing>,
 ) -> Result<Shown<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    check_upgraded(&api, "Extra seats")?;
     let command = Command::EndExtraSeats { license };
     caller.change(&api, &request.bytes, command).await?;
     shown(&api, license)
@@ -87,17 +84,7 @@ pub(crate) async fn end_previous_key(
     request: MaybeJson<Nothing>,
 ) -> Result<Shown<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    check_upgraded(&api, "Key changes with an overlap")?;
     let command = Command::EndPreviousKey { license };
     caller.change(&api, &request.bytes, command).await?;
     shown(&api, license)
-}
-
-/// Keeps commands out of the log while a node may be unable to read them.
-pub(super) fn check_upgraded(api: &Api, features: &str) -> Result<(), ApiError> {
-    if api.cluster().ledger(|ledger| ledger.has_reached(SINCE)) {
-        return Ok(());
-    }
-    let detail = format!("{features} are available after the upgrade is finished; see `usher cluster upgrade status`.");
-    Err(ApiError::new(Code::Conflict, detail))
 }

@@ -5,7 +5,7 @@ use axum::extract::State;
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::loan::{Borrow, DAYS_ENTITLEMENT, SINCE};
+use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
 use licensing::outcome::{Grant, Outcome, Rejection};
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
@@ -26,7 +26,6 @@ use crate::api::http::time::{Timestamp, until};
 use crate::api::licenses::assignments::Target;
 use crate::api::licenses::view::named;
 use crate::api::seats::check_certificate;
-use crate::documents::CommitError;
 use crate::keyed_hash::fingerprint_hash;
 use crate::sites::record::is_at_site;
 
@@ -104,11 +103,8 @@ fn end_of(ledger: &Ledger, license: LicenseId, asked: At) -> At {
     At::from_ms(end.ms() / 1_000 * 1_000)
 }
 
-/// Rejects a loan that a node could not read, or whose token could not be signed, before a seat is taken.
+/// Rejects a loan of a license at a site, or whose token could not be signed, before a seat is taken.
 fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
-    if !api.cluster().ledger(|ledger| ledger.has_reached(SINCE)) {
-        return Err(CommitError::NotUpgraded.into());
-    }
     if api.cluster().ledger(|ledger| is_at_site(ledger, borrow.license)) {
         return Err(ApiError::new(
             Code::Conflict,

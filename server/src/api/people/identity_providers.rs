@@ -10,6 +10,7 @@ use licensing::id::ProviderId;
 use licensing::identity::{IdentityProvider as Row, ProviderKind, ProviderTerms};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
+use licensing::version::ClusterVersion;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -294,7 +295,7 @@ fn issuer(kind: IdentityProviderKind, given: Option<IssuerUrl>) -> Result<Arc<st
 fn protocol(api: &Api, new: &NewIdentityProvider) -> Result<ProviderKind, ApiError> {
     let problem = match (new.trust_email, new.kind) {
         (false, kind) => return Ok(kind.into()),
-        (true, IdentityProviderKind::Oidc) if api.cluster().ledger(|ledger| ledger.has_reached(2)) => {
+        (true, IdentityProviderKind::Oidc) if api.cluster().ledger(|ledger| ledger.has_reached(ClusterVersion::V2)) => {
             return Ok(ProviderKind::OidcWithTrustedEmail);
         }
         (true, IdentityProviderKind::Oidc) => {

@@ -10,6 +10,7 @@ use licensing::identity::IdentityProvider;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::person::Person;
+use raft::ProposeError;
 
 use super::sign_in_error::Failed;
 use crate::api::Api;
@@ -77,7 +78,7 @@ pub(super) async fn mark_as_registered(api: &Api, customer: CustomerId) -> Resul
     Registered::mark(&mut transaction, customer, api.cluster().ledger(Ledger::at));
     match api.worker().commit(transaction).await {
         // Self-registration also works during an upgrade.
-        Ok(()) | Err(CommitError::NotUpgraded) => Ok(()),
+        Ok(()) | Err(CommitError::Unavailable(ProposeError::NotUpgraded)) => Ok(()),
         Err(_) => Err(Failed::TryAgain),
     }
 }

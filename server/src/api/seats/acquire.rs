@@ -9,6 +9,7 @@ use licensing::id::{LicenseId, SecretHash, Seq, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
 use licensing::session::ClientInfo;
+use licensing::version::ClusterVersion;
 use pasted::{Fault, LicenseKey};
 use raft::ProposeError;
 use serde::Deserialize;
@@ -196,7 +197,7 @@ fn unknown(api: &Api, key: &str) -> ApiError {
     };
     let is_invalid = |ledger: &Ledger| {
         // Before version 2 no key is imported, and nodes of version 0.1 refuse all other forms.
-        !ledger.has_reached(2) || ledger.products(None).any(|product| is_damaged(&product.key_prefix))
+        !ledger.has_reached(ClusterVersion::V2) || ledger.products(None).any(|product| is_damaged(&product.key_prefix))
     };
     if api.cluster().ledger(is_invalid) {
         return ApiError::field("license_key", fault.to_string());

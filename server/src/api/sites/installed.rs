@@ -3,7 +3,6 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::command::Command;
-use licensing::document::SINCE;
 use licensing::ledger::Ledger;
 use licensing::site::InstallGrant;
 use serde::Serialize;
@@ -17,7 +16,6 @@ use crate::api::auth::caller::Caller;
 use crate::api::http::extract::{Json, MaybeJson, NoQuery};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::documents::CommitError;
 use crate::signer::seconds;
 use crate::sites::view::SiteGrant;
 use crate::sites::{expiry, request, terms};
@@ -87,9 +85,6 @@ pub(super) async fn install_grant(
     caller: Caller,
     body: Json<SiteFile>,
 ) -> Result<Answer<InstalledGrant>, ApiError> {
-    if !api.cluster().ledger(|ledger| ledger.has_reached(SINCE)) {
-        return Err(CommitError::NotUpgraded.into());
-    }
     let file = crate::sites::file_text(&body.value.file);
     let claims = verified(&api, &file)?;
     if let Some(why) = why_not_own(&api, &claims).await? {

@@ -10,7 +10,7 @@ pub(crate) mod life;
 mod lost_sync;
 pub(crate) mod script;
 
-use licensing::meta::Meta;
+use licensing::version::ClusterVersion;
 use storage::disk::Disk;
 use storage::faulty::{FaultyDisk, PowerLoss};
 use storage::log::LogState;
@@ -136,12 +136,15 @@ impl Enumerator {
         assert!(format > 1 || !has_wal(&first), "a WAL on a disk of format {format}");
         self.counts.with_wal += u64::from(has_wal(&first));
         let node = reopen(&first).await;
-        let version = node.loaded.as_ref().map_or(0, |loaded| loaded.ledger.cluster_version());
+        let version = node
+            .loaded
+            .as_ref()
+            .map_or(0, |loaded| loaded.ledger.cluster_version().get());
         assert!(
             version <= format,
             "rows of version {version} on a disk of format {format}"
         );
-        self.counts.raised += u64::from(format == Meta::CLUSTER_VERSION_NEWEST);
+        self.counts.raised += u64::from(format == ClusterVersion::NEWEST.get());
         let recovery = first.counts().changes - before;
         check(&node, &self.script, progress).await;
         let node = if self.chance.one_in(2) {

@@ -1,0 +1,20 @@
+//! Makes the rows of every table part of the digest.
+
+use crate::digest::Sum;
+use crate::row::tables::tables;
+use crate::state::rows::Record;
+use crate::state::{hours, sessions};
+
+macro_rules! records {
+    ($(
+        $number:literal $name:literal $table:ident since $since:ident: $module:ident::$row:ident $(($($key:tt)+))?
+        in $($field:ident).+ $(, sum $sum:path)?;
+    )+) => {
+        $(impl Record for crate::$module::$row {
+            $(fn sum(&self) -> Sum {
+                $sum(self)
+            })?
+        })+
+    };
+}
+tables!(records);

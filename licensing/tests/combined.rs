@@ -1,0 +1,94 @@
+//! All commands together, at every cluster version: features fail in combination.
+
+#![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+#[allow(dead_code, reason = "only the commands are needed here")]
+mod examples;
+mod random;
+
+use std::collections::BTreeSet;
+
+use licensing::command::{Actor, Command, Entry, Proposal};
+use licensing::invariant::check_ledger;
+use licensing::ledger::Ledger;
+use licensing::outcome::Outcome;
+use licensing::version::ClusterVersion;
+use proptest::prelude::*;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::TestRunner;
+use random::{Caller, Run, START, apply_checked, config, proposal, run};
+
+/// Applies a run, checks every invariant, and returns the names of the commands that were accepted.
+fn check(run: Run) -> BTreeSet<&'static str> {
+    let (mut ledger, mut caller, mut accepted) = (Ledger::new(), Caller::new(), BTreeSet::new());
+    let mut apply = |ledger: &mut Ledger, at, proposal: Proposal| {
+        let applied = apply_checked(ledger, at, &proposal);
+        if !matches!(applied.outcome, Outcome::Rejected(_)) {
+            accepted.insert(proposal.command.name());
+        }
+        applied
+    };
+    for command in run.start {
+        apply(&mut ledger, START, proposal(Actor::System, command));
+    }
+    for event in run.events {
+        for (at, proposal) in caller.proposals(event, &ledger).into_iter().take(30) {
+            caller.hear(&apply(&mut ledger, at, proposal));
+        }
+        check_ledger(&ledger).unwrap();
+        let newer = ledger.rows().find(|row| !ledger.has_reached(row.key().table().since()));
+        assert_eq!(newer, None, "a row that an older node cannot read");
+    }
+    accepted
+}
+
+proptest! {
+    #![proptest_config(config(128))]
+
+    #[test]
+    fn every_invariant_holds_for_any_commands(run in run(1..200)) {
+        check(run);
+    }
+}
+
+/// `frozen.rs` makes sure that the examples have every command.
+#[test]
+fn the_generator_makes_every_command() {
+    let mut runner = TestRunner::deterministic();
+    let runs = (0..60).map(|_| run(200..201).new_tree(&mut runner).unwrap().current());
+    let accepted: BTreeSet<_> = runs.flat_map(check).collect();
+    let names = examples::commands().into_iter().map(|(_, command)| command.name());
+    let missing: Vec<_> = names.filter(|name| !accepted.contains(name)).collect();
+    assert!(missing.is_empty(), "never accepted: {missing:?}");
+}
+
+/// A variant's position is frozen, so the commands of each release are the first so many.
+#[test]
+fn a_command_needs_the_version_of_the_release_that_added_it() {
+    for (position, (_, command)) in examples::commands().into_iter().enumerate() {
+        let added = match position {
+            0..51 => ClusterVersion::V1,
+            51..60 => ClusterVersion::V2,
+            _ => ClusterVersion::V3,
+        };
+        assert_eq!(command.since(), added, "{}", command.name());
+    }
+}
+
+#[test]
+fn the_ledger_accepts_no_change_by_a_command_that_is_too_new() {
+    let too_new = |command: &Command| command.since() > ClusterVersion::V1;
+    for command in examples::commands()
+        .into_iter()
+        .map(|(_, command)| command)
+        .filter(too_new)
+    {
+        let mut ledger = Ledger::new();
+        let applied = ledger.apply(&Entry::at(START, vec![Proposal::by_system(command)]));
+        let is_unchanged = matches!(
+            applied[0].outcome,
+            Outcome::Rejected(_) | Outcome::Released { by_this: false }
+        );
+        assert!(is_unchanged && ledger.rows().count() == 1, "{applied:?}");
+    }
+}
