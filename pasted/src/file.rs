@@ -1,7 +1,7 @@
 //! Reads text files in the encodings that editors use.
 
 use std::fs::File;
-use std::io::{self, Read};
+use std::io::{self, BufRead, Read};
 use std::path::{Path, PathBuf};
 
 use zeroize::Zeroizing;
@@ -54,6 +54,21 @@ impl FileError {
 /// Why it cannot be read; the message begins with the file's path.
 pub fn read_file(path: &Path) -> Result<Zeroizing<String>, FileError> {
     decode(&read_bytes(path)?).map_err(|fault| FileError::content(path, fault))
+}
+
+/// Reads a line that may be a secret, with its line break.
+///
+/// # Errors
+///
+/// It cannot be read, is not UTF-8, or is longer than a file may be.
+pub fn read_line(input: impl BufRead) -> io::Result<Zeroizing<String>> {
+    let mut line = Zeroizing::new(String::new());
+    if input.take(FILE_BYTES_MAX as u64 + 1).read_line(&mut line)? > FILE_BYTES_MAX {
+        return Err(io::Error::other(format!(
+            "the line is longer than {FILE_BYTES_MAX} bytes"
+        )));
+    }
+    Ok(line)
 }
 
 pub(crate) fn read_bytes(path: &Path) -> Result<Zeroizing<Vec<u8>>, FileError> {
@@ -162,6 +177,12 @@ fn encoding(bytes: &[u8]) -> (Encoding, &[u8]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_line_without_an_end_is_refused() {
+        assert!(read_line(&b"one\ntwo"[..]).is_ok_and(|line| *line == "one\n"));
+        assert!(read_line(io::BufReader::new(io::repeat(b'a'))).is_err());
+    }
 
     #[test]
     fn an_error_contains_the_file_and_the_cause() {

@@ -36,7 +36,7 @@ pub enum Fault {
     NoHeading {
         /// The row.
         row: u64,
-        /// The value.
+        /// The beginning of the value.
         value: String,
         /// The separator of the file, in words.
         separator: &'static str,

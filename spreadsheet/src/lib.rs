@@ -6,10 +6,12 @@
 
 mod encoding;
 mod fault;
+mod formula;
 mod table;
 mod write;
 
 pub use encoding::{Encoding, UnknownEncoding};
 pub use fault::Fault;
+pub use formula::guarded;
 pub use table::{BYTES_MAX, Column, Row, Table, read};
 pub use write::write;

@@ -7,7 +7,7 @@ use csv::{ReaderBuilder, StringRecord};
 
 use crate::encoding::{Encoding, decode};
 use crate::fault::Fault;
-use crate::write::FORMULA;
+use crate::formula::unguarded;
 
 /// The separators that spreadsheets use, and their names.
 const SEPARATORS: [(u8, &str); 4] = [
@@ -25,6 +25,9 @@ pub const BYTES_MAX: usize = 8 << 20;
 
 /// The maximum number of rows with values below the headings.
 const ROWS_MAX: usize = 50_000;
+
+/// The maximum length of a value in a known column. Faults can therefore repeat a value.
+const VALUE_CHARS_MAX: usize = 1_000;
 
 /// The most columns that a spreadsheet can have. Longer rows are not searched for headings, which would take minutes.
 const COLUMNS_MAX: usize = 16_384;
@@ -45,7 +48,7 @@ pub struct Column {
 pub struct Table {
     /// The rows that have a value.
     pub rows: Vec<Row>,
-    /// Headings that the caller does not know. Their values are not in the rows.
+    /// Headings that the caller does not know, shortened. Their values are not in the rows.
     pub unknown: Vec<String>,
 }
 
@@ -121,14 +124,24 @@ pub fn read(bytes: &[u8], encoding: Option<Encoding>, columns: &[Column]) -> Res
             let has_heading = headings.get(at).is_some_and(|heading| !heading.trim().is_empty());
             match known.get(at).copied().flatten() {
                 _ if value.is_empty() => {}
+                Some(column) if value.chars().nth(VALUE_CHARS_MAX).is_some() => {
+                    return Err(Fault::Value {
+                        row: *number,
+                        column: column.name,
+                        problem: format!(
+                            "\"{}\" has more than {VALUE_CHARS_MAX} characters",
+                            pasted::excerpt(value)
+                        ),
+                    });
+                }
                 Some(column) => {
-                    cells.insert(column.name, plain(value).to_owned());
+                    cells.insert(column.name, unguarded(value));
                 }
                 None if has_heading => {}
                 None => {
                     return Err(Fault::NoHeading {
                         row: *number,
-                        value: value.to_owned(),
+                        value: pasted::excerpt(value),
                         separator: separator_name,
                     });
                 }
@@ -140,14 +153,8 @@ pub fn read(bytes: &[u8], encoding: Option<Encoding>, columns: &[Column]) -> Res
     }
     Ok(Table {
         rows,
-        unknown: unknown.map(|(text, _)| text.trim().to_owned()).collect(),
+        unknown: unknown.map(|(text, _)| pasted::excerpt(text.trim())).collect(),
     })
-}
-
-/// The text without the quote that keeps a spreadsheet from running it as a formula.
-fn plain(value: &str) -> &str {
-    let formula = value.strip_prefix('\'').filter(|text| text.starts_with(FORMULA));
-    formula.unwrap_or(value)
 }
 
 /// The place of the headings among the rows, and the separator. Punctuation in a heading is ignored, so a whole row can

@@ -2,8 +2,7 @@
 
 use csv::{Terminator, WriterBuilder};
 
-/// A spreadsheet runs a value that begins with one of these characters as a formula.
-pub(crate) const FORMULA: [char; 4] = ['=', '+', '-', '@'];
+use crate::formula::guarded;
 
 /// A table as CSV. It begins with a byte-order mark, without which Excel takes UTF-8 for a Windows code page.
 pub fn write(rows: impl IntoIterator<Item = Vec<String>>) -> String {
@@ -11,16 +10,9 @@ pub fn write(rows: impl IntoIterator<Item = Vec<String>>) -> String {
         .terminator(Terminator::CRLF)
         .flexible(true)
         .from_writer(Vec::from("\u{feff}"));
-    let harmless = |value: String| {
-        if value.starts_with(FORMULA) {
-            format!("'{value}")
-        } else {
-            value
-        }
-    };
     for row in rows {
         writer
-            .write_record(row.into_iter().map(harmless))
+            .write_record(row.iter().map(|value| guarded(value)))
             .expect("writing to memory cannot fail");
     }
     let bytes = writer.into_inner().expect("writing to memory cannot fail");

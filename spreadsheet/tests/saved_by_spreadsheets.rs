@@ -163,3 +163,18 @@ fn the_row_and_the_separator_with_the_most_known_headings_count() {
         assert_eq!(references, [Some("A")], "{text:?}");
     }
 }
+
+#[test]
+fn no_fault_repeats_a_long_value() {
+    let long = "x".repeat(100_000);
+    for row in [format!("A,{long}"), format!("A,a,{long}")] {
+        let fault = table(format!("Reference,Customer\n{row}\n").as_bytes())
+            .unwrap_err()
+            .to_string();
+        assert!(fault.starts_with("row 2") && fault.len() < 300, "{fault:.300}");
+    }
+    let unknown = table(format!("Reference,Customer,{long}\n").as_bytes())
+        .unwrap()
+        .unknown;
+    assert!(unknown[0].len() < 100);
+}

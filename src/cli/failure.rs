@@ -4,7 +4,7 @@ use std::io;
 
 use serde_json::{Value, json};
 
-use super::output::{Format, Style, remark, wants_colour, write_out};
+use super::output::{Format, Style, json_text, remark, wants_colour, write_out};
 use crate::client::CallError;
 
 /// The exit code for usage errors, from sysexits.h. Code 2 means "degraded" in `usher status`.
@@ -59,7 +59,7 @@ impl Failure {
         remark(self.for_people(wants_colour(&io::stderr())).trim_end());
         match format {
             Format::Table => Ok(()),
-            Format::Json => write_out(&format!("{:#}\n", self.for_programs())),
+            Format::Json => write_out(&json_text(&self.for_programs())),
         }
     }
 

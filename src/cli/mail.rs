@@ -303,8 +303,6 @@ async fn test(client: &Client, output: Output, body: &Value) -> Answered {
 }
 
 fn content(flag: &str, file: Option<&Path>) -> anyhow::Result<Option<String>> {
-    let read = |file: &Path| {
-        std::fs::read_to_string(file).with_context(|| format!("{flag}: {} cannot be read", file.display()))
-    };
+    let read = |file: &Path| Ok(pasted::read_file(file).context(flag.to_owned())?.to_string());
     file.map(read).transpose()
 }

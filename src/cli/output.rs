@@ -9,6 +9,7 @@ use std::path::Path;
 use anyhow::{Context, bail};
 use clap::ValueEnum;
 use serde_json::Value;
+use unicode_width::UnicodeWidthStr;
 
 /// The output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -75,14 +76,28 @@ impl Output {
     /// Writes a result: `value` as JSON, or the text that `table` returns.
     pub(super) fn answer(self, value: &Value, table: impl FnOnce(&Page) -> String) -> io::Result<()> {
         match self.format {
-            Format::Json => {
-                let mut text = serde_json::to_string_pretty(value).expect("JSON values can always be written");
-                text.push('\n');
-                write_out(&text)
-            }
-            Format::Table => write_out(&table(&Page { colour: self.colour })),
+            Format::Json => write_out(&json_text(value)),
+            Format::Table => write_out(&harmless(&table(&Page { colour: self.colour }))),
         }
     }
+}
+
+/// Replaces the characters with which stored text could reorder or break a line of the terminal.
+fn harmless(text: &str) -> String {
+    text.replace(pasted::changes_layout, "\u{fffd}")
+}
+
+/// JSON in which those characters are escaped, so that programs get the same value.
+pub(super) fn json_text(value: &Value) -> String {
+    let mut text = String::new();
+    for character in format!("{value:#}\n").chars() {
+        if pasted::changes_layout(character) {
+            write!(text, "\\u{:04x}", u32::from(character)).expect("writing to a string cannot fail");
+        } else {
+            text.push(character);
+        }
+    }
+    text
 }
 
 /// Writes to standard output. It is not an error if the reader has closed it, as `head` does.
@@ -109,7 +124,7 @@ pub(super) fn write_new(path: &Path, text: &str) -> anyhow::Result<()> {
 /// Writes a line that is not part of the result to standard error. Ignores errors, because there is nowhere to report
 /// them.
 pub(super) fn remark(text: &str) {
-    let _ = writeln!(io::stderr().lock(), "{text}");
+    let _ = writeln!(io::stderr().lock(), "{}", harmless(text));
 }
 
 /// The layout of text output.
@@ -129,7 +144,7 @@ pub(super) struct Cell {
 impl Cell {
     pub(super) fn new(text: impl Into<String>) -> Self {
         Self {
-            text: text.into(),
+            text: harmless(&text.into()),
             style: Style::Plain,
             number: false,
         }
@@ -152,8 +167,9 @@ impl Cell {
         Self { style, ..self }
     }
 
+    /// The columns that it takes in a terminal.
     fn width(&self) -> usize {
-        self.text.chars().count()
+        self.text.width()
     }
 
     fn padded(&self, width: usize, colour: bool) -> String {
@@ -208,7 +224,7 @@ impl Page {
     /// Names and values, one pair per line. Empty values are left out.
     pub(super) fn details(self, lines: &[(&str, Cell)]) -> String {
         let lines: Vec<_> = lines.iter().filter(|(_, cell)| !cell.text.is_empty()).collect();
-        let width = lines.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
+        let width = lines.iter().map(|(name, _)| name.width()).max().unwrap_or(0);
         let mut text = String::new();
         for (name, cell) in lines {
             let name = Cell::new(*name).styled(Style::Strong).padded(width, self.colour);
@@ -242,6 +258,20 @@ mod tests {
             text,
             "LICENSE   SEATS  STATUS\nlic_1         7  active\nlic_long   1000\n"
         );
+    }
+
+    #[test]
+    fn wide_and_combining_characters_keep_the_columns_aligned() {
+        let rows = ["株式会社", "Cafe\u{301}", "a\u{202e}b"].map(|name| vec![Cell::new(name), Cell::new("x")]);
+        assert_eq!(
+            PLAIN.table(&["NAME", "ID"], &rows),
+            "NAME      ID\n株式会社  x\nCafe\u{301}      x\na\u{fffd}b       x\n"
+        );
+    }
+
+    #[test]
+    fn json_escapes_characters_that_change_the_layout() {
+        assert_eq!(json_text(&"é\u{202e}\u{2028}".into()), "\"é\\u202e\\u2028\"\n");
     }
 
     #[test]

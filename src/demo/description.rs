@@ -21,8 +21,8 @@ impl Demo {
     ///
     /// The file is not a description, or the demo has ended.
     pub fn described(file: &Path) -> Result<Self> {
-        let text = std::fs::read(file).with_context(|| format!("--demo: {} cannot be read", file.display()))?;
-        let Ok(Description { data_dir }) = serde_json::from_slice(&text) else {
+        let text = pasted::read_file(file).context("--demo")?;
+        let Ok(Description { data_dir }) = serde_json::from_str(&text) else {
             bail!(
                 "--demo: {} is not the output of `usher demo --detach -o json`",
                 file.display()

@@ -7,6 +7,17 @@ use pasted::FileError;
 
 use super::given::Origin;
 
+/// Further errors are not looked for.
+const ERRORS_MAX: usize = 20;
+
+/// How much of a value an error repeats.
+const VALUE_CHARS_MAX: usize = 256;
+
+/// Whether more errors were found than are reported.
+pub(super) const fn are_too_many(errors: &[ConfigError]) -> bool {
+    errors.len() > ERRORS_MAX
+}
+
 /// One error.
 #[derive(Debug)]
 pub enum ConfigError {
@@ -50,18 +61,21 @@ pub enum ConfigError {
         /// The reason.
         why: String,
     },
+    /// There are more errors than the ones before.
+    More,
 }
 
 impl ConfigError {
     /// Creates the error for an unknown `key`; `known` contains the possible names.
     pub(super) fn unknown(key: &str, origin: Origin, known: impl Iterator<Item = String>) -> Self {
-        let distances = known.map(|name| (strsim::damerau_levenshtein(key, &name), name));
+        let key = pasted::excerpt(key);
+        let distances = known.map(|name| (strsim::damerau_levenshtein(&key, &name), name));
         // At most a third of the letters may differ. Beyond that, the suggestion would be a guess.
         let nearest = distances
             .min()
             .filter(|(distance, _)| *distance <= key.len().div_ceil(3));
         Self::UnknownKey {
-            key: key.to_owned(),
+            key,
             origin,
             nearest: nearest.map(|(_, name)| name),
         }
@@ -75,7 +89,7 @@ impl ConfigError {
         };
         Self::BadValue {
             key,
-            value: value.to_owned(),
+            value: pasted::shortened(value, VALUE_CHARS_MAX),
             origin,
             allowed,
         }
@@ -118,6 +132,7 @@ impl fmt::Display for ConfigError {
                 }
                 write!(f, ": {why}")
             }
+            Self::More => f.write_str("there are more errors; correct these first"),
         }
     }
 }
@@ -134,6 +149,17 @@ impl std::error::Error for ConfigError {
 /// All errors of a configuration, so that they can be fixed together. Never empty.
 #[derive(Debug)]
 pub struct ConfigErrors(pub Vec<ConfigError>);
+
+impl ConfigErrors {
+    /// The first of these errors.
+    pub(super) fn first_of(mut errors: Vec<ConfigError>) -> Self {
+        if are_too_many(&errors) {
+            errors.truncate(ERRORS_MAX);
+            errors.push(ConfigError::More);
+        }
+        Self(errors)
+    }
+}
 
 impl fmt::Display for ConfigErrors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -6,7 +6,7 @@ use std::path::Path;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::error::ConfigError;
+use super::error::{ConfigError, are_too_many};
 use super::given::{Given, Origin};
 use super::settings::{self, Setting};
 use super::values::Spelling;
@@ -36,6 +36,9 @@ pub(super) fn read_toml(path: &Path, text: &str, given: &mut Given, errors: &mut
         line: place(span).0,
     };
     for (section, content) in table.get_ref() {
+        if are_too_many(errors) {
+            return;
+        }
         let Some(known) = settings::SECTIONS.iter().find(|known| known.name == section.get_ref()) else {
             let names = settings::SECTIONS.iter().map(|known| known.name.to_owned());
             errors.push(ConfigError::unknown(section.get_ref(), origin(section.span()), names));
@@ -56,6 +59,9 @@ pub(super) fn read_toml(path: &Path, text: &str, given: &mut Given, errors: &mut
             continue;
         };
         for (name, value) in keys {
+            if are_too_many(errors) {
+                return;
+            }
             let origin = origin(name.span());
             let Some(setting) = known.settings.iter().find(|setting| setting.name == name.get_ref()) else {
                 let key = format!("{}.{}", known.name, name.get_ref());

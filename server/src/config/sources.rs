@@ -88,7 +88,7 @@ impl Sources {
             config.check(&given, &mut errors);
         }
         if !errors.is_empty() {
-            return Err(ConfigErrors(errors));
+            return Err(ConfigErrors::first_of(errors));
         }
         let shown = settings::all().map(|setting| {
             let key = setting.key();

@@ -41,8 +41,7 @@ pub(super) fn choose() -> Result<Passphrase> {
 }
 
 fn line() -> Result<Passphrase> {
-    let mut line = Passphrase::default();
-    stdin().read_line(&mut line)?;
+    let line = pasted::read_line(stdin().lock())?;
     let passphrase = line.trim_end_matches(['\r', '\n']);
     ensure!(
         !passphrase.is_empty(),

@@ -142,9 +142,7 @@ impl Setup {
 
 fn ask_for_code() -> std::io::Result<zeroize::Zeroizing<String>> {
     remark("Paste the code that `usher setup --peers` printed on the first machine:");
-    let mut line = zeroize::Zeroizing::default();
-    std::io::stdin().read_line(&mut line)?;
-    Ok(line)
+    pasted::read_line(std::io::stdin().lock())
 }
 
 fn systemctl(arguments: &[&str]) -> Result<()> {

@@ -28,10 +28,22 @@ pub(super) fn read(file: Option<&Path>) -> io::Result<String> {
     }
 }
 
-fn last_lines(log: impl BufRead) -> io::Result<String> {
+/// The beginning of the next line, however long it is.
+fn next_line(log: &mut impl BufRead) -> io::Result<Option<String>> {
+    const LINE_BYTES_MAX: u64 = 64 << 10;
+    let mut line = Vec::new();
+    if io::Read::take(&mut *log, LINE_BYTES_MAX).read_until(b'\n', &mut line)? == 0 {
+        return Ok(None);
+    }
+    if line.pop_if(|last| *last == b'\n').is_none() {
+        log.skip_until(b'\n')?;
+    }
+    Ok(Some(String::from_utf8_lossy(&line).into_owned()))
+}
+
+fn last_lines(mut log: impl BufRead) -> io::Result<String> {
     let (mut kept, mut others, mut follows_panic) = (VecDeque::new(), 0_u64, false);
-    for line in log.split(b'\n') {
-        let line = String::from_utf8_lossy(&line?).into_owned();
+    while let Some(line) = next_line(&mut log)? {
         let is_panic = line.starts_with("thread '") && line.contains(" panicked at ");
         if is_panic || follows_panic || is_of_server(&line) {
             kept.push_back(line);

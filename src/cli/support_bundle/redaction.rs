@@ -41,7 +41,7 @@ impl Redaction {
 
     /// Adds each line of a file, or each text in it if it is a JSON object.
     pub(super) fn add_file(&mut self, file: &Path) {
-        let text = std::fs::read_to_string(file).unwrap_or_default();
+        let text = pasted::read_file(file).unwrap_or_default();
         match serde_json::from_str(&text) {
             Ok(Value::Object(members)) => members
                 .values()

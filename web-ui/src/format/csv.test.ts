@@ -14,3 +14,8 @@ test('separators are quoted and missing values are empty', () => {
 test('a name that looks like a formula stays text', () => {
   expect(csv(['=cmd()', '-5', 'a=b'], [['Name', (row) => row]])).toBe("Name\r\n'=cmd()\r\n'-5\r\na=b\r\n");
 });
+
+test('a formula after another separator stays text', () => {
+  const text = csv(['pc;=1+1;', 'a; @b\t+c', ';;-1'], [['Name', (row) => row]]);
+  expect(text).toBe("Name\r\npc;'=1+1;\r\na;' @b\t'+c\r\n;;'-1\r\n");
+});

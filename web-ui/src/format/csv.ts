@@ -2,9 +2,12 @@
 
 type Value = string | number | null | undefined;
 
+/** Where a formula could begin, also for a spreadsheet that splits at another separator. The import reverses this. */
+const FORMULA = /(^|[;\t\r\n])(?=[ "']*[=+\-@])/g;
+
 /** Puts a quote before a text that spreadsheets would run as a formula. */
 function field(value: Value): string {
-  const text = typeof value === 'string' && /^[=+\-@\t\r]/.test(value) ? `'${value}` : String(value ?? '');
+  const text = typeof value === 'string' ? value.replace(FORMULA, "$1'") : String(value ?? '');
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 

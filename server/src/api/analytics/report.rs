@@ -91,8 +91,12 @@ fn csv(columns: &[&str], rows: &[Vec<String>]) -> String {
 
 /// Formats a cell for spreadsheets. Names reported by clients can look like a formula and must not become one.
 fn quoted(cell: &str) -> String {
-    let formula = cell.starts_with(['=', '+', '-', '@', '\t', '\r']) && cell.parse::<f64>().is_err();
-    let cell = if formula { format!("'{cell}") } else { cell.to_owned() };
+    let is_number = cell.parse::<f64>().is_ok();
+    let cell = if is_number {
+        cell.to_owned()
+    } else {
+        spreadsheet::guarded(cell)
+    };
     if cell.contains([',', '"', '\n', '\r']) {
         format!("\"{}\"", cell.replace('"', "\"\""))
     } else {
@@ -110,8 +114,9 @@ mod tests {
             vec!["plain".to_owned(), "a, b".to_owned()],
             vec!["say \"x\"".to_owned(), "two\nlines".to_owned()],
             vec!["=1+1".to_owned(), "-1.5".to_owned()],
+            vec!["pc;=1+1;".to_owned(), String::new()],
         ];
-        let expected = "one,two\r\nplain,\"a, b\"\r\n\"say \"\"x\"\"\",\"two\nlines\"\r\n'=1+1,-1.5\r\n";
+        let expected = "one,two\r\nplain,\"a, b\"\r\n\"say \"\"x\"\"\",\"two\nlines\"\r\n'=1+1,-1.5\r\npc;'=1+1;,\r\n";
         assert_eq!(csv(&["one", "two"], &rows), expected);
     }
 

@@ -16,8 +16,9 @@ use super::{After, CHUNK};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::http::code::Code;
-use crate::api::http::extract::Query;
+use crate::api::http::extract::{MaybeJson, Query};
 use crate::api::http::problem::ApiError;
+use crate::api::http::request_body::Nothing;
 use crate::audit_export::{Checkpoint, Deleted, Page};
 use crate::documents::Transaction;
 
@@ -33,6 +34,7 @@ const ACTION: &str = "create_audit_checkpoint";
 pub(super) async fn create_audit_checkpoint(
     State(api): State<Api>,
     caller: Caller,
+    _: MaybeJson<Nothing>,
 ) -> Result<Answer<Checkpoint>, ApiError> {
     if let Some(advice) = api.signer().certificate_missing() {
         return Err(ApiError::new(Code::Conflict, advice));

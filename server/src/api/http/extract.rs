@@ -330,18 +330,11 @@ fn without_position(message: &str) -> &str {
 
 /// Shortens a client's text for use in an error message.
 pub(crate) fn echo(text: &str) -> String {
-    cut(text, ECHO_MAX)
+    pasted::shortened(text, ECHO_MAX)
 }
 
 fn echo_long(text: &str) -> String {
-    cut(text, 4 * ECHO_MAX)
-}
-
-fn cut(text: &str, chars_max: usize) -> String {
-    match text.char_indices().nth(chars_max) {
-        Some((at, _)) => format!("{}…", &text[..at]),
-        None => text.to_owned(),
-    }
+    pasted::shortened(text, 4 * ECHO_MAX)
 }
 
 #[cfg(test)]

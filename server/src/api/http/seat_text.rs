@@ -5,13 +5,13 @@ use std::borrow::Cow;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use pasted::{Fault, KEY_CHARS_MIN, LicenseKey, name};
+use pasted::{Fault, KEY_CHARS_MIN, LicenseKey, is_readable, name};
 use serde::{Deserialize, Deserializer};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
 use utoipa::{PartialSchema, ToSchema};
 use zeroize::Zeroizing;
 
-use super::text::{ANY, no_control, plain, read_text};
+use super::text::{ANY, plain, read_text};
 use crate::keyed_hash::SessionId;
 
 /// The maximum length of a client text, in characters.
@@ -39,7 +39,7 @@ impl From<ClientText> for Arc<str> {
 impl<'de> Deserialize<'de> for ClientText {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         read_text(deserializer, |text| {
-            let shown = |character| if no_control(character) { character } else { '\u{fffd}' };
+            let shown = |character| if is_readable(character) { character } else { '\u{fffd}' };
             let text: String = text.chars().take(FACT_CHARS_MAX).map(shown).collect();
             Ok::<_, &str>(Self(text.into()))
         })
@@ -187,6 +187,7 @@ mod tests {
         let kept = |text: &str| serde_json::from_value::<ClientText>(text.into()).unwrap().to_string();
         assert_eq!(kept(&"x".repeat(200)), "x".repeat(128));
         assert_eq!(kept("a\nb"), "a\u{fffd}b");
+        assert_eq!(kept("\u{202e}a\u{2066}\u{2028}"), "\u{fffd}a\u{fffd}\u{fffd}");
         assert!(
             !reads::<Instance>(&"x".repeat(129)),
             "shortening could make two instances equal"

@@ -9,7 +9,7 @@ use std::ops::{Deref, RangeInclusive};
 use std::str::FromStr;
 use std::sync::Arc;
 
-use pasted::{describe, name, trimmed};
+use pasted::{describe, is_readable, name, trimmed};
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
@@ -23,13 +23,8 @@ type Allowed = fn(char) -> bool;
 /// Removes what copying adds around a text, such as spaces and quotes.
 type Tidy = fn(&str) -> &str;
 
-pub(super) fn no_control(character: char) -> bool {
+fn no_control(character: char) -> bool {
     !character.is_control()
-}
-
-/// Excludes control characters, and characters that change the text direction.
-fn readable(character: char) -> bool {
-    no_control(character) && !matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 /// Also allows line breaks and tabs.
@@ -40,8 +35,8 @@ fn lines(character: char) -> bool {
 /// The regular expression for [`lines`].
 const LINES: &str = r"^[^\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f]*$";
 
-/// The regular expression for [`readable`] text.
-const READABLE: &str = r"^\s*[^\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]*\s*$";
+/// The regular expression for text that [`is_readable`].
+const READABLE: &str = r"^\s*[^\u0000-\u001f\u007f-\u009f\u2028-\u202e\u2066-\u2069]*\s*$";
 
 /// The regular expression for text without control characters. It lists the characters, because many readers of OpenAPI
 /// documents do not support Unicode classes.
@@ -189,7 +184,7 @@ macro_rules! text {
 
 text!(
     /// A display name.
-    Name: 1..=200, trimmed, readable, READABLE, "1 to 200 characters without control characters"
+    Name: 1..=200, trimmed, is_readable, READABLE, "1 to 200 characters without control characters"
 );
 text!(
     /// A short name for tokens, commands and URLs, such as `coditect-pro`.
@@ -201,7 +196,7 @@ text!(
 );
 text!(
     /// The operator's reason for an action. It is shown to clients.
-    Reason: 1..=200, trimmed, readable, READABLE, "1 to 200 characters without control characters"
+    Reason: 1..=200, trimmed, is_readable, READABLE, "1 to 200 characters without control characters"
 );
 text!(
     /// An `https://` URL.
@@ -225,7 +220,7 @@ text!(
 );
 text!(
     /// The vendor's own identifier for a customer, such as a CRM id.
-    Reference: 1..=200, name, no_control, NO_CONTROL, "1 to 200 characters without control characters"
+    Reference: 1..=200, name, is_readable, READABLE, "1 to 200 characters without control characters"
 );
 text!(
     /// Identifies an instance of the application on its machine. It is stored unchanged, because seats can be counted
@@ -262,7 +257,7 @@ text!(
 );
 text!(
     /// The subject of a mail, with variables such as `{product}`.
-    MailSubject: 1..=200, trimmed, readable, READABLE, "1 to 200 characters on one line"
+    MailSubject: 1..=200, trimmed, is_readable, READABLE, "1 to 200 characters on one line"
 );
 text!(
     /// The plain text of a mail, with variables such as `{product}`.

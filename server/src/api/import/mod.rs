@@ -115,7 +115,7 @@ fn read(api: &Api, request: &ImportRequest) -> Result<Missing, ApiError> {
         ApiError::field(field, fault.to_string())
     };
     let table = spreadsheet::read(&bytes, encoding, &COLUMNS).map_err(invalid)?;
-    let unknown = unknown_columns(&table).join(", ");
+    let unknown = listed(&unknown_columns(&table));
     if !unknown.is_empty() && !request.ignore_unknown_columns {
         let problem = format!("these columns are unknown: {unknown}");
         return Err(ApiError::field("ignore_unknown_columns", problem));
@@ -128,6 +128,15 @@ fn read(api: &Api, request: &ImportRequest) -> Result<Missing, ApiError> {
         missing.report.notes.push(note);
     }
     Ok(missing)
+}
+
+/// The first headings, for a message.
+fn listed(headings: &[&str]) -> String {
+    const LISTED_MAX: usize = 50;
+    match headings.split_at_checked(LISTED_MAX) {
+        Some((first, rest @ [_, ..])) => format!("{} and {} more", first.join(", "), rest.len()),
+        _ => headings.join(", "),
+    }
 }
 
 /// Proposes steps for [`WORKS_FOR`], and returns how many. Each stage needs the one before.
