@@ -1,5 +1,6 @@
 //! Checks ReplicasAgree at run time: nodes compare the digests of their ledgers at equal positions. A node that differs
-//! from a majority with equal digests has a wrong ledger, and stops before it answers from it.
+//! from a majority with equal digests has a wrong ledger, and is excluded. Without such a majority, the nodes that differ
+//! are suspects: they are not ready, and the cluster's health does not count them.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,7 +9,9 @@ use licensing::digest::Digest;
 use licensing::id::NodeId;
 use tokio::time::Instant;
 
-use crate::machine::Machine;
+use crate::fence::Exclusion;
+use crate::fence::comparisons::Comparison;
+use crate::machine::{Machine, Raft};
 use crate::peers::Peers;
 use crate::wire::{Answer, Request};
 
@@ -31,25 +34,45 @@ fn agreement(ours: &[(u64, Digest)], theirs: &[(u64, Digest)]) -> Option<u64> {
     ours.iter().rfind(|our| theirs.contains(our)).map(|(index, _)| *index)
 }
 
-/// Compares digests while the node runs. Returns the reason when this node must stop.
-pub(crate) async fn watch(peers: Arc<Peers>, machine: Machine) -> String {
+/// `None` if the nodes have no digests of the same entry.
+fn compare(ours: &[(u64, Digest)], theirs: &[(u64, Digest)]) -> Option<Comparison> {
+    let different = difference(ours, theirs).map(Comparison::Different);
+    different.or_else(|| agreement(ours, theirs).map(Comparison::Equal))
+}
+
+/// Compares digests until this node is excluded.
+pub(crate) async fn watch(peers: Arc<Peers>, machine: Machine, raft: Raft) {
     loop {
         tokio::time::sleep(COMPARE_EVERY).await;
-        let mut others = peers.members();
-        others.retain(|other| *other != peers.me);
-        let mut heard = Vec::new();
-        for other in &others {
-            if let Some(theirs) = ask(&peers, *other).await {
-                if let Some(index) = agreement(&machine.digests(), &theirs) {
-                    tracing::debug!(node = %other, index, "two ledgers are equal");
-                }
-                heard.push((*other, theirs));
-            }
-        }
-        if let Some(why) = verdict(&machine.digests(), &heard, others.len() + 1) {
-            return why;
+        if let Err(why) = compare_with_all(&peers, &machine, &raft).await {
+            return peers.fence.exclude(why);
         }
     }
+}
+
+async fn compare_with_all(peers: &Arc<Peers>, machine: &Machine, raft: &Raft) -> Result<(), Exclusion> {
+    // At the start, the first entry of another cluster may not have been known to be committed.
+    machine.ledger(|ledger| Exclusion::check_cluster(ledger, peers.cluster))?;
+    let mut others = peers.members();
+    others.retain(|other| *other != peers.me);
+    let (mut heard, mut results) = (Vec::new(), Vec::new());
+    for other in &others {
+        if let Some(theirs) = ask(peers, *other).await {
+            let result = compare(&machine.digests(), &theirs);
+            if let Some(Comparison::Equal(index)) = result {
+                tracing::debug!(node = %other, index, "two ledgers are equal");
+            }
+            results.extend(result.map(|result| (*other, result)));
+            heard.push((*other, theirs));
+        }
+    }
+    let voters = raft.voter_ids().map(NodeId::new).collect();
+    peers.fence.compared(|known| {
+        known.results.extend(results);
+        known.results.retain(|node, _| others.contains(node));
+        known.voters = voters;
+    });
+    verdict(&machine.digests(), &heard, others.len() + 1).map_or(Ok(()), Err)
 }
 
 async fn ask(peers: &Arc<Peers>, node: NodeId) -> Option<Vec<(u64, Digest)>> {
@@ -64,7 +87,7 @@ async fn ask(peers: &Arc<Peers>, node: NodeId) -> Option<Vec<(u64, Digest)>> {
 }
 
 /// Why this node must stop: it differs from others that agree with each other and are more than half of all `nodes`.
-fn verdict(ours: &[(u64, Digest)], heard: &[(NodeId, Vec<(u64, Digest)>)], nodes: usize) -> Option<String> {
+fn verdict(ours: &[(u64, Digest)], heard: &[(NodeId, Vec<(u64, Digest)>)], nodes: usize) -> Option<Exclusion> {
     let differing: Vec<_> = heard
         .iter()
         .filter_map(|(node, theirs)| Some((node, theirs, difference(ours, theirs)?)))
@@ -79,10 +102,10 @@ fn verdict(ours: &[(u64, Digest)], heard: &[(NodeId, Vec<(u64, Digest)>)], nodes
         same.count()
     };
     let (node, _, index) = differing.iter().find(|(_, theirs, _)| agreeing(theirs) * 2 > nodes)?;
-    Some(format!(
-        "this node's ledger differs from that of node {node} and of most others at entry {index}; replace this node with \
-         `usher join --replace` and an empty data directory"
-    ))
+    Some(Exclusion::WrongLedger {
+        from: **node,
+        index: *index,
+    })
 }
 
 #[cfg(test)]

@@ -60,7 +60,7 @@ pub use fence::{Exclusion, Notice};
 pub use identity::{Authority, Identity, IdentityError, NodeKey};
 pub use join::{JoinError, JoinToken, Joiner, ParseJoinTokenError, join, join_secret_hash};
 pub use members::VOTERS_TARGET;
-pub use node::{Cluster, Node, NodeConfig, RemovalError, StartError, StopRisk, Tuning, prepare};
+pub use node::{Cluster, Node, NodeConfig, PrepareError, RemovalError, StartError, StopRisk, Tuning, prepare};
 pub use propose::{Beat, Beats};
 pub use status::{ClusterStatus, KnownLeader};
 pub use stopped::{EpochError, NewEpoch, StoppedNode};

@@ -30,6 +30,8 @@ pub struct ClusterStatus {
     pub snapshot: u64,
     /// The members of the cluster.
     pub member_list: MemberList,
+    /// The nodes whose ledger may be wrong. The node that answers can be one of them.
+    pub suspects: BTreeSet<NodeId>,
     /// The ledger's time.
     pub at: At,
     /// The time that the system clocks of a majority of the voters have reached; `None` if they were not heard recently.
@@ -87,6 +89,7 @@ impl ClusterStatus {
             snapshot: metrics.snapshot.as_ref().map_or(0, openraft::LogId::index),
             system_time: member_list.system_time(peers),
             member_list,
+            suspects: peers.fence.suspects(),
             at: machine.ledger(licensing::ledger::Ledger::at),
             proposals_waiting,
             heartbeats_waiting,
@@ -97,7 +100,21 @@ impl ClusterStatus {
     /// How many more nodes may fail before the cluster stops answering; `None` also if the list is not from the leader.
     pub fn tolerance(&self) -> Option<usize> {
         let leads = self.leader == Some(self.member_list.seen_by);
-        leads.then(|| self.member_list.tolerance()).flatten()
+        let present = self.dependable();
+        let spare = |quorum: &BTreeSet<NodeId>| quorum.intersection(&present).count().checked_sub(quorum.len() / 2 + 1);
+        // During a change of voters, both the old and the new ones must agree, so the smaller value counts.
+        self.member_list
+            .quorums
+            .iter()
+            .map(spare)
+            .min()
+            .flatten()
+            .filter(|_| leads)
+    }
+
+    /// The members that keep up, and whose ledger is not suspect.
+    pub(crate) fn dependable(&self) -> BTreeSet<NodeId> {
+        &self.member_list.keeping_up() - &self.suspects
     }
 }
 
@@ -160,21 +177,13 @@ impl MemberList {
     }
 
     /// The members that answer and are up to date, if the list is from the leader.
-    pub(crate) fn keeping_up(&self) -> BTreeSet<NodeId> {
+    fn keeping_up(&self) -> BTreeSet<NodeId> {
         let keeps_up = |member: &&Member| {
             let answers = member.heard_ms_ago.is_some_and(|ms| ms <= SILENT_MS);
             let has_all = member.lag.is_some_and(|lag| lag <= LAG_MAX);
             member.node == self.seen_by || (answers && has_all)
         };
         self.members.iter().filter(keeps_up).map(|member| member.node).collect()
-    }
-
-    /// How many more nodes may fail before the cluster stops answering, if the list is from the leader.
-    fn tolerance(&self) -> Option<usize> {
-        let present = self.keeping_up();
-        let spare = |quorum: &BTreeSet<NodeId>| quorum.intersection(&present).count().checked_sub(quorum.len() / 2 + 1);
-        // During a change of voters, both the old and the new ones must agree, so the smaller value counts.
-        self.quorums.iter().map(spare).min().flatten()
     }
 }
 
@@ -213,6 +222,7 @@ mod tests {
                 members: everybody.iter().map(member).collect(),
                 quorums,
             },
+            suspects: BTreeSet::new(),
             at: At::default(),
             system_time: None,
             proposals_waiting: 0,
@@ -255,6 +265,13 @@ mod tests {
         status.member_list.members[1].lag = Some(LAG_MAX + 1);
         assert_eq!(status.tolerance(), Some(0));
         status.member_list.members[1].lag = None;
+        assert_eq!(status.tolerance(), Some(0));
+    }
+
+    #[test]
+    fn a_voter_whose_ledger_differs_counts_as_lost() {
+        let mut status = status(&[&[1, 2, 3]]);
+        status.suspects.insert(NodeId::new(3));
         assert_eq!(status.tolerance(), Some(0));
     }
 

@@ -66,6 +66,7 @@ pub struct StoppedNode {
     machine: Machine,
     log: Log,
     excluded: Option<Exclusion>,
+    seen_epoch: Option<u16>,
 }
 
 impl StoppedNode {
@@ -89,12 +90,19 @@ impl StoppedNode {
             }
         }
         let excluded = fence::recorded_exclusion(&disk).await?;
+        let seen_epoch = fence::seen_epoch(&disk).await?;
         Ok(Self {
             disk,
             machine,
             log,
             excluded,
+            seen_epoch,
         })
+    }
+
+    /// The highest number of another epoch that the node has seen.
+    pub const fn seen_epoch(&self) -> Option<u16> {
+        self.seen_epoch
     }
 
     /// Why the node's data is known to be outdated, if it is.
@@ -166,8 +174,9 @@ impl StoppedNode {
         self.machine
             .apply_offline(id(index + 1), EntryPayload::Membership(members));
         self.log.save_vote(&Vote::new(term, me)).await?;
-        fence::readmit(&self.disk).await?;
         self.machine.catch_up_history().await?;
+        // In this order, a crash never leaves the old epoch without its exclusion.
+        fence::readmit(&self.disk).await?;
         Ok(epoch)
     }
 
@@ -202,5 +211,68 @@ fn first_entry(ledger: &Ledger, new: NewEpoch) -> Entry {
             .chain([begin])
             .map(Proposal::by_system)
             .collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use licensing::command::NewNode;
+    use licensing::id::{NodeId, SecretHash};
+    use storage::faulty::{FaultyDisk, PowerLoss};
+    use storage::{StoreId, notes};
+
+    use super::*;
+
+    /// The disk of an excluded node in the first epoch.
+    async fn excluded_disk() -> FaultyDisk {
+        let faulty = FaultyDisk::new(Arc::new(|| 0));
+        let disk: Arc<dyn Disk> = Arc::new(faulty.clone());
+        storage::identify(&*disk, StoreId::from_bytes([1; 16])).unwrap();
+        let found = Command::FoundCluster {
+            cluster: ClusterId::from_bytes([1; 16]),
+            node: NewNode {
+                name: "one".into(),
+                peer_address: "one:4601".into(),
+                api_url: "https://one".into(),
+                spki: SecretHash::from_bytes([1; 32]),
+            },
+        };
+        let entry = Entry::at(At::from_ms(1), vec![Proposal::by_system(found)]);
+        let node = StoppedNode::open(Arc::clone(&disk)).await.unwrap();
+        let id = LogId::new(CommittedLeaderIdOf::<TypeConfig>::new(1), 1);
+        node.machine
+            .apply_offline(id, EntryPayload::Normal(Batch(Arc::new(entry))));
+        node.machine.close().await;
+        notes::write(&disk, "EXCLUDED", "left behind".to_owned()).await.unwrap();
+        faulty.power_loss(PowerLoss::Everything)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_power_failure_during_a_recovery_never_leaves_the_old_epoch_without_its_exclusion() {
+        for syncs in 0.. {
+            let disk = excluded_disk().await;
+            let node = StoppedNode::open(Arc::new(disk.clone())).await.unwrap();
+            disk.cut_power_in_sync(syncs);
+            let begun = node.begin_epoch(NewEpoch {
+                id: EpochId::from_bytes([2; EpochId::BYTES]),
+                after: None,
+                cause: EpochCause::MajorityLost,
+                node: FirstNode::Survivor(NodeId::new(1)),
+                cluster: None,
+                now: At::from_ms(2),
+            });
+            // Without power, the disk may never answer.
+            let begun = tokio::time::timeout(std::time::Duration::from_secs(60), begun).await;
+            let node = StoppedNode::open(Arc::new(disk.power_loss(PowerLoss::Everything)))
+                .await
+                .unwrap();
+            let (epoch, is_excluded) = (node.ledger(|ledger| ledger.seq().epoch()), node.excluded().is_some());
+            assert!(epoch == 1 || is_excluded, "after {syncs} syncs");
+            if matches!(begun, Ok(Ok(_))) {
+                assert!(epoch == 1 && !is_excluded && syncs > 0);
+                return;
+            }
+            assert!(syncs < 100, "{begun:?}");
+        }
     }
 }

@@ -28,7 +28,7 @@ pub async fn join_in(
             path.display()
         );
     }
-    // Test the disk before using up the token. The keys are written last: if they exist, everything does.
+    // Check the disk before using up the token. The keys are written last: if they exist, everything does.
     raft::prepare(Arc::clone(&seams.disk)).await?;
     let (identity, secrets) = raft::join(&*seams.net, address, token, joiner).await?;
     let node = identity.node;

@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
-use anyhow::{Result, bail, ensure};
+use anyhow::{Result, ensure};
 use licensing::cluster::Node;
 use licensing::epoch::{Epoch, EpochCause, FirstNode};
 use licensing::id::EpochId;
-use licensing::ledger::Ledger;
 use licensing::time::At;
 use raft::seams::Seams;
 use raft::{Exclusion, Identity, NewEpoch, STEP_UNPROVEN_MAX, StoppedNode};
@@ -15,10 +14,15 @@ use storage::notes;
 use crate::api::http::time::Timestamp;
 use crate::server::ServerConfig;
 
-/// The note with the value that `recover.epoch` had when this node joined.
+/// The note with a value of `recover.epoch` that was refused, or that was set when this node joined.
 const SPENT: &str = "RECOVERY-IGNORED";
 
-/// Follows the setting `recover.epoch` before a node starts. It works only once, even if it stays in place.
+/// What to do about a setting that is ignored.
+const AGAIN: &str = "Remove it. If you need a recovery, run `usher cluster recover`, or start this node once without the \
+                     setting and then set it again";
+
+/// Follows the setting `recover.epoch` before a node starts. It is judged only once, even if it stays in place: a service
+/// manager would otherwise repeat a refused recovery until the other nodes happen to be down.
 pub async fn follow_setting(
     epoch: Option<u64>,
     identity: &Identity,
@@ -49,7 +53,7 @@ pub struct Recovery {
 /// What a recovery starts from.
 #[derive(Debug, Clone)]
 pub struct Plan {
-    /// The number of the epoch that it begins.
+    /// The number of the epoch that it begins: the next one that the node does not know to be taken.
     pub epoch: u16,
     /// The index of the node's last entry.
     pub last_entry: u64,
@@ -66,8 +70,10 @@ pub struct Plan {
 impl Recovery {
     /// Reads the data of the node with this identity.
     pub async fn open(identity: &Identity, seams: Seams, config: &ServerConfig) -> Result<Self> {
+        let stopped = StoppedNode::open(Arc::clone(&seams.disk)).await?;
+        stopped.ledger(|ledger| Exclusion::check_cluster(ledger, identity.cluster))?;
         Ok(Self {
-            stopped: StoppedNode::open(Arc::clone(&seams.disk)).await?,
+            stopped,
             identity: identity.clone(),
             seams,
             tls: config.peer_tls,
@@ -78,8 +84,9 @@ impl Recovery {
     /// What the recovery starts from.
     pub fn plan(&self) -> Plan {
         let is_other = |node: &&Node| node.removed_at.is_none() && node.id != self.identity.node;
+        let seen = self.stopped.seen_epoch().unwrap_or(0);
         self.stopped.ledger(|ledger| Plan {
-            epoch: ledger.seq().epoch().saturating_add(1),
+            epoch: ledger.seq().epoch().max(seen).saturating_add(1),
             last_entry: self.stopped.last_entry(),
             last_entry_at: ledger.at(),
             audit_missing: self.stopped.audit_missing(),
@@ -91,15 +98,11 @@ impl Recovery {
     /// Refuses if this node is no member, or while another member with data answers.
     pub async fn check(&self) -> Result<()> {
         let me = self.identity.node;
-        let is_member = |ledger: &Ledger| ledger.node(me).is_some_and(|node| node.removed_at.is_none());
         ensure!(
-            self.stopped.ledger(is_member),
+            self.is_member(),
             "node {me} was removed or has not received the ledger yet; recover on another node, or restore a backup"
         );
-        let addresses = self
-            .stopped
-            .running_members(&self.identity, self.seams.clone(), self.tls, self.discovery.clone())
-            .await?;
+        let addresses = self.running_members().await?;
         ensure!(
             addresses.is_empty(),
             "a node with data answers at {}, so nothing was changed. Start this node again and run `usher status`: with \
@@ -110,14 +113,32 @@ impl Recovery {
         Ok(())
     }
 
+    fn is_member(&self) -> bool {
+        let is_present = |node: &Node| node.removed_at.is_none();
+        self.stopped
+            .ledger(|ledger| ledger.node(self.identity.node).is_some_and(is_present))
+    }
+
+    async fn running_members(&self) -> Result<Vec<String>> {
+        let (seams, discovery) = (self.seams.clone(), self.discovery.clone());
+        Ok(self
+            .stopped
+            .running_members(&self.identity, seams, self.tls, discovery)
+            .await?)
+    }
+
     /// Checks the other members and begins the epoch at the time `now`.
     pub async fn begin(self, cause: EpochCause, now: At) -> Result<Epoch> {
         self.check().await?;
+        self.begin_unchecked(cause, now).await
+    }
+
+    async fn begin_unchecked(self, cause: EpochCause, now: At) -> Result<Epoch> {
         let mut id = [0; EpochId::BYTES];
         self.seams.entropy.fill(&mut id);
         let epoch = NewEpoch {
             id: EpochId::from_bytes(id),
-            after: None,
+            after: self.stopped.seen_epoch(),
             cause,
             node: FirstNode::Survivor(self.identity.node),
             cluster: None,
@@ -126,32 +147,54 @@ impl Recovery {
         Ok(self.stopped.begin_epoch(epoch).await?)
     }
 
+    /// Why the setting must not begin the epoch `number` now.
+    async fn objection(&self, number: u64, plan: &Plan) -> Result<Option<String>> {
+        if number > u64::from(plan.epoch) {
+            return Ok(Some(format!("the next epoch of this cluster is {}", plan.epoch)));
+        }
+        if let Some(why) = &plan.excluded {
+            return Ok(Some(format!("this node's data is outdated: {why}")));
+        }
+        if !self.is_member() {
+            return Ok(Some(
+                "this node was removed or has not received the ledger yet".to_owned(),
+            ));
+        }
+        let addresses = self.running_members().await?;
+        Ok((!addresses.is_empty()).then(|| format!("a node with data answers at {}", addresses.join(" and "))))
+    }
+
     async fn begin_once(self, number: u64) -> Result<()> {
-        let plan = self.plan();
+        let (plan, disk) = (self.plan(), &self.seams.disk);
         // A node without a ledger has just joined, so the setting was meant for its predecessor.
         if plan.last_entry == 0 {
-            notes::write(&self.seams.disk, SPENT, number.to_string()).await?;
+            notes::write(disk, SPENT, number.to_string()).await?;
         }
-        if number < u64::from(plan.epoch) || notes::read(&self.seams.disk, SPENT).await? == Some(number.to_string()) {
+        if number <= self.stopped.ledger(|ledger| ledger.seq().epoch().into()) {
             tracing::info!("recover.epoch has no effect any more and can be removed");
             return Ok(());
         }
-        if number > u64::from(plan.epoch) {
-            bail!(
-                "recover.epoch is {number}, but the next epoch of this cluster is {}",
-                plan.epoch
+        if notes::read(disk, SPENT).await? == Some(number.to_string()) {
+            tracing::warn!(
+                "recover.epoch is ignored, because it was refused or was set before this node joined. {AGAIN}"
             );
+            return Ok(());
         }
-        if let Some(why) = &plan.excluded {
-            bail!("recover.epoch is ignored, because this node's data is outdated: {why}");
+        if let Some(why) = self.objection(number, &plan).await? {
+            notes::write(disk, SPENT, number.to_string()).await?;
+            tracing::error!(
+                "recover.epoch = {number} is refused, because {why}. Nothing was changed, and the setting is ignored from \
+                 now on. {AGAIN}"
+            );
+            return Ok(());
         }
         // Nobody has confirmed the time. A large step is left to the rules of a running cluster.
         let now = Some(At::from_ms(self.seams.clock.unix_ms())).filter(|now| !plan.is_far_from(*now));
-        self.begin(EpochCause::MajorityLost, now.unwrap_or(plan.last_entry_at))
+        self.begin_unchecked(EpochCause::MajorityLost, now.unwrap_or(plan.last_entry_at))
             .await?;
         let removed: Vec<&str> = plan.removed.iter().map(|node| &*node.name).collect();
         tracing::warn!(
-            epoch = number,
+            epoch = plan.epoch,
             last_entry_at = %Timestamp(plan.last_entry_at),
             removed = removed.join(", "),
             "recovered the cluster from this node; delete the data of the removed nodes and let them join again"

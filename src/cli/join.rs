@@ -45,8 +45,8 @@ pub(super) struct Join {
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
     token_file: Option<PathBuf>,
 
-    /// The node to replace, for example after a disk failure
-    #[arg(long, value_name = "ID")]
+    /// The number of the node to replace, for example after a disk failure
+    #[arg(long, value_name = "ID", value_parser = node_number)]
     replace: Option<u64>,
 
     #[command(flatten)]
@@ -71,7 +71,7 @@ impl Join {
         let (peer, api) = announced(&config)?;
         let root_file = data.join(vendor_root::PUBLIC);
         if root_file.exists() {
-            let why = "root files are never overwritten; move it away, or choose another directory";
+            let why = "root files are never overwritten; move the whole directory away, or choose another one";
             return Err(anyhow!("{} already exists: {why}", root_file.display()).into());
         }
         let seal = seal::first_key(&config).await?;
@@ -110,6 +110,13 @@ impl Join {
         })?;
         Ok(())
     }
+}
+
+/// A machine that has not joined yet cannot look up a name.
+fn node_number(text: &str) -> Result<u64, &'static str> {
+    pasted::name(text)
+        .parse()
+        .map_err(|_| "expected the node's number, from the column NODE of `usher status`")
 }
 
 /// Adds the next step to an error.

@@ -20,7 +20,8 @@ const LOCK_FILE: &str = "LOCK";
 
 const RANDOM: &str = "/dev/urandom";
 
-/// Created by the kernel at boot. Containers see the one of their host.
+/// Created by the kernel at boot. Most containers see the one of their host. LXC creates one at each start of a container,
+/// so a restart there looks like a reboot, although the host still has the same page cache.
 const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
 
 /// A data directory, locked for this process.

@@ -54,7 +54,8 @@ pub enum Error {
     /// A sync has failed during the current boot, so the system may show data that is not on disk.
     #[error(
         "a sync has failed ({failed}), and this machine has not been rebooted since: the data that the system shows may \
-         never have reached the disk. Check the disk and the system log, reboot the machine and start the node again; or \
+         never have reached the disk. Check the disk and the system log, reboot the machine (for a container, its host) and start \
+         the node again; or \
          replace the node with `usher join --replace`"
     )]
     LostSync {

@@ -51,7 +51,8 @@ fn note(disk: &dyn Disk, name: &str, why: &io::Error) {
         tracing::error!(
             failed,
             %error,
-            "a sync failed and could not be recorded: reboot the machine before you start this node again"
+            "a sync failed and could not be recorded: reboot the machine (for a container, its host) before you start \
+             this node again"
         );
     }
 }

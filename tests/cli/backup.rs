@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use raft::seams::{Clock, SystemClock};
 use serde_json::{Value, json};
 
+use crate::node::{Node, token_of};
 use crate::usher::{Dev, Ended, Process, base_port, command, directory, post, shown, wait_for};
 
 /// A directory with the recovery key `key`, in which the commands run.
@@ -195,6 +196,36 @@ fn a_restore_needs_the_key_the_time_a_whole_backup_and_an_unused_directory() {
     // This is what a restore leaves if it is killed before its last step.
     fs::write(place.path("new/RESTORING"), "").unwrap();
     place.usher(&restore).expect_code(0);
+}
+
+#[test]
+fn a_restore_by_the_settings_that_was_refused_does_not_happen_later() {
+    let (place, mut node) = (Place::new(), Node::new());
+    let token = token_of(&place.usher(&format!("init {}", node.listening())).expect_code(0));
+    let (backups, key) = (shown(&place.path("backups")), &place.public_key);
+    let settings = format!("--set backup.destination={backups} --set backup.recovery_key={key}");
+    node.serve(&format!("server {} {settings}", node.listening()));
+    wait_for("a backup", || {
+        (node.ask("backup create", &token).code == 0).then_some(())
+    });
+
+    let new = Node::new();
+    let server = |now: jiff::Timestamp| {
+        let (backups, key) = (shown(&place.path("backups")), shown(&place.path("key")));
+        let settings = format!("--set restore.from={backups} --set restore.key_file={key} --set restore.now={now}");
+        format!("server {} --name a --set restore.node=a {settings}", new.listening())
+    };
+    let (tomorrow, today) = (server(now() + jiff::SignedDuration::from_hours(24)), server(now()));
+    place.refuses(&tomorrow, "differs from this machine's clock");
+    place.refuses(&tomorrow, "at an earlier start: restore.now was in the future");
+    place.refuses(&today, "the cluster still runs");
+    node.process = None;
+    place.refuses(&today, "at an earlier start: the cluster was still running");
+
+    let _server = Process(command(&server(now())).spawn().unwrap());
+    wait_for("the restore", || {
+        (new.ask("product list", &token).code == 0).then_some(())
+    });
 }
 
 #[test]

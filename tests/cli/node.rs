@@ -98,7 +98,7 @@ impl Node {
         now(async move { client.request(method, url).json(body).send().await?.json().await }).ok()
     }
 
-    fn client(&self) -> reqwest::ClientBuilder {
+    pub(crate) fn client(&self) -> reqwest::ClientBuilder {
         let ca = fs::read(format!("{}/cluster-ca.pem", self.data())).unwrap();
         let ca = reqwest::Certificate::from_pem_bundle(&ca).unwrap();
         reqwest::Client::builder().no_proxy().tls_certs_only(ca)

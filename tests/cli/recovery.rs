@@ -13,30 +13,30 @@ use crate::usher::{Ended, directory, shown, usher, wait_for};
 const SHORT_LOG: &str = "--set raft.snapshot_entries=100 --set raft.log_entries_kept=10";
 
 /// Three nodes with a license.
-struct Three {
-    nodes: [Node; 3],
-    token: String,
-    id: String,
+pub(crate) struct Three {
+    pub(crate) nodes: [Node; 3],
+    pub(crate) token: String,
+    pub(crate) id: String,
     key: String,
     license: String,
 }
 
-fn server(node: &Node) -> String {
+pub(crate) fn server(node: &Node) -> String {
     format!("server {} {SHORT_LOG}", node.listening())
 }
 
-fn kill(node: &mut Node) {
+pub(crate) fn kill(node: &mut Node) {
     node.process.take().unwrap().0.kill().unwrap();
 }
 
 #[track_caller]
-fn refused(line: &str, code: i32, words: &str) {
+pub(crate) fn refused(line: &str, code: i32, words: &str) {
     let ended = usher(line).expect_code(code);
     assert!(ended.err.contains(words), "{ended:?}");
 }
 
 impl Three {
-    fn start() -> Self {
+    pub(crate) fn start() -> Self {
         let mut three = Self::start_first("");
         three.join(1, 0, "");
         three.join(2, 0, "");
@@ -45,7 +45,7 @@ impl Three {
     }
 
     /// Only the first node runs, with these settings.
-    fn start_first(more: &str) -> Self {
+    pub(crate) fn start_first(more: &str) -> Self {
         let nodes = [Node::new(), Node::new(), Node::new()];
         let token = token_of(&usher(&format!("init {} {more}", nodes[0].listening())).expect_code(0));
         let mut three = Self {
@@ -69,18 +69,18 @@ impl Three {
         three
     }
 
-    fn ask(&self, node: usize, line: &str) -> Ended {
+    pub(crate) fn ask(&self, node: usize, line: &str) -> Ended {
         self.nodes[node].ask(&format!("{line} -o json"), &self.token)
     }
 
-    fn serve(&mut self, node: usize, more: &str) {
+    pub(crate) fn serve(&mut self, node: usize, more: &str) {
         let line = format!("{} {more}", server(&self.nodes[node]));
         self.nodes[node].serve(&line);
         wait_for("an answer", || (self.ask(node, "product list").code == 0).then_some(()));
     }
 
     /// Deletes the data of a node, and lets it join through another.
-    fn join(&mut self, node: usize, through: usize, more: &str) {
+    pub(crate) fn join(&mut self, node: usize, through: usize, more: &str) {
         self.admit(node, through, more);
         self.serve(node, "");
     }
@@ -98,7 +98,7 @@ impl Three {
 
     /// Groups of one to seven applications hold seats together. The sixth is refused, and the seventh runs on the machine
     /// of the first.
-    fn use_seats(&self) {
+    pub(crate) fn use_seats(&self) {
         let call = |method: &Method, name: &str, body: Value| {
             let is_final = |answer: &Value| answer["status"].as_u64().is_none_or(|status| status < 500);
             wait_for(name, || {
@@ -122,7 +122,7 @@ impl Three {
     }
 
     /// The cluster, once it has three voters with the whole history.
-    fn whole(&self) -> Value {
+    pub(crate) fn whole(&self) -> Value {
         wait_for("three complete nodes", || {
             let status = Some(self.ask(0, "status")).filter(|ended| ended.code == 0)?.json();
             let nodes = status["cluster"]["nodes"].as_array()?;
@@ -130,7 +130,7 @@ impl Three {
         })
     }
 
-    fn number(&self, node: usize) -> Value {
+    pub(crate) fn number(&self, node: usize) -> Value {
         let keys = fs::read(format!("{}/keys.json", self.nodes[node].data())).unwrap();
         serde_json::from_slice::<Value>(&keys).unwrap()["node"].clone()
     }
@@ -192,7 +192,8 @@ fn a_copy_of_a_node_starts_neither_beside_it_nor_in_its_place() {
     // Stopped in order, so that its checkpoint names the members.
     three.nodes[2].process = None;
     fs::create_dir(copy.data()).unwrap();
-    for file in fs::read_dir(three.nodes[2].data()).unwrap().map(Result::unwrap) {
+    let files = fs::read_dir(three.nodes[2].data()).unwrap().map(Result::unwrap);
+    for file in files.filter(|file| file.path().is_file()) {
         fs::copy(file.path(), std::path::Path::new(&copy.data()).join(file.file_name())).unwrap();
     }
     three.serve(2, "");

@@ -31,6 +31,7 @@ async fn a_new_node_is_alive_and_ready() {
         "majority",
         "recovered",
         "member",
+        "ledger",
         "signer",
     ];
     assert_eq!(report, checks.map(|check| format!("{check}: ok\n")).concat());

@@ -19,6 +19,9 @@ use crate::simulation::world::{Trace, World};
 /// The machines of the cluster.
 pub(super) const NODES: [&str; 3] = ["n1", "n2", "n3"];
 
+/// The machines of the cluster in a random order.
+pub(super) type Cast = [&'static str; 3];
+
 /// The time limit of a step.
 const STEP_WITHIN: Us = 60_000_000;
 

@@ -29,7 +29,11 @@ const ANSWERER: &[u8] = b"answerer";
 pub(super) type Answers = Vec<(String, Result<Answer, String>)>;
 
 fn other_secret() -> io::Error {
-    io::Error::new(io::ErrorKind::PermissionDenied, "has another bootstrap secret, or none")
+    io::Error::new(
+        io::ErrorKind::PermissionDenied,
+        "has another bootstrap secret, or none. A node reads bootstrap.secret_file only when it starts, so restart the \
+         node on which you correct it",
+    )
 }
 
 /// Asks the other peers at the same time.

@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use licensing::id::NodeId;
+use licensing::id::{ClusterId, NodeId};
+use licensing::ledger::Ledger;
 
 /// Why this process must not take part in the cluster.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -38,9 +39,41 @@ pub enum Exclusion {
          away, and add a node with `usher join`"
     )]
     Twin(NodeId),
+    /// The ledger and the keys are of different clusters.
+    #[error(
+        "the ledger in the data directory belongs to another cluster: {found}, but keys.json is of {expected}. Move the \
+         directory away, and let this machine join with `usher join --replace` and an empty one"
+    )]
+    OtherCluster {
+        /// The cluster of the ledger.
+        found: ClusterId,
+        /// The cluster of the keys.
+        expected: ClusterId,
+    },
+    /// A majority has another ledger.
+    #[error(
+        "this node's ledger differs from that of node {from} and of most others at entry {index}; replace this node with \
+         `usher join --replace` and an empty data directory"
+    )]
+    WrongLedger {
+        /// A node of the majority.
+        from: NodeId,
+        /// The first entry that is known to differ.
+        index: u64,
+    },
     /// An earlier start was excluded, for this reason.
     #[error("{0}")]
     Recorded(String),
+}
+
+impl Exclusion {
+    /// Checks that a ledger is empty or that of this cluster.
+    pub fn check_cluster(ledger: &Ledger, expected: ClusterId) -> Result<(), Self> {
+        match ledger.cluster_id() {
+            Some(found) if found != expected => Err(Self::OtherCluster { found, expected }),
+            _ => Ok(()),
+        }
+    }
 }
 
 /// Something about a node that needs an operator's attention.
@@ -59,6 +92,17 @@ pub enum Notice {
     HistoryIncomplete(NodeId),
     /// The node that reports this was removed.
     Removed(NodeId),
+    /// Two nodes have different ledgers after the same entry.
+    LedgersDiffer {
+        /// The node that reports this.
+        ours: NodeId,
+        /// The other node.
+        theirs: NodeId,
+        /// The first entry that is known to differ.
+        index: u64,
+        /// Whether more voters agree with the node that reports this than differ from it.
+        is_confirmed: bool,
+    },
 }
 
 impl fmt::Display for Notice {
@@ -80,6 +124,28 @@ impl fmt::Display for Notice {
                 "Node {node} was removed from its cluster and stays out. To use its machine again, stop the server, empty \
                  its data directory and let it join as a new node."
             ),
+            Self::LedgersDiffer {
+                ours,
+                theirs,
+                index,
+                is_confirmed,
+            } => {
+                write!(
+                    f,
+                    "The ledger of node {theirs} differs from that of node {ours} at entry {index}. "
+                )?;
+                if *is_confirmed {
+                    return write!(
+                        f,
+                        "Replace node {theirs} with `usher join --replace {theirs}` and an empty data directory."
+                    );
+                }
+                write!(
+                    f,
+                    "Node {ours} is not ready until another node confirms its ledger. Start the nodes that are down; the \
+                     node with the wrong ledger then stops."
+                )
+            }
             Self::HistoryIncomplete(node) => write!(
                 f,
                 "The history of node {node} is incomplete; it is copying audit records from the other nodes. Wait for \

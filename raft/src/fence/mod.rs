@@ -1,8 +1,9 @@
 //! Keeps out processes that would break Raft's assumptions: nodes of another epoch, copies of a node, and nodes whose disk
-//! was set back. See docs/decisions/0010-epochs-and-copies-of-nodes.md.
+//! was set back or whose ledger is wrong. See docs/decisions/0010-epochs-and-copies-of-nodes.md.
 //!
-//! This folder has what a node knows and concludes; `inquiry` asks the other nodes.
+//! This folder has what a node knows and concludes; `inquiry` and `compare_ledgers` ask the other nodes.
 
+pub(crate) mod comparisons;
 mod exclusion;
 mod histories;
 pub(crate) mod standing;
@@ -19,6 +20,7 @@ use tokio::sync::watch;
 use crate::log::Log;
 use crate::machine::Machine;
 use crate::seams::Seams;
+use comparisons::Comparisons;
 pub use exclusion::{Exclusion, Notice};
 use histories::Histories;
 use standing::{EpochMark, Greeting, Run, Standing};
@@ -29,6 +31,9 @@ const EXCLUDED: &str = "EXCLUDED";
 
 /// The note with the ids of refused epochs, one per line.
 const REFUSED: &str = "REFUSED-EPOCHS";
+
+/// The note with the highest number of another epoch that this node has seen.
+const SEEN: &str = "SEEN-EPOCH";
 
 /// The note with the end of the log before a snapshot replaced it.
 const LOG_END: &str = "LOG-END";
@@ -54,7 +59,10 @@ pub(crate) struct Fence {
 struct Known {
     acknowledged: BTreeMap<NodeId, u64>,
     refused: BTreeSet<EpochId>,
+    /// The value of [`SEEN`].
+    seen_epoch: Option<u16>,
     runs: Runs,
+    comparisons: Comparisons,
     /// The last answer of each member, and when it arrived.
     standings: BTreeMap<NodeId, (Standing, u64)>,
     /// Nodes of other epochs with their epoch, and when they were last heard.
@@ -65,6 +73,13 @@ struct Known {
 pub(crate) async fn recorded_exclusion(disk: &Arc<dyn Disk>) -> Result<Option<Exclusion>, storage::Error> {
     let note = notes::read(disk, EXCLUDED).await?;
     Ok(note.map(|why| Exclusion::Recorded(why.trim().to_owned())))
+}
+
+/// The highest number of another epoch that the node of a disk has seen.
+pub(crate) async fn seen_epoch(disk: &Arc<dyn Disk>) -> Result<Option<u16>, storage::Error> {
+    Ok(notes::read(disk, SEEN)
+        .await?
+        .and_then(|number| number.trim().parse().ok()))
 }
 
 /// Lets the node of a disk start again: it becomes the first node of a new epoch.
@@ -78,6 +93,7 @@ impl Fence {
         let excluded = recorded_exclusion(&seams.disk).await?;
         let log_end = notes::read(&seams.disk, LOG_END).await?;
         let refused = notes::read(&seams.disk, REFUSED).await?.unwrap_or_default();
+        let seen_epoch = seen_epoch(&seams.disk).await?;
         Ok(Self {
             me,
             run: seams.entropy.next_u64(),
@@ -88,6 +104,7 @@ impl Fence {
             machine,
             known: Mutex::new(Known {
                 refused: refused.lines().filter_map(|line| line.parse().ok()).collect(),
+                seen_epoch,
                 ..Known::default()
             }),
             excluded: watch::Sender::new(excluded),
@@ -199,10 +216,32 @@ impl Fence {
             self.refuse(&answer.refused).await?;
         }
         let ours = self.epoch();
+        self.record_epochs_after(ours.number).await?;
         let mut newer = strangers
             .into_iter()
             .filter_map(|answer| Some((answer, answer.epoch.newer_than(ours)?)));
         Ok(newer.find(|(_, id)| !self.known().refused.contains(id)))
+    }
+
+    /// Records the highest epoch that was seen, so that a recovery from this node does not use its number again.
+    async fn record_epochs_after(&self, ours: u16) -> Result<(), storage::Error> {
+        let highest = self.known().strangers.values().map(|(number, _)| *number).max();
+        let recorded = self.known().seen_epoch.unwrap_or(0);
+        if let Some(number) = highest.filter(|number| *number > ours.max(recorded)) {
+            notes::write(&self.seams.disk, SEEN, format!("{number}\n")).await?;
+            self.known().seen_epoch = Some(number);
+        }
+        Ok(())
+    }
+
+    /// Changes what is known about the ledgers of the other members.
+    pub(crate) fn compared(&self, change: impl FnOnce(&mut Comparisons)) {
+        change(&mut self.known().comparisons);
+    }
+
+    /// The nodes whose ledger may be wrong. This node can be one of them.
+    pub(crate) fn suspects(&self) -> BTreeSet<NodeId> {
+        self.known().comparisons.suspects(self.me)
     }
 
     /// Records that this node never stops for these epochs.
@@ -260,9 +299,11 @@ impl Fence {
             // The sender is in `self`, so the wait cannot fail.
             let _ = changes.changed().await;
         };
-        // A twin may have the data that the operator wants to keep.
-        if matches!(why, Exclusion::NewerEpoch { .. } | Exclusion::SetBack { .. })
-            && let Err(error) = notes::write(&self.seams.disk, EXCLUDED, format!("{why}\n")).await
+        // A twin may have the data that the operator wants to keep, and another cluster's ledger may get its keys back.
+        if matches!(
+            why,
+            Exclusion::NewerEpoch { .. } | Exclusion::SetBack { .. } | Exclusion::WrongLedger { .. }
+        ) && let Err(error) = notes::write(&self.seams.disk, EXCLUDED, format!("{why}\n")).await
         {
             tracing::warn!(%error, "cannot record that this node is excluded");
         }
@@ -299,6 +340,7 @@ impl Fence {
         strangers
             .map(|(&node, &(epoch, _))| Notice::OtherEpoch { node, epoch })
             .chain(known.runs.doubled().into_iter().map(Notice::RunsTwice))
+            .chain(known.comparisons.notices(self.me))
             .chain(is_removed.then_some(Notice::Removed(self.me)))
             .chain(incomplete.map(|node| Notice::HistoryIncomplete(*node)))
             .collect()

@@ -2,18 +2,17 @@
 
 mod cluster;
 mod config;
+mod open;
 mod removal;
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
-use futures::future::join;
 use licensing::command::{Command, NewNode, Proposal};
 use licensing::outcome::Outcome;
 use licensing::version::ClusterVersion;
 use openraft::impls::BasicNode;
 use openraft::rt::WatchReceiver;
-use storage::disk::Disk;
 use tokio::task::JoinSet;
 
 use crate::audit_gaps;
@@ -25,8 +24,7 @@ use crate::fence::{Exclusion, Fence};
 use crate::inquiry;
 use crate::join::Admissions;
 use crate::leader::Leadership;
-use crate::log::Log;
-use crate::machine::{Machine, Raft};
+use crate::machine::Raft;
 use crate::members;
 use crate::network::Network;
 use crate::peers::Peers;
@@ -40,6 +38,8 @@ use crate::tls::PeerTls;
 pub use cluster::Cluster;
 use config::engine;
 pub use config::{NodeConfig, Tuning};
+pub use open::{PrepareError, prepare};
+use open::{close_gap, open};
 pub use removal::{RemovalError, StopRisk};
 
 /// Why a node did not start.
@@ -78,20 +78,6 @@ pub struct Node {
     tasks: JoinSet<Option<String>>,
 }
 
-/// Creates the empty files of a node on its disk. If they are missing later, the node knows that it lost data.
-pub async fn prepare(disk: Arc<dyn Disk>) -> Result<(), storage::Error> {
-    Machine::open(Arc::clone(&disk)).await.map(drop)?;
-    Log::open(disk).await.map(drop)
-}
-
-/// Opens the log while the ledger loads, even if that fails. The state file is opened first, so that only one thread
-/// removes an old record of a failed sync.
-async fn open(disk: &Arc<dyn Disk>) -> Result<(Machine, Log), storage::Error> {
-    let files = Machine::open_files(Arc::clone(disk)).await?;
-    let (machine, log) = join(Machine::load(files), Log::open(Arc::clone(disk))).await;
-    Ok((machine?, log?))
-}
-
 impl Node {
     /// Starts a node on its disk. It answers immediately; [`Cluster::is_recovered`] says whether it is up to date.
     pub fn start(config: NodeConfig, seams: Seams) -> BoxFuture<'static, Result<Self, StartError>> {
@@ -107,8 +93,11 @@ impl Node {
             .then(|| PeerTls::new(identity))
             .transpose()
             .map_err(StartError::Identity)?;
-        let (machine, log) = open(&seams.disk).await?;
+        let (machine, mut log) = open(&seams.disk).await?;
+        machine.ledger(|ledger| Exclusion::check_cluster(ledger, identity.cluster))?;
         machine.cover(log.last_index()).await?;
+        let closed = close_gap(&machine, &mut log).await;
+        closed.map_err(|error| StartError::Raft(error.to_string()))?;
         let recovery = Arc::new(Recovery::from(log.last_index()));
         let fence = Fence::open(me, seams.clone(), log.clone(), machine.clone()).await?;
         let peers = Peers::new(
@@ -135,6 +124,11 @@ impl Node {
         let raft = Raft::new(me.get(), engine(&config.tuning)?, network, log.clone(), machine.clone())
             .await
             .map_err(|error| StartError::Raft(error.to_string()))?;
+        // The first entries may have been only in the log.
+        if let Err(why) = machine.ledger(|ledger| Exclusion::check_cluster(ledger, identity.cluster)) {
+            let _ = raft.shutdown().await;
+            return Err(why.into());
+        }
         peers.watch(raft.metrics());
 
         let authority = tokio::sync::watch::Sender::new(identity.authority.clone());
@@ -204,7 +198,11 @@ impl Node {
             Arc::clone(&peers),
             leadership,
         )));
-        tasks.spawn(ends_with(compare_ledgers::watch(Arc::clone(&peers), machine.clone())));
+        tasks.spawn(ends_never(compare_ledgers::watch(
+            Arc::clone(&peers),
+            machine.clone(),
+            raft.clone(),
+        )));
         tasks.spawn(ends_never(audit_gaps::fill(
             Arc::clone(&peers),
             machine.history().clone(),

@@ -102,7 +102,7 @@ impl Cluster {
     pub async fn check_stop(&self, node: NodeId) -> Result<(), StopRisk> {
         let status = self.status_by_leader().await;
         // The leader takes some seconds to notice that a node has stopped.
-        let mut others = status.member_list.keeping_up();
+        let mut others = status.dependable();
         others.remove(&node);
         let asked = others
             .into_iter()

@@ -42,6 +42,14 @@ pub enum Purpose {
     Copy,
 }
 
+/// The refusal to replace a cluster that has nodes at these addresses.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "the cluster still runs at {0}, and two clusters would grant the same seats. To replace it, stop its nodes first. To keep \
+     its newer data, use `usher join` or `usher cluster recover`. To try the backup, use `usher backup restore --copy`"
+)]
+pub struct StillRuns(String);
+
 /// A node that can be started.
 pub struct Restored {
     /// The keys of the node.
@@ -115,12 +123,7 @@ async fn fill(
     } else {
         let addresses = former_nodes.iter().map(|node| &*node.peer_address);
         let running = survivors::find(addresses, &original.identity, &*seams.net).await?;
-        ensure!(
-            running.is_empty(),
-            "the cluster still runs at {}, and two clusters would grant the same seats. To replace it, stop its nodes first. \
-             To keep its newer data, use `usher join` or `usher cluster recover`. To try the backup, use `usher backup restore --copy`",
-            running.join(", ")
-        );
+        ensure!(running.is_empty(), StillRuns(running.join(", ")));
         (original, None)
     };
 

@@ -210,7 +210,7 @@ settings! {
     recover: Recover {
         /// Name of the node from whose data the cluster continues. Other nodes ignore this section.
         node: Maybe<NodeName> = "",
-        /// Number of the epoch to begin: one more than `usher status` shows. It begins only once.
+        /// Number of the epoch to begin: one more than `usher status` shows. It is tried only once.
         epoch: Maybe<Count<1, 65_535>> = "",
     }
     /// Backups. The leader makes them, so set the same values on every node.

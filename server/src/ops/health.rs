@@ -38,7 +38,12 @@ impl Health {
     pub(super) async fn read(probes: &Probes, api_tls: Option<&ApiTls>) -> Self {
         let cluster = &probes.cluster;
         let has_majority = cluster.hears_majority().await;
-        let is_conflict = |notice: &&Notice| matches!(notice, Notice::OtherEpoch { .. } | Notice::RunsTwice(_));
+        let is_conflict = |notice: &&Notice| {
+            matches!(
+                notice,
+                Notice::OtherEpoch { .. } | Notice::RunsTwice(_) | Notice::LedgersDiffer { .. }
+            )
+        };
         let is_present = |node: &&Node| node.removed_at.is_none();
         Self {
             status: cluster.status(),
@@ -62,7 +67,7 @@ impl Health {
         gauge(encoder, "sealed", "Whether this node waits for its seal key", 0)?;
         gauge(encoder, "cluster_version", "The cluster version", self.version.into())?;
         gauge(encoder, "cluster_epoch", "Restores and recoveries", self.epoch.into())?;
-        let help = "Nodes that run twice or in another epoch";
+        let help = "Nodes that run twice, in another epoch or with another ledger";
         gauge(encoder, "cluster_conflicts", help, count(self.conflicts))?;
         let me = self.nodes.iter().find(|node| node.id == self.status.node);
         if let Some((me, cluster)) = me.zip(self.cluster) {

@@ -74,7 +74,7 @@ struct DiskAsked {
 pub(super) const LIVE: [&str; 1] = ["storage"];
 
 /// The checks of `/readyz`. A follower is ready, because it serves every call.
-pub(super) const READY: [&str; 8] = [
+pub(super) const READY: [&str; 9] = [
     "storage",
     "draining",
     "formed",
@@ -82,6 +82,7 @@ pub(super) const READY: [&str; 8] = [
     "majority",
     "recovered",
     "member",
+    "ledger",
     "signer",
 ];
 
@@ -96,6 +97,7 @@ impl Probes {
             "leader" => ("leader", self.leader()),
             "recovered" => ("recovered", self.recovered().await),
             "member" => ("member", self.member()),
+            "ledger" => ("ledger", self.ledger()),
             "signer" => ("signer", self.signer()),
             _ => return None,
         };
@@ -172,6 +174,11 @@ impl Probes {
                     .to_owned(),
             ),
         })
+    }
+
+    fn ledger(&self) -> Option<String> {
+        let is_suspect = self.cluster.status().suspects.contains(&self.cluster.me());
+        is_suspect.then(|| "this node's ledger differs from that of another node; see `usher status`".to_owned())
     }
 
     /// If the cluster clock and the system clocks are far apart: what is wrong, and what to do. The node stays ready.

@@ -1,9 +1,10 @@
 //! `usher backup`: creates, checks and restores backups.
 
+pub(super) mod by_settings;
 mod create;
 mod files;
 mod key;
-pub(super) mod restore;
+mod restore;
 mod verify;
 
 use clap::{Args, Subcommand};

@@ -1,8 +1,8 @@
-//! `usher backup restore`, and the settings that do the same when a server starts.
+//! `usher backup restore`.
 
 use std::path::PathBuf;
 
-use anyhow::{Context, anyhow};
+use anyhow::Context;
 use backup::Manifest;
 use clap::Args;
 use jiff::Timestamp;
@@ -11,8 +11,6 @@ use usher::backups::load;
 use usher::backups::restore::{Purpose, Restored, confirm_time, restore};
 use usher::config::Config;
 use usher::founding::Founding;
-use usher::keys::Keys;
-use usher::sealing::SealKey;
 
 use super::files::{self, Choice};
 use crate::cli::init::{announced, write_ca_file};
@@ -117,62 +115,7 @@ impl Restore {
     }
 }
 
-/// Restores the backup of `restore.from`, if this is the node that the settings name and it has no data yet.
-pub(in crate::cli) async fn by_settings(config: &Config) -> Answered {
-    let (settings, data) = (&config.restore, config.data_dir());
-    let Some(from) = settings.from.get() else { return Ok(()) };
-    if Keys::path(&data).exists() {
-        tracing::warn!(
-            "restore.from is ignored, because this node has data. Remove the setting and the private recovery key"
-        );
-        return Ok(());
-    }
-    let name = settings
-        .node
-        .get()
-        .context("restore.node is not set; name the one node that restores")?;
-    if name.as_str() != config.node_name() {
-        tracing::warn!(
-            "restore.from is ignored, because restore.node is {name} and this is {}",
-            config.node_name()
-        );
-        return Ok(());
-    }
-    let key_file = settings
-        .key_file
-        .get()
-        .context("restore.key_file is not set; name the file that `usher backup key` wrote")?;
-    let now = settings
-        .now
-        .get()
-        .context("restore.now is not set; confirm the current time")?;
-    confirm_time(*now).context("restore.now (remove restore.from if it is left from an earlier restore)")?;
-    let node = first_node(config, None)?;
-    if config.seal.key.get() == Some(&SealKey::Passphrase) {
-        return Err(anyhow!("restore.from cannot be used with a passphrase; run `usher backup restore`").into());
-    }
-    let seal = seal::first_key(config).await?;
-    let mut reader = load::open(from, key_file.as_path()).await?;
-    tracing::warn!(backup = %reader.file().location(), "{}", consequences(reader.file().manifest()));
-    if let Some(warning) = missing_history(reader.file().manifest()) {
-        tracing::warn!("{warning}");
-    }
-    let mut progress = progress::lines(|line| tracing::info!("restoring: {line}"));
-    let restored = restore(
-        &mut reader,
-        &data,
-        &node,
-        Purpose::Replacement,
-        seal.as_ref(),
-        &mut progress,
-    )
-    .await?;
-    write_ca_file(&data, &restored.keys.identity)?;
-    tracing::warn!("The backup was restored. {}", next_steps(&restored));
-    Ok(())
-}
-
-fn first_node(config: &Config, root_key: Option<PathBuf>) -> Result<Founding, Failure> {
+pub(super) fn first_node(config: &Config, root_key: Option<PathBuf>) -> Result<Founding, Failure> {
     let (peer, api) = announced(config)?;
     Ok(Founding {
         name: config.node_name(),
@@ -182,7 +125,7 @@ fn first_node(config: &Config, root_key: Option<PathBuf>) -> Result<Founding, Fa
     })
 }
 
-fn consequences(Manifest { cluster, at, .. }: &Manifest) -> String {
+pub(super) fn consequences(Manifest { cluster, at, .. }: &Manifest) -> String {
     format!(
         "A restore returns {cluster} to its state of {at:.0}.\n  \
          Licenses, keys, tokens and logins that were revoked since then work again. Revoke them again.\n  \
@@ -191,7 +134,7 @@ fn consequences(Manifest { cluster, at, .. }: &Manifest) -> String {
     )
 }
 
-fn missing_history(Manifest { audit_missing, .. }: &Manifest) -> Option<String> {
+pub(super) fn missing_history(Manifest { audit_missing, .. }: &Manifest) -> Option<String> {
     (*audit_missing > 0).then(|| {
         format!(
             "This backup lacks {audit_missing} audit records that its node had not copied yet, so the history and usage \
@@ -200,7 +143,7 @@ fn missing_history(Manifest { audit_missing, .. }: &Manifest) -> Option<String> 
     })
 }
 
-fn next_steps(restored: &Restored) -> String {
+pub(super) fn next_steps(restored: &Restored) -> String {
     let nodes = restored.former_nodes.iter();
     let nodes: Vec<_> = nodes
         .map(|node| format!("  {} ({})", node.name, node.api_url))

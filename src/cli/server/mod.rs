@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail};
 use clap::Args;
-use raft::seams::{Seams, Tcp};
+use raft::seams::Seams;
 use storage::disk::Disk;
 use storage::{Contents, Directory, Error as StorageError};
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -69,13 +69,7 @@ async fn run(config: &Config) -> Answered {
     let (starting, data) = (systemd::Starting::begin(), config.data_dir());
     let mut settings = ServerConfig::of(config);
     settings.discovery.secret = empty::secret(config)?;
-    if config.restore.from.get().is_some() && raft::bootstrap::has_cluster(&Tcp, &settings.discovery).await? {
-        tracing::warn!(
-            "restore.from is ignored, because another node has data. Remove the setting, or delete that data"
-        );
-    } else {
-        super::backup::restore::by_settings(config).await?;
-    }
+    super::backup::by_settings::follow(config, &settings.discovery).await?;
     let mut signals = Signals::catch()?;
     let is_automatic = settings.discovery.secret.is_some();
     if !is_automatic {
@@ -138,8 +132,8 @@ pub(super) fn check_whole(disk: &dyn Disk, data: &Path, keys: &KeyFile) -> anyho
         Err(StorageError::LostSync { failed }) => bail!(
             "a sync has failed in {data} ({failed}), and this machine has not been rebooted since. The data that the \
              machine now shows for that file may never have reached the disk, so the node could lose acknowledged changes if it \
-             continued. Check the disk and the system log, reboot the machine, and start the node again. If you no longer \
-             trust the disk, move {data} away and let the node join as a new one:\n\n  usher join --replace {node} \
+             continued. Check the disk and the system log, reboot the machine (for a container, its host), and start the \
+             node again. If you no longer trust the disk, move {data} away and let the node join as a new one:\n\n  usher join --replace {node} \
              --data {data} --token … ADDRESS",
             data = data.display(),
         ),

@@ -1,5 +1,6 @@
 //! Runs in which data is lost or copied while clients use the cluster. The guarantees hold within each epoch.
 
+mod mistakes;
 mod scripts;
 
 use std::cell::Cell;

@@ -3,25 +3,25 @@
 use anyhow::{Result, ensure};
 use raft::Notice;
 
+use super::mistakes::{forget_the_setting, join_with_another_ledger, restart_with};
 use crate::history::Us;
-use crate::simulation::drill::Drill;
+use crate::simulation::drill::{Cast, Drill};
 
 /// A machine outside the cluster, for copies.
 pub(super) const SPARE: &str = "n4";
 
-/// The machines of the cluster in a random order.
-type Cast = [&'static str; 3];
-
 type Script = fn(&mut Drill, Cast) -> Result<()>;
 
 /// Every disaster, with the name under which it is counted.
-pub(super) const ALL: [(&str, Script); 6] = [
+pub(super) const ALL: [(&str, Script); 8] = [
     ("recoveries in a partition", recover_in_a_partition),
     ("recoveries of a lost majority", lose_the_majority),
     ("mistaken recoveries", recover_by_mistake),
     ("cloned nodes", clone_a_node),
     ("disks set back", set_a_disk_back),
     ("replacements of all disks", replace_all_disks),
+    ("forgotten recovery settings", forget_the_setting),
+    ("ledgers of other clusters", join_with_another_ledger),
 ];
 
 const LEFT_BEHIND: &str = "recovered without this node";
@@ -49,10 +49,10 @@ fn lose_the_majority(drill: &mut Drill, [survivor, second, third]: Cast) -> Resu
     drill.cut_power(third);
     drill.pass(0, 1_000)?;
     if drill.one_in(3) {
-        drill.cut_power(survivor);
-        drill.machine(survivor, |machine| machine.begins_epoch = Some(1));
-        drill.start(survivor);
-        drill.expect_stop(survivor, &["a node with data answers"])?;
+        // The setting is refused, and works again after a start without it.
+        restart_with(drill, survivor, Some(1))?;
+        drill.expect_seat(0)?;
+        restart_with(drill, survivor, None)?;
     }
     drill.cut_power(second);
     recover(drill, survivor)?;

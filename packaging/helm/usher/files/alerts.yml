@@ -88,7 +88,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "A node of {{ $labels.job }} runs twice or in another epoch."
+          summary: "A node of {{ $labels.job }} runs twice, in another epoch or with another ledger."
           runbook: docs/runbook.md#lost-majority
 
       # A rolling restart causes up to three changes.
