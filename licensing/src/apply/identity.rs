@@ -50,7 +50,32 @@ impl Ledger {
     }
 
     pub(super) fn update_identity_provider(&mut self, update: &UpdateIdentityProvider) -> Result<Outcome, Rejection> {
+        let provider = self.provider_at(update.id, update.if_version)?.clone();
+        self.put_updated_provider(provider, update)
+    }
+
+    /// Accounts that are linked already stay linked.
+    pub(super) fn update_provider_trust(
+        &mut self,
+        update: &UpdateIdentityProvider,
+        trust_email: bool,
+    ) -> Result<Outcome, Rejection> {
         let mut provider = self.provider_at(update.id, update.if_version)?.clone();
+        provider.kind = match (provider.kind, trust_email) {
+            (ProviderKind::Google | ProviderKind::GitHub, _) => {
+                return Err(validate::invalid("trust_email", "only for the kind `oidc`".to_owned()));
+            }
+            (ProviderKind::Oidc | ProviderKind::OidcWithTrustedEmail, true) => ProviderKind::OidcWithTrustedEmail,
+            (ProviderKind::Oidc | ProviderKind::OidcWithTrustedEmail, false) => ProviderKind::Oidc,
+        };
+        self.put_updated_provider(provider, update)
+    }
+
+    fn put_updated_provider(
+        &mut self,
+        mut provider: IdentityProvider,
+        update: &UpdateIdentityProvider,
+    ) -> Result<Outcome, Rejection> {
         if let Some(name) = &update.name {
             self.check_provider_name(update.id, name)?;
             provider.name = Arc::clone(name);

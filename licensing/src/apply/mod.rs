@@ -152,6 +152,7 @@ impl Ledger {
             Command::SetBranding(set) => self.set_branding(set),
             Command::CreateIdentityProvider(create) => self.create_identity_provider(create),
             Command::UpdateIdentityProvider(update) => self.update_identity_provider(update),
+            Command::UpdateProviderTrust { update, trust_email } => self.update_provider_trust(update, *trust_email),
             Command::RemoveIdentityProvider { id, if_version } => self.remove_identity_provider(*id, *if_version),
             Command::SignInByProvider(sign_in) => self.sign_in_by_provider(actor, sign_in),
             Command::UnlinkIdentities { person, if_version } => self.unlink_identities(*person, *if_version),

@@ -34,6 +34,7 @@ macro_rules! administration {
             | $crate::command::Command::SetBranding(_)
             | $crate::command::Command::CreateIdentityProvider(_)
             | $crate::command::Command::UpdateIdentityProvider(_)
+            | $crate::command::Command::UpdateProviderTrust { .. }
             | $crate::command::Command::RemoveIdentityProvider { .. }
             | $crate::command::Command::SignInByProvider(_)
             | $crate::command::Command::UnlinkIdentities { .. }

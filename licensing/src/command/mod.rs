@@ -338,6 +338,13 @@ pub enum Command {
         /// The operator's reason for writing it off; `None` if the machine returned it.
         written_off: Option<Arc<str>>,
     },
+    /// Change an OpenID Connect provider, and whether the addresses of all its accounts count as verified.
+    UpdateProviderTrust {
+        /// The other changes.
+        update: UpdateIdentityProvider,
+        /// Whether the addresses count as verified from now on.
+        trust_email: bool,
+    },
 }
 
 /// Take a seat.

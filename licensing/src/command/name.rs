@@ -66,6 +66,7 @@ impl Command {
             Self::InstallGrant(_) => "install_grant",
             Self::Borrow(_) => "borrow_seat",
             Self::EndLoan { .. } => "end_loan",
+            Self::UpdateProviderTrust { .. } => "update_provider_trust",
         }
     }
 }

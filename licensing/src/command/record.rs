@@ -24,7 +24,15 @@ impl Command {
             | Self::UpdateIdentityProvider(UpdateIdentityProvider {
                 client_secret: Some(Some(sealed)),
                 ..
-            }) => *sealed = Arc::default(),
+            })
+            | Self::UpdateProviderTrust {
+                update:
+                    UpdateIdentityProvider {
+                        client_secret: Some(Some(sealed)),
+                        ..
+                    },
+                ..
+            } => *sealed = Arc::default(),
             Self::WriteDocuments(write) => (write.writes, write.license) = (Vec::new(), None),
             Self::Tick
             | Self::Acquire(_)
@@ -66,6 +74,7 @@ impl Command {
             | Self::SetBranding(_)
             | Self::CreateIdentityProvider(_)
             | Self::UpdateIdentityProvider(_)
+            | Self::UpdateProviderTrust { .. }
             | Self::RemoveIdentityProvider { .. }
             | Self::SignInByProvider(_)
             | Self::UnlinkIdentities { .. }

@@ -481,6 +481,16 @@ fn identity_commands() -> Vec<Command> {
         site::command(),
         loans::borrow(),
         loans::end(),
+        Command::UpdateProviderTrust {
+            update: UpdateIdentityProvider {
+                id: PROVIDER,
+                if_version: Some(1),
+                name: None,
+                terms: None,
+                client_secret: Some(Some(vec![4, 5, 6].into())),
+            },
+            trust_email: true,
+        },
     ]
 }
 

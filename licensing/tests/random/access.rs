@@ -109,14 +109,10 @@ pub(crate) const PROVIDERS: &[Maker] = &[
             client_secret: None,
         })
     }),
-    Maker(1, |dice| {
-        Command::UpdateIdentityProvider(UpdateIdentityProvider {
-            id: provider(dice),
-            if_version: None,
-            name: dice.maybe(|dice| dice.text("Provider ", 3)),
-            terms: dice.maybe(provider_terms),
-            client_secret: None,
-        })
+    Maker(1, |dice| Command::UpdateIdentityProvider(provider_update(dice))),
+    Maker(1, |dice| Command::UpdateProviderTrust {
+        update: provider_update(dice),
+        trust_email: dice.one_in(2),
     }),
     Maker(1, |dice| Command::RemoveIdentityProvider {
         id: provider(dice),
@@ -205,6 +201,16 @@ fn token(dice: &mut Dice<'_>) -> ApiTokenId {
 
 fn provider(dice: &mut Dice<'_>) -> ProviderId {
     ProviderId::from_bytes(dice.id(2))
+}
+
+fn provider_update(dice: &mut Dice<'_>) -> UpdateIdentityProvider {
+    UpdateIdentityProvider {
+        id: provider(dice),
+        if_version: None,
+        name: dice.maybe(|dice| dice.text("Provider ", 3)),
+        terms: dice.maybe(provider_terms),
+        client_secret: None,
+    }
 }
 
 fn provider_terms(dice: &mut Dice<'_>) -> ProviderTerms {

@@ -290,7 +290,7 @@ pub(super) fn subject(command: &Command) -> Option<String> {
         Command::SignIn(sign_in) => sign_in.login.to_string(),
         Command::SignOut { login } => login.to_string(),
         Command::CreateIdentityProvider(create) => create.id.to_string(),
-        Command::UpdateIdentityProvider(update) => update.id.to_string(),
+        Command::UpdateIdentityProvider(update) | Command::UpdateProviderTrust { update, .. } => update.id.to_string(),
         Command::RemoveIdentityProvider { id, .. } => id.to_string(),
         Command::SignInByProvider(sign_in) => sign_in.login.to_string(),
         Command::AllowUserToken(allow) => allow.person.to_string(),
@@ -328,6 +328,7 @@ fn reason(command: &Command) -> Option<String> {
         Command::AllowUserToken(allow) => Some(user_token(allow)),
         Command::Borrow(borrow) => Some(format!("{} until {}", borrow.session.public(), Timestamp(borrow.until))),
         Command::SetRetention(set) => Some(kept(set)),
+        Command::UpdateProviderTrust { trust_email, .. } => Some(format!("trust_email is {trust_email}")),
         Command::ReplaceKey(replace) => Some(match replace.old {
             OldKey::WorksUntil(until) => format!("the old key works until {}", Timestamp(until)),
             OldKey::EndsWithSessions => "live sessions were ended too".to_owned(),
