@@ -213,7 +213,7 @@ billing-histories: ## Check the invariants of billing in 10,000 random histories
 	HISTORIES=10000 cargo test --workspace --test billing -- --nocapture
 
 docs: build $(VENV)/.installed ## Run every command and example of the documentation on real servers
-	$(PYTHON) tests/docs/check.py $(USHER)
+	scripts/without-network.sh $(PYTHON) tests/docs/check.py $(USHER)
 
 .PHONY: verifiers bench-audit
 verifiers: build $(VENV)/.installed ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n

@@ -10,11 +10,11 @@ use usher::api::folded;
 use super::Answered;
 use super::connection::Connection;
 use super::failure::Failure;
-use super::output::{Cell, Output};
+use super::output::{Cell, Output, remark};
 use super::parse;
 use super::resource::{Kind, Paging, cell, clear, minute, set, text, yes};
 use super::secret::{Secret, as_given};
-use crate::client::Call;
+use crate::client::{Call, CallError, Client};
 
 /// Manage identity providers (OpenID Connect, Google, GitHub)
 #[derive(Debug, Args)]
@@ -57,6 +57,14 @@ Example:
 Example:
   usher identity-provider show Acme")]
     Show {
+        /// The provider's name or id
+        provider: String,
+    },
+    /// Check that the server can fetch a provider's discovery document and keys; exits with 2 if it cannot
+    #[command(after_help = "\
+Example:
+  usher identity-provider check Acme")]
+    Check {
         /// The provider's name or id
         provider: String,
     },
@@ -134,6 +142,10 @@ struct Update {
     /// The new display name
     #[arg(long)]
     name: Option<String>,
+
+    /// Treat the e-mail addresses of all accounts as verified. Use this only if users cannot choose their own address
+    #[arg(long, value_enum, value_name = "YES|NO", num_args = 0..=1, default_missing_value = "yes")]
+    trust_email: Option<Switch>,
 
     /// Remove the client secret
     #[arg(long, conflicts_with_all = ["client_secret", "client_secret_file"])]
@@ -258,11 +270,29 @@ impl Noun {
                 set(&mut body, "issuer", create.issuer);
                 set(&mut body, "trust_email", create.trust_email.then_some(true));
                 create.given.set_on(&mut body)?;
-                KIND.create(&client, &body).await?
+                let created = KIND.create(&client, &body).await?;
+                KIND.show(output, &created)?;
+                // Earlier releases have no check, and the provider exists in any case.
+                let checked = check(&client, &text(&created, "/id")).await.unwrap_or_default();
+                if let Some(problem) = checked["problem"].as_str() {
+                    remark(&format!(
+                        "\nwarning: the provider was added, but does not work yet: {problem}"
+                    ));
+                }
+                return Ok(());
+            }
+            Verb::Check { provider } => {
+                let checked = check(&client, &provider).await?;
+                let problem = checked["problem"].as_str();
+                output.answer(&checked, |_| {
+                    format!("{}\n", problem.unwrap_or("No problem was found."))
+                })?;
+                return problem.map_or(Ok(()), |_| Err(Failure::Code(2)));
             }
             Verb::Update(update) => {
                 let mut body = json!({});
                 set(&mut body, "name", update.name);
+                set(&mut body, "trust_email", update.trust_email.map(Switch::is_on));
                 update.given.set_on(&mut body)?;
                 clear(&mut body, "client_secret", update.no_client_secret);
                 clear(&mut body, "keys", update.no_keys);
@@ -276,4 +306,8 @@ impl Noun {
         };
         KIND.show(output, &item)
     }
+}
+
+async fn check(client: &Client, provider: &str) -> Result<Value, CallError> {
+    client.call(Call::get(&format!("{}/check", KIND.one(provider)))).await
 }

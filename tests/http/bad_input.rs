@@ -154,7 +154,7 @@ impl Fixture {
             "IdentityProviderChange" => json!({
                 "if_version": 1, "name": "New", "client_id": "usher", "client_secret": "s", "scopes": ["openid"],
                 "self_registration": true, "accept_on_acquire": true, "audience": "coditect",
-                "keys": {"keys": [key]},
+                "keys": {"keys": [key]}, "trust_email": true,
             }),
             "NewLoginCode" => json!({"challenge": "A".repeat(43)}),
             "RedeemedCode" => json!({"code": "code", "verifier": "A".repeat(43)}),
@@ -219,7 +219,10 @@ impl Fixture {
 
     /// A call by an authorised caller: a person for `/me`, otherwise a token.
     fn request(&self, operation: &Operation) -> RequestBuilder {
-        let Operation { method, path, .. } = operation;
+        self.authorised(&operation.method, &operation.path)
+    }
+
+    fn authorised(&self, method: &str, path: &str) -> RequestBuilder {
         if path.starts_with("/me") || path.starts_with("/logins") {
             self.server.with_cookie(method, path, &self.person.cookie)
         } else {
@@ -378,6 +381,31 @@ async fn every_field_of_every_request_is_checked_and_named() {
 }
 
 #[tokio::test]
+async fn an_operation_without_a_body_rejects_one_with_a_field() {
+    let fixture = Fixture::new().await;
+    let rules = usher::api::access_table();
+    let documented = fixture.operations();
+    let mut tried = 0;
+    for (method, path) in rules.iter().map(|&(method, path, _)| (method, fixture.fill(path))) {
+        if method == "GET"
+            || documented
+                .iter()
+                .any(|known| known.method == method && known.path == path)
+        {
+            continue;
+        }
+        let request = fixture.authorised(method, &path).json(&json!({"surprise": 1}));
+        let answer = Answer::of(request).await;
+        // Calls about a subscription look for it before they read the body.
+        if answer.status != 409 || !path.contains("/billing/") {
+            names(answer, "surprise", &format!("{method} {path}"));
+            tried += 1;
+        }
+    }
+    assert!(tried > 10, "{tried}");
+}
+
+#[tokio::test]
 async fn a_body_that_is_not_a_json_object_is_rejected() {
     let fixture = Fixture::new().await;
     let before = fixture.state();
@@ -531,9 +559,11 @@ async fn an_invalid_version_is_rejected() {
 #[tokio::test]
 async fn a_name_that_reverses_the_following_text_is_rejected() {
     let server = TestServer::start().await;
-    for name in ["gro\u{202e}elpmaxe", "a\u{2066}b", "a\u{7}"] {
+    for name in ["gro\u{202e}elpmaxe", "a\u{2066}b", "a\u{2028}b", "a\u{7}"] {
         let answer = server.post("/customers", json!({"name": name})).await;
         names(answer, "name", name);
+        let answer = server.post("/customers", json!({"name": "A", "reference": name})).await;
+        names(answer, "reference", name);
     }
     // Names in right-to-left scripts are accepted.
     server

@@ -63,6 +63,46 @@ async fn all_addresses_count_as_verified_if_an_owner_trusts_the_provider() {
 }
 
 #[tokio::test]
+async fn an_owner_changes_the_trust_of_a_provider_together_with_its_other_settings() {
+    let world = SignIns::new(json!({})).await;
+    let change = async |body| world.server.patch("/identity-providers/Acme", body).await;
+    let (ann, other) = (
+        json!({"email_verified": null}),
+        json!({"email_verified": null, "sub": "other"}),
+    );
+    change(json!({"trust_email": true, "client_id": null}))
+        .await
+        .problem(400, "INVALID_REQUEST");
+    assert_eq!(error_of(&world.sign_in(ann.clone()).await), "email_not_verified");
+    let trusted = change(json!({"trust_email": true, "audience": "app"}))
+        .await
+        .expect(200);
+    assert_eq!((&trusted["audience"], &trusted["version"]), (&json!("app"), &json!(2)));
+    login_of(&world.sign_in(ann).await, "/");
+    change(json!({"trust_email": false})).await.expect(200);
+    assert_eq!(error_of(&world.sign_in(other).await), "email_not_verified");
+}
+
+#[tokio::test]
+async fn the_trust_of_a_provider_changes_only_at_version_3_and_only_for_oidc() {
+    for (cluster_version, kind, status) in [(ClusterVersion::V2, "oidc", 409), (ClusterVersion::V3, "google", 400)] {
+        let server = TestServer::with(Options {
+            cluster_version,
+            ..Options::default()
+        })
+        .await;
+        crate::identity::add(&server, "http://127.0.0.1:9", json!({"kind": kind})).await;
+        let change = async |trust: bool| {
+            server
+                .patch("/identity-providers/Acme", json!({"trust_email": trust}))
+                .await
+        };
+        change(true).await.expect(status);
+        change(false).await.expect(200);
+    }
+}
+
+#[tokio::test]
 async fn a_provider_is_trusted_only_after_the_upgrade_is_finished() {
     let options = Options {
         cluster_version: ClusterVersion::V1,
@@ -213,4 +253,51 @@ async fn every_401_says_how_to_authenticate() {
             (401, "Bearer realm=\"usher\"")
         );
     }
+}
+
+#[tokio::test]
+async fn a_check_finds_a_wrong_issuer_and_a_provider_that_is_down() {
+    let world = SignIns::new(json!({})).await;
+    let (server, issuer) = (&world.server, &world.provider.issuer);
+    let problem = async |name: &str| {
+        server
+            .get(&format!("/identity-providers/{name}/check"))
+            .await
+            .expect(200)["problem"]
+            .take()
+    };
+    assert_eq!(problem("Acme").await, json!(null));
+
+    let new = |issuer: String| json!({"name": "Wrong", "kind": "oidc", "issuer": issuer, "client_id": "usher"});
+    let refused = server.post(
+        "/identity-providers",
+        new(format!("{issuer}/.well-known/openid-configuration")),
+    );
+    assert!(text(&refused.await.problem(400, "INVALID_REQUEST")["detail"]).contains(&format!("probably {issuer}")));
+    server
+        .post("/identity-providers", new(format!("{issuer}/wrong")))
+        .await
+        .expect(201);
+    let wrong = text(&problem("Wrong").await);
+    assert!(
+        wrong.contains("/wrong/.well-known") && wrong.contains("Check that the issuer"),
+        "{wrong}"
+    );
+
+    world.provider.go_down(true);
+    assert!(text(&problem("Acme").await).contains("Check that the provider runs"));
+}
+
+#[tokio::test]
+async fn a_rejected_sign_in_is_recorded_for_the_person_with_its_address_and_never_for_an_invented_one() {
+    let world = SignIns::new(json!({})).await;
+    error_of(&world.sign_in(json!({"email_verified": false})).await);
+    error_of(&world.sign_in(json!({"email": "nobody@example.com"})).await);
+    let actors = crate::support::until("two records", || async {
+        let page = world.server.get("/audit?event=refused").await.expect(200);
+        let actor = |record: &serde_json::Value| text(record.get("actor_name").unwrap_or(&record["actor"]));
+        let actors: std::collections::BTreeSet<_> = page["items"].as_array()?.iter().map(actor).collect();
+        (actors.len() == 2).then_some(actors)
+    });
+    assert_eq!(Vec::from_iter(actors.await), ["Ann", "system"]);
 }

@@ -69,7 +69,7 @@ EXPECTED = [
     # The required fields of an identity provider depend on its use.
     Expected("required for this use", "*_identity_provider", "*", "^missing; (say what|without it|give the)"),
     Expected("does not match the kind", "*_identity_provider", "*", "^GitHub |^Google's is|^nobody can sign in"),
-    Expected("does not match the kind", "create_identity_provider", "trust_email", "^only for the kind"),
+    Expected("does not match the kind", "*_identity_provider", "trust_email", "^only for the kind"),
     Expected("not an HTTPS address", "create_identity_provider", "issuer", " is neither an https:// address"),
     Expected("no usable key", "*_identity_provider", "keys", "^not a JSON web key|^no key in it|^more than 64"),
     # The rules for a wording depend on the kind of mail.

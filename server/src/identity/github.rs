@@ -83,10 +83,13 @@ impl Providers {
             .outgoing
             .get_json(&api(issuer, "/user/emails?per_page=100")?, Shown::Bearer(&token))
             .await?;
+        let primary = emails.iter().find(|email| email.primary);
+        let claimed_email = primary.and_then(|email| email::parse(&email.address));
         let mut verified: Vec<_> = emails.into_iter().filter(|email| email.verified).collect();
         verified.sort_by_key(|email| !email.primary);
         Ok(Account {
             subject: user.id.to_string(),
+            claimed_email,
             name: user.name.or(Some(user.login)),
             emails: verified
                 .into_iter()

@@ -66,7 +66,7 @@ impl fmt::Display for Said {
 pub(crate) fn shortened(text: &str) -> String {
     let plain = text
         .chars()
-        .map(|character| if character.is_control() { ' ' } else { character });
+        .map(|character| if pasted::is_readable(character) { character } else { ' ' });
     plain.take(TEXT_CHARS_MAX).collect()
 }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use licensing::id::ProviderId;
-use licensing::identity::IdentityProvider;
+use licensing::identity::{IdentityProvider, ProviderKind};
 use raft::seams::Clock;
 use serde::Deserialize;
 
@@ -17,9 +17,10 @@ use super::issuer::is_issuer;
 use super::jwt::{Claims, Expected, Profile, Refused, Unverified};
 use super::key_set::KeySet;
 use super::verified_email::verified_email;
+use crate::email;
 
 /// The path of a provider's discovery document, relative to its issuer.
-const DISCOVERY: &str = "/.well-known/openid-configuration";
+pub(crate) const DISCOVERY: &str = "/.well-known/openid-configuration";
 
 /// The cached data of all providers in use.
 pub(crate) struct Providers {
@@ -33,6 +34,16 @@ struct Known {
     version: u32,
     discovered: Cached<Discovered>,
     keys: Cached<KeySet>,
+}
+
+impl Known {
+    fn new(provider: &IdentityProvider) -> Self {
+        Self {
+            version: provider.version,
+            discovered: Cached::default(),
+            keys: Cached::default(),
+        }
+    }
 }
 
 /// The used part of a provider's discovery document.
@@ -95,6 +106,8 @@ pub(crate) struct Account {
     pub(crate) name: Option<String>,
     /// Its verified addresses in lower case, the primary one first.
     pub(crate) emails: Vec<String>,
+    /// Its primary address in lower case, verified or not. Only for the log and the audit log.
+    pub(crate) claimed_email: Option<String>,
 }
 
 impl Providers {
@@ -114,11 +127,7 @@ impl Providers {
         {
             return Arc::clone(known);
         }
-        let fresh = Arc::new(Known {
-            version: provider.version,
-            discovered: Cached::default(),
-            keys: Cached::default(),
-        });
+        let fresh = Arc::new(Known::new(provider));
         known.insert(provider.id, Arc::clone(&fresh));
         fresh
     }
@@ -142,6 +151,32 @@ impl Providers {
         known.discovered.get(|| self.now_ms(), fetch).await
     }
 
+    async fn fetch_keys(&self, known: &Known, provider: &IdentityProvider) -> Result<KeySet, CallFailed> {
+        let discovered = self.discovered_by(known, provider).await?;
+        let text = self.outgoing.get(&discovered.keys, Shown::Nothing).await?;
+        KeySet::parse(&text).map_err(|error| CallFailed::Unreadable {
+            url: discovered.keys.as_str().to_owned(),
+            why: error.to_string(),
+        })
+    }
+
+    /// Fetches what the provider's uses need, without the cache. GitHub publishes nothing of it.
+    pub(crate) async fn check(&self, provider: &IdentityProvider) -> Result<(), CallFailed> {
+        if provider.kind == ProviderKind::GitHub {
+            return Ok(());
+        }
+        let fresh = Known::new(provider);
+        if provider.signs_in() {
+            let discovered = self.discovered_by(&fresh, provider).await?;
+            discovered.authorization()?;
+            discovered.token()?;
+        }
+        if provider.terms.keys.is_none() {
+            self.fetch_keys(&fresh, provider).await?;
+        }
+        Ok(())
+    }
+
     /// Verifies a token with the provider's pinned or published keys.
     pub(crate) async fn verify(
         &self,
@@ -154,14 +189,7 @@ impl Providers {
             return Ok(token.verify(&keys, expected)?.clone());
         }
         let known = self.known(provider);
-        let fetch = || async {
-            let discovered = self.discovered_by(&known, provider).await?;
-            let text = self.outgoing.get(&discovered.keys, Shown::Nothing).await?;
-            KeySet::parse(&text).map_err(|error| CallFailed::Unreadable {
-                url: discovered.keys.as_str().to_owned(),
-                why: error.to_string(),
-            })
-        };
+        let fetch = || self.fetch_keys(&known, provider);
         let keys = known.keys.get(|| self.now_ms(), fetch).await?;
         match token.verify(&keys, expected) {
             Err(Refused::KeyUnknown) => {
@@ -200,6 +228,7 @@ impl Providers {
         Ok(Account {
             subject: claims.sub,
             emails: verified_email(provider, &profile).into_iter().collect(),
+            claimed_email: profile.email.as_deref().and_then(email::parse),
             name: profile.name,
         })
     }
@@ -210,10 +239,7 @@ impl Providers {
         client_id: &str,
         redeemed: &Redeemed<'_>,
     ) -> Result<Tokens, CallFailed> {
-        let place = discovered
-            .token
-            .as_ref()
-            .ok_or_else(|| discovered.lacks("token_endpoint"))?;
+        let place = discovered.token()?;
         let mut form = vec![
             ("grant_type", "authorization_code"),
             ("code", redeemed.code),
@@ -306,6 +332,10 @@ impl Discovered {
         self.authorization
             .as_ref()
             .ok_or_else(|| self.lacks("authorization_endpoint"))
+    }
+
+    fn token(&self) -> Result<&Address, CallFailed> {
+        self.token.as_ref().ok_or_else(|| self.lacks("token_endpoint"))
     }
 
     fn lacks(&self, what: &str) -> CallFailed {

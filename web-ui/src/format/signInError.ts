@@ -7,7 +7,8 @@ const REASONS = new Map<string, string>(
       'The identity provider does not respond correctly. Try again later. If it keeps failing, tell an owner of this server.',
     token:
       "The identity provider's token was not accepted. Try again. If it keeps failing, tell an owner of this server.",
-    email_not_verified: 'The identity provider has not verified your e-mail address. Verify it there, then try again.',
+    email_not_verified:
+      'The identity provider has not verified your e-mail address. Verify it there, then try again. If it is verified, tell an owner of this server.',
     account_unknown: 'No account here has this e-mail address. Ask an owner to invite you, or use another account.',
     account_moved:
       'Your e-mail address is linked to another account of this provider. Use that account, or ask an owner to unlink it.',

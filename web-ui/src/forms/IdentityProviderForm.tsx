@@ -1,6 +1,7 @@
 // Adds or edits an identity provider. Its client secret is never shown; it can be kept, replaced or removed.
 import { PasswordInput, SegmentedControl, Stack, Switch, Text, Textarea, TextInput } from '@mantine/core';
 import { type UseFormReturnType, useForm } from '@mantine/form';
+import { notifications } from '@mantine/notifications';
 import { useEffect } from 'react';
 import { api, body, type Schemas } from '../api/client';
 import type { Provider } from '../api/queries';
@@ -14,6 +15,13 @@ import { fieldErrors } from './fieldErrors';
 import { useConflict } from './useConflict';
 
 type Kind = Schemas['IdentityProviderKind'];
+
+/** Lets the server try a provider that was saved. The provider is saved even if the check gets no answer. */
+async function warnIfUnusable({ id, name }: Provider) {
+  const check = api.GET('/api/v1/identity-providers/{id}/check', { params: { path: { id } } });
+  const message = (await body(check).catch(() => null))?.problem;
+  if (message) notifications.show({ color: 'orange', title: `${name} does not work yet`, message, autoClose: 30_000 });
+}
 
 interface Values {
   kind: Kind;
@@ -142,7 +150,10 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
     },
     successMessage: ({ name }) =>
       provider ? `${name} was saved.` : `${name} was added. The sign-in page now has a button for it.`,
-    onDone: onClose,
+    onDone: (saved) => {
+      onClose();
+      void warnIfUnusable(saved);
+    },
   });
   const { kind } = form.values;
   const hidden: readonly string[] = [

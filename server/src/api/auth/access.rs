@@ -176,6 +176,7 @@ pub(crate) const RULES: &[Rule] = &[
     rule("GET", "/identity-providers/{id}", Auditor, Nobody),
     rule("PATCH", "/identity-providers/{id}", Owner, Nobody),
     rule("DELETE", "/identity-providers/{id}", Owner, Nobody),
+    rule("GET", "/identity-providers/{id}/check", Owner, Nobody),
     rule("GET", "/mail/settings", Auditor, Nobody),
     rule("PUT", "/mail/settings", Owner, Nobody),
     rule("DELETE", "/mail/settings", Owner, Nobody),

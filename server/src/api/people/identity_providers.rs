@@ -32,6 +32,7 @@ use crate::api::http::time::Timestamp;
 use crate::identity::github::GITHUB;
 use crate::identity::http_client::Address;
 use crate::identity::issuer::GOOGLE;
+use crate::identity::providers::DISCOVERY;
 use crate::identity::seal::Seal;
 use crate::keyed_hash::LookupKey;
 
@@ -152,7 +153,7 @@ pub(crate) struct NewIdentityProvider {
     /// The provider's public keys as a JSON Web Key Set, if this server cannot fetch them.
     keys: Option<KeySetText>,
     /// Whether the addresses of all accounts count as verified, also if the provider does not say so. Only for `oidc`, and
-    /// only if its users cannot choose their own address. It cannot be changed.
+    /// only if its users cannot choose their own address.
     #[serde(default)]
     trust_email: bool,
 }
@@ -192,6 +193,11 @@ pub(crate) struct IdentityProviderChange {
     #[serde(default)]
     #[schema(value_type = Option<KeySetText>)]
     keys: Edit<KeySetText>,
+    /// Whether the addresses of all accounts count as verified. Only for `oidc`. Linked accounts stay linked. A change needs
+    /// cluster version 3.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(value_type = bool, required = false)]
+    trust_email: Option<bool>,
 }
 
 impl IdentityProviderChange {
@@ -244,7 +250,7 @@ fn sealed(api: &Api, provider: ProviderId, secret: &ClientSecretText) -> Arc<[u8
 }
 
 /// Finds a provider by id or name. Includes everything that was acknowledged before the call.
-async fn named(api: &Api, text: &str) -> Result<Row, ApiError> {
+pub(super) async fn named(api: &Api, text: &str) -> Result<Row, ApiError> {
     api.cluster().barrier().await?;
     let find = |ledger: &Ledger| {
         let by_id = name(text).parse().ok().and_then(|id| ledger.identity_provider(id));
@@ -284,6 +290,11 @@ fn issuer(kind: IdentityProviderKind, given: Option<IssuerUrl>) -> Result<Arc<st
     };
     if issuer.contains(['?', '#']) {
         return Err(ApiError::field("issuer", "expected a URL without a query or fragment"));
+    }
+    if let Some(meant) = issuer.trim_end_matches('/').strip_suffix(DISCOVERY) {
+        let problem =
+            format!("this is the address of the discovery document; give the issuer, which is probably {meant}");
+        return Err(ApiError::field("issuer", problem));
     }
     match Address::parse(&issuer) {
         Ok(_) => Ok(issuer),
@@ -405,7 +416,7 @@ pub(crate) async fn change_identity_provider(
     let provider = named(&api, &text).await?;
     let mut change = request.value;
     let given = seen.or(change.if_version);
-    let command = Command::UpdateIdentityProvider(UpdateIdentityProvider {
+    let update = UpdateIdentityProvider {
         id: provider.id,
         // The command contains the complete terms, so it must only apply to the version that was read.
         if_version: given.or(Some(provider.version)),
@@ -416,7 +427,12 @@ pub(crate) async fn change_identity_provider(
             Edit::Set(secret) => Some(Some(sealed(&api, provider.id, secret))),
         },
         terms: Some(change.apply(provider.terms)),
-    });
+    };
+    let is_trusted = provider.kind == ProviderKind::OidcWithTrustedEmail;
+    let command = match change.trust_email.filter(|wanted| *wanted != is_trusted) {
+        Some(trust_email) => Command::UpdateProviderTrust { update, trust_email },
+        None => Command::UpdateIdentityProvider(update),
+    };
     caller.change(&api, &request.bytes, command).await?;
     shown(&api, provider.id)
 }

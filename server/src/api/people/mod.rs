@@ -11,6 +11,7 @@ pub(crate) mod me;
 mod person;
 pub(crate) mod person_list;
 mod person_view;
+mod provider_check;
 mod provider_sign_up;
 pub(crate) mod setup;
 pub(crate) mod sign_in;
@@ -45,6 +46,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
             identity_providers::change_identity_provider,
             identity_providers::remove_identity_provider
         ))
+        .routes(routes!(provider_check::check_identity_provider))
         .routes(routes!(sign_in::list_sign_in_providers))
         .routes(routes!(sign_in::start_sign_in))
         .routes(routes!(sign_in::finish_sign_in))

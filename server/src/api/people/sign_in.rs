@@ -334,9 +334,14 @@ async fn begin_login(
         linked.or_else(by_email).unwrap_or(newcomer)
     });
     let customer = CustomerId::from_bytes(api.draw());
-    if person == newcomer && provider.terms.self_registration && email.is_some() {
+    let actor = if person != newcomer {
+        Actor::Person(person)
+    } else if provider.terms.self_registration && email.is_some() {
         mark_as_registered(api, customer).await?;
-    }
+        Actor::Person(newcomer)
+    } else {
+        claimed_actor(api, account)
+    };
     let login = LoginId::from_bytes(api.draw());
     let secret: Zeroizing<String> = Zeroizing::new(encode_base32(&api.draw::<20>()));
     let name = [account.name.as_deref(), email.as_deref(), Some("Somebody")];
@@ -355,7 +360,7 @@ async fn begin_login(
         address: Some(browser.visitor.source().0.to_string().into()),
     });
     let proposal = Proposal {
-        actor: Actor::Person(person),
+        actor,
         // The request id is derived from the state only, so a replayed sign-in is rejected as a different request with
         // a used id.
         request: Some(
@@ -367,18 +372,28 @@ async fn begin_login(
     };
     let applied = api.cluster().propose(proposal).await.map_err(|_| Failed::TryAgain)?;
     if let Outcome::Rejected(rejection) = applied.outcome {
-        tracing::info!(provider = %provider.name, %rejection, "sign-in rejected");
-        return Err(rejection.into());
+        let failed = Failed::from(rejection.clone());
+        tracing::warn!(
+            provider = %provider.name, account = ?account.subject, email = account.claimed_email, %rejection,
+            remedy = failed.remedy(), "sign-in rejected"
+        );
+        return Err(failed);
     }
     api.cluster().barrier().await.map_err(|_| Failed::TryAgain)?;
     Cookie::LOGIN.set(api, &secret, LIFE).map_err(|_| Failed::TryAgain)
+}
+
+/// The actor in the audit record of a sign-in that finds no person: the one whose address the account claims, if any.
+fn claimed_actor(api: &Api, account: &Account) -> Actor {
+    let claimed = |ledger: &Ledger| Some(ledger.person_by_email(account.claimed_email.as_deref()?)?.id);
+    api.cluster().ledger(claimed).map_or(Actor::System, Actor::Person)
 }
 
 /// Shortens a provider's text and removes control characters, as the ledger requires.
 fn plain(text: &str) -> Option<Arc<str>> {
     let text: String = text
         .chars()
-        .filter(|character| !character.is_control())
+        .filter(|character| pasted::is_readable(*character))
         .take(200)
         .collect();
     let text = text.trim();

@@ -28,6 +28,19 @@ pub(super) enum Failed {
 }
 
 impl Failed {
+    /// What an owner can do about it, for the log.
+    pub(super) const fn remedy(self) -> Option<&'static str> {
+        match self {
+            Self::EmailNotVerified => Some(
+                "if this OpenID Connect provider never sends email_verified and its users cannot choose their address, run \
+                 `usher identity-provider update NAME --trust-email yes`",
+            ),
+            Self::AccountUnknown => Some("add the person with `usher person create`, or turn on --self-registration"),
+            Self::AccountMoved => Some("if both accounts are this person's, run `usher person forget-identities`"),
+            _ => None,
+        }
+    }
+
     const fn name(self) -> &'static str {
         match self {
             Self::Denied => "denied",
