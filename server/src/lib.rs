@@ -24,6 +24,7 @@ pub mod joining;
 pub mod keyed_hash;
 pub mod keys;
 pub mod listener;
+pub mod lost_access;
 pub mod mail;
 pub mod networks;
 pub mod ops;

@@ -80,7 +80,8 @@ fn token(data: &Path) -> Result<Zeroizing<String>> {
     }
     pasted::read_file(&data.join(TOKEN_FILE)).map_err(|error| {
         let next = if error.is_not_found() {
-            "`usher health --ready` shows whether this node is still waiting for its cluster. Clusters from `usher init` have no such file"
+            "`usher health --ready` shows whether this node is still waiting for its cluster. Clusters from `usher init` have no such \
+             file. If all tokens are lost, run `usher token recover`"
         } else {
             "run the command with sudo"
         };

@@ -1,11 +1,15 @@
 //! `usher token`: manages API tokens.
 
+use anyhow::Context;
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
+use usher::lost_access::RecoveredToken;
+use usher::sealing::control::{self, Request};
 
 use super::Answered;
 use super::connection::Connection;
 use super::failure::Failure;
+use super::node::Settings;
 use super::output::{Output, Style};
 use super::parse::{self, End};
 use super::resource::{Kind, Paging, cell, end, minute, set, text};
@@ -18,6 +22,7 @@ Examples:
   usher token create gateway --scope heartbeats
   usher token create portal --scope member --customer EXAMPLE-1
   usher token revoke tok_…
+  sudo usher token recover             on a node, if all admin tokens and owners are lost
 
 A token is shown only once, when it is created.")]
 pub(super) struct Noun {
@@ -80,6 +85,15 @@ Example:
         /// The token's id (tok_…)
         id: String,
     },
+    /// Create an admin token without one, if all admin tokens and owners are lost
+    ///
+    /// Run it on a node, as root or as the server's user, while the server runs and is unsealed. The token is valid for
+    /// 24 hours, and the audit log records it.
+    #[command(after_help = "\
+Examples:
+  sudo usher token recover
+  usher token recover --data /var/lib/usher -o json")]
+    Recover(Box<Settings>),
 }
 
 /// The scopes, as listed in the error for a missing --scope.
@@ -133,11 +147,12 @@ const KIND: Kind = Kind {
 
 impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {
-        let client = self.connection.client()?;
+        let client = || self.connection.client();
         let item = match self.verb {
-            Verb::List { paging } => return KIND.list(&client, output, &paging, &[]).await,
-            Verb::Show { id } => KIND.get(&client, &id).await?,
-            Verb::Revoke { id } => KIND.act(&client, &id, "revoke", &json!({})).await?,
+            Verb::Recover(settings) => return recover(&settings, output),
+            Verb::List { paging } => return KIND.list(&client()?, output, &paging, &[]).await,
+            Verb::Show { id } => KIND.get(&client()?, &id).await?,
+            Verb::Revoke { id } => KIND.act(&client()?, &id, "revoke", &json!({})).await?,
             Verb::Create {
                 name,
                 scope,
@@ -148,11 +163,24 @@ impl Noun {
                 let mut body =
                     json!({"name": name, "scope": scope, "expires_at": expires.map_or_else(in_a_year, Ok)?.to_json()});
                 set(&mut body, "customer", customer);
-                return created(output, &KIND.create(&client, &body).await?);
+                return created(output, &KIND.create(&client()?, &body).await?);
             }
         };
         KIND.show(output, &item)
     }
+}
+
+fn recover(settings: &Settings, output: Output) -> Answered {
+    let data = settings.resolve()?.config.data_dir();
+    let token: RecoveredToken = control::ask(&data, &Request::RecoverToken)?.with_context(|| {
+        format!(
+            "no server runs in {}. Run this command on a node while its server runs, with the server's --config or --data",
+            data.display()
+        )
+    })?;
+    let next = "\nSet USHER_TOKEN to the secret. Before it expires, create a lasting token with `usher token create`,\n\
+                or an owner with `usher person create`.\n";
+    KIND.show_with(output, &json!(token), next)
 }
 
 /// In one year, at the end of the day, so that a repeated command sends the same request.

@@ -127,7 +127,10 @@ impl Problem {
     /// Advice for the command line. The API's own texts are for every kind of client.
     fn next_step(&self) -> Option<&'static str> {
         Some(match self.code.as_str() {
-            "UNAUTHENTICATED" => "pass an API token with --token or USHER_TOKEN; `usher init` printed the first one",
+            "UNAUTHENTICATED" => {
+                "pass an API token with --token or USHER_TOKEN; `usher init` printed the first one. If all are lost, run \
+                 `usher token recover` on a node"
+            }
             "FORBIDDEN" => "use a token with the scope that this call needs; `usher token list` shows them",
             "NO_LEADER" => "`usher status` shows which nodes are available; a majority is required",
             "OVERLOADED" | "RATE_LIMITED" => "wait a moment and try again",

@@ -21,6 +21,8 @@ mod failures;
 mod founding;
 mod import;
 mod login;
+mod lost_access;
+mod mistakes;
 mod node;
 mod pasted;
 mod proxy;

@@ -90,6 +90,7 @@ async fn a_panic_is_answered_and_the_server_keeps_running() {
     let secrets = &server.keys.secrets;
     let signer = Signer::new(Arc::clone(&secrets.signing), secrets.chain.clone(), &secrets.roots).unwrap();
     let api = Api::new(ApiConfig {
+        seal_problem: usher::sealing::SealProblem::default(),
         backups: usher::backups::Backups::default(),
         finish_upgrade_after: None,
         stripe_url: None,

@@ -396,6 +396,7 @@ pub(crate) fn on_loopback(peer_listen: String) -> ServerConfig {
         finish_upgrade_after: None,
         stripe_url: None,
         peer_tls: true,
+        seal_problem: usher::sealing::SealProblem::default(),
         discovery: raft::Discovery::default(),
     }
 }

@@ -128,7 +128,7 @@ class Cluster:
         server = self._servers[1]
         server.send_signal(signal.SIGSTOP)
         os.waitpid(server.pid, os.WUNTRACED)
-        shutil.copytree(self.home / "1", other.home / "1")
+        shutil.copytree(self.home / "1", other.home / "1", ignore=shutil.ignore_patterns("*.sock"))
         server.send_signal(signal.SIGCONT)
         other.environment = dict(self.environment)
         other.start()

@@ -41,6 +41,7 @@ def main() -> None:
         run(runbook.slow_leader)
         run(runbook.too_many_refusals)
         run(runbook.no_recent_backup)
+        run(runbook.access_lost)
         run(runbook.credentials_compromised)
         run(runbook.cluster_keys_compromised)
         run(runbook.every_block_was_run)

@@ -24,12 +24,14 @@ class Runbook:
         self._blocks = read(ROOT, ROOT / "docs/runbook.md")[0]
         self._stands_for = {"/mnt/backups/usher": str(nodes.backups), "recovery.key": str(nodes.recovery_key)}
 
-    def _step(self, heading: str, node: Node, *says: str, code: int = 0) -> None:
-        """Runs the next block of a section."""
+    def _step(self, heading: str, node: Node, *says: str, code: int = 0) -> str:
+        """Runs the next block of a section, and returns its output."""
         block = next(block for block in self._blocks if block.heading == heading)
         self._blocks.remove(block)
         commands = fill(block.text, self._stands_for)
-        check_says(node.run(f"{commands} && exit 9 || test $? = {code}" if code else commands), *says)
+        out = node.run(f"{commands} && exit 9 || test $? = {code}" if code else commands)
+        check_says(out, *says)
+        return out
 
     def no_quorum(self) -> None:
         _, key = self._nodes.sell()
@@ -123,6 +125,12 @@ class Runbook:
             check_says(leader.run("usher status"), "Read-only")
         self._step("No recent backup", leader)
         expect(not leader.problems(), "backups work again", leader.problems())
+
+    def access_lost(self) -> None:
+        heading, node = "Admin token and owners lost", self._nodes.members[1]
+        secret = self._step(heading, node, "recovered on node").split("secret", 1)[1].split()[0]
+        expect(node.call("GET", "/people", token=secret).status == 200, "the token administers")
+        self._step(heading, node, "olga@example.com")
 
     def credentials_compromised(self) -> None:
         nodes, node = self._nodes, self._nodes.first

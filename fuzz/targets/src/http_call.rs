@@ -256,6 +256,7 @@ async fn start() -> (Server, Router, String) {
         finish_upgrade_after: None,
         stripe_url: None,
         peer_tls: true,
+        seal_problem: usher::sealing::SealProblem::default(),
     };
     let server = Server::start(config, &keys, seams.clone())
         .await
@@ -266,6 +267,7 @@ async fn start() -> (Server, Router, String) {
     let secrets = &keys.secrets;
     let signer = Signer::new(Arc::clone(&secrets.signing), secrets.chain.clone(), &secrets.roots);
     let api = Api::new(ApiConfig {
+        seal_problem: usher::sealing::SealProblem::default(),
         backups: usher::backups::Backups::default(),
         finish_upgrade_after: None,
         stripe_url: None,

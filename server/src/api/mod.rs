@@ -63,6 +63,7 @@ use crate::keyed_hash::LookupKey;
 use crate::listener::TrustedProxies;
 use crate::ops::Metrics;
 use crate::outbox::Worker;
+use crate::sealing::SealProblem;
 use crate::signer::Signer;
 use auth::last_used::Uses;
 use auth::mail_limit::MailLimits;
@@ -109,6 +110,8 @@ pub struct ApiConfig {
     pub seams: Seams,
     /// The node's metrics.
     pub metrics: Arc<Metrics>,
+    /// Why the node's keys are not sealed as configured.
+    pub seal_problem: SealProblem,
     /// The node's backups.
     pub backups: Backups,
     /// How long after its start the node agrees to finish an upgrade automatically; `None` if it never does.

@@ -1,7 +1,7 @@
 //! Commands to the server on the same machine, through a Unix socket in its data directory.
 //!
-//! The API cannot do this: a sealed node cannot check tokens, and a passphrase should not cross a network. Only root and
-//! the server's user may connect. A connection carries one JSON request and one answer.
+//! The API cannot do this: a sealed node cannot check tokens, a passphrase should not cross a network, and an operator
+//! may have lost all tokens. Only root and the server's user may connect. A connection carries one JSON request and one answer.
 
 use std::fs::{self, File, Permissions};
 use std::os::fd::AsRawFd;
@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
+use raft::seams::SystemEntropy;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -21,6 +22,7 @@ use zeroize::Zeroizing;
 
 use super::keeper::Keeper;
 use crate::bootstrap::admin_token;
+use crate::lost_access;
 
 const SOCKET: &str = "seal.sock";
 const REQUEST_BYTES_MAX: u64 = 8 << 10;
@@ -28,7 +30,7 @@ const REQUEST_BYTES_MAX: u64 = 8 << 10;
 /// Long enough for several slow calls to a KMS.
 const WITHIN: Duration = Duration::from_secs(90);
 
-/// A command. The answer is a [`SealStatus`](super::SealStatus), except for the token.
+/// A command. The answer is a [`SealStatus`](super::SealStatus), except for the tokens.
 #[derive(Serialize, Deserialize)]
 pub enum Request {
     /// Changes nothing.
@@ -41,6 +43,8 @@ pub enum Request {
     Rotate,
     /// Asks for the first admin token. It can admit nodes, which get all keys, so it is not stored next to sealed keys.
     AdminToken,
+    /// Creates an admin token. Only this command works on a node without sealing.
+    RecoverToken,
 }
 
 /// The socket's path. It must have at most 107 bytes, however long that of the directory is.
@@ -48,18 +52,27 @@ fn address(directory: &File) -> String {
     format!("/proc/self/fd/{}/{SOCKET}", directory.as_raw_fd())
 }
 
-/// Answers commands until the process ends, if the node uses sealing. The caller must have locked the data directory.
-pub fn listen(keeper: Arc<Keeper>) -> Result<()> {
-    let path = keeper.data.join(SOCKET);
+fn bind(data: &Path) -> Result<UnixListener> {
+    let path = data.join(SOCKET);
     // If that of an earlier process cannot be removed, binding reports it.
     let _ = fs::remove_file(&path);
-    if !keeper.is_used() {
-        return Ok(());
-    }
-    let directory = File::open(&keeper.data)?;
+    let directory = File::open(data)?;
     let listener =
         UnixListener::bind(address(&directory)).with_context(|| format!("{} cannot be created", path.display()))?;
     fs::set_permissions(&path, Permissions::from_mode(0o600))?;
+    Ok(listener)
+}
+
+/// Answers commands until the process ends. The caller must have locked the data directory.
+pub fn listen(keeper: Arc<Keeper>) -> Result<()> {
+    let listener = match bind(&keeper.data) {
+        // Some file systems have no sockets.
+        Err(error) if !keeper.is_used() => {
+            tracing::warn!("`usher token recover` does not work on this node: {error:#}");
+            return Ok(());
+        }
+        bound => bound?,
+    };
     tokio::spawn(async move {
         loop {
             match listener.accept().await {
@@ -84,10 +97,8 @@ async fn answer(keeper: Arc<Keeper>, mut stream: UnixStream) {
 
 async fn execute(keeper: &Keeper, stream: &mut UnixStream) -> Result<Value> {
     let allowed = [0, rustix::process::geteuid().as_raw()];
-    ensure!(
-        allowed.contains(&stream.peer_cred()?.uid()),
-        "run the command with sudo"
-    );
+    let uid = stream.peer_cred()?.uid();
+    ensure!(allowed.contains(&uid), "run the command with sudo");
     let mut request = Zeroizing::new(Vec::new());
     timeout(WITHIN, stream.take(REQUEST_BYTES_MAX).read_to_end(&mut request)).await??;
     // The parser's message could quote a passphrase.
@@ -95,6 +106,13 @@ async fn execute(keeper: &Keeper, stream: &mut UnixStream) -> Result<Value> {
         .ok()
         .context("the request is unknown or too long")?
     {
+        Request::RecoverToken => {
+            let (keys, cluster) = keeper.running()?;
+            return Ok(json!(
+                lost_access::recover(&cluster, &keys.secrets.lookup, &SystemEntropy, uid).await?
+            ));
+        }
+        _ if !keeper.is_used() => return Ok(Value::Null),
         Request::Status => {}
         Request::Unseal(passphrase) => keeper.unseal(passphrase.into()).await?,
         Request::SetPassphrase(passphrase) => keeper.set_passphrase(passphrase.into()).await?,
@@ -104,7 +122,8 @@ async fn execute(keeper: &Keeper, stream: &mut UnixStream) -> Result<Value> {
     Ok(json!(keeper.status()))
 }
 
-/// Sends a command to the server of a data directory, and blocks until it answers. `None` if no server listens.
+/// Sends a command to the server of a data directory, and blocks until it answers. `None` if no server listens, or if the
+/// command needs sealing and the server does not use it.
 pub fn ask<T: DeserializeOwned>(data: &Path, request: &Request) -> Result<Option<T>> {
     use std::io::ErrorKind::{ConnectionRefused, NotFound};
     let connected = File::open(data).and_then(|directory| std::os::unix::net::UnixStream::connect(address(&directory)));
@@ -115,7 +134,7 @@ pub fn ask<T: DeserializeOwned>(data: &Path, request: &Request) -> Result<Option
     stream.set_read_timeout(Some(WITHIN))?;
     serde_json::to_writer(&stream, request)?;
     stream.shutdown(std::net::Shutdown::Write)?;
-    let answer: Result<T, String> =
+    let answer: Result<Option<T>, String> =
         serde_json::from_reader(&stream).context("the server did not answer; see its log")?;
-    answer.map(Some).map_err(|why| anyhow!(why))
+    answer.map_err(|why| anyhow!(why))
 }

@@ -13,6 +13,7 @@ use tokio::sync::{Mutex, Notify, watch};
 use tokio::time::{sleep, timeout};
 
 use super::envelope::DataKey;
+use super::problem::SealProblem;
 use super::seal_key::SealKey;
 use super::sealer::{Passphrase, Sealer};
 use crate::config::{ApiUrl, Config};
@@ -85,6 +86,10 @@ impl Keeper {
             unsealed: self.running.borrow().is_some(),
             problem: self.problem.borrow().clone(),
         }
+    }
+
+    pub(crate) fn problem(&self) -> SealProblem {
+        SealProblem(Some(self.problem.subscribe()))
     }
 
     /// Why a sealed node is sealed.

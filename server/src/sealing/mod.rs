@@ -9,10 +9,12 @@ pub mod control;
 pub(crate) mod envelope;
 mod keeper;
 mod kms;
+mod problem;
 mod seal_key;
 mod sealer;
 
 pub use envelope::DataKey;
 pub use keeper::{Keeper, SealStatus};
+pub use problem::SealProblem;
 pub use seal_key::SealKey;
 pub use sealer::{Passphrase, Sealer};

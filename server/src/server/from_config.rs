@@ -12,6 +12,7 @@ use crate::api::ApiLimits;
 use crate::backups::BackupSettings;
 use crate::config::{Backup, Config, FinishMode, TlsMode};
 use crate::listener::{ServeLimits, descriptors};
+use crate::sealing::SealProblem;
 
 impl ServerConfig {
     /// Converts the configuration, without reading the files that it names.
@@ -58,6 +59,7 @@ impl ServerConfig {
                 .then(|| Span::from_secs(config.upgrade.wait_seconds.get())),
             stripe_url: Some(config.stripe.api_url.to_string()),
             peer_tls: true,
+            seal_problem: SealProblem::default(),
         }
     }
 }

@@ -34,6 +34,7 @@ use crate::listener::{ServeLimits, Transport, TrustedProxies, serve};
 use crate::networks::Networks;
 use crate::ops::{self, Draining, Metrics, Ops};
 use crate::outbox::Worker;
+use crate::sealing::SealProblem;
 use crate::signer::{Signer, is_of_site};
 use crate::tls::ApiTls;
 use announce::Announcer;
@@ -111,6 +112,8 @@ pub struct ServerConfig {
     pub stripe_url: Option<String>,
     /// Whether peers use TLS; false only in simulations.
     pub peer_tls: bool,
+    /// Why the keys are not sealed as configured.
+    pub seal_problem: SealProblem,
 }
 
 impl ServerConfig {
@@ -144,6 +147,7 @@ impl ServerConfig {
             finish_upgrade_after: None,
             stripe_url: None,
             peer_tls: false,
+            seal_problem: SealProblem::default(),
         }
     }
 }
@@ -242,6 +246,7 @@ impl Server {
             proxies: config.proxies,
             stopping: stopped.clone(),
             tls: api_tls.is_some(),
+            seal_problem: config.seal_problem,
         });
         let mut listeners = JoinSet::new();
         if api.billing().stripe_url.is_some() {

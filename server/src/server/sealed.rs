@@ -33,12 +33,13 @@ impl Server {
     /// Starts a server when `keeper` has its keys. Until then the node runs sealed, and `while_sealed` is polled. If that
     /// ends first, the node stops and the result is `None`.
     pub async fn unseal(
-        config: ServerConfig,
+        mut config: ServerConfig,
         file: &KeyFile,
         keeper: &Arc<Keeper>,
         seams: Seams,
         while_sealed: impl Future<Output = ()>,
     ) -> Result<Option<(Self, Keys)>> {
+        config.seal_problem = keeper.problem();
         if let Ok(Some(keys)) = timeout(OPENS_WITHIN, keeper.try_open()).await {
             return Ok(Some((Self::start(config, &keys, seams).await?, keys)));
         }

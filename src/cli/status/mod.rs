@@ -88,6 +88,10 @@ impl State {
             Self::Healthy { tolerance } => {
                 Cell::new(format!("healthy: {tolerance} nodes may fail")).styled(Style::Good)
             }
+            Self::Degraded if single && cluster["epoch"].as_u64() > Some(0) => {
+                Cell::new("degraded: one node is left after a recovery or restore; add the others with `usher join`")
+                    .styled(Style::Warning)
+            }
             Self::Degraded if single => {
                 Cell::new("degraded, as is normal for a single node: it has no replica; `usher join` adds nodes")
                     .styled(Style::Warning)
@@ -128,11 +132,11 @@ pub(super) async fn print(client: &Client, output: Output) -> Answered {
         async { upgrade.await.unwrap_or_default() }
     );
     let state = match State::of(&cluster, answers) {
-        State::Healthy { .. } if !sealed.is_empty() => State::Sealed,
+        State::Healthy { .. } if sealed.is_any_sealed => State::Sealed,
         state => state,
     };
     if let Some(notices) = cluster.get_mut("notices").and_then(Value::as_array_mut) {
-        notices.extend(sealed.into_iter().map(Value::from));
+        notices.extend(sealed.warnings.into_iter().map(Value::from));
     }
     let unfinished = if upgrade["finished"] == false {
         "\nAn upgrade is not finished; see `usher cluster upgrade status`.\n"
@@ -280,6 +284,12 @@ mod tests {
             3,
             "a leader that lost its majority"
         );
+    }
+
+    #[test]
+    fn a_single_node_is_not_called_normal_after_a_recovery() {
+        let text = |epoch: u16| overview(&json!({"leader": 1, "tolerance": 0, "voters": 1, "epoch": epoch}));
+        assert!(text(0).contains("normal") && !text(1).contains("normal") && text(1).contains("usher join"));
     }
 
     #[test]

@@ -8,19 +8,34 @@ use serde_json::Value;
 use crate::cli::resource::text;
 use crate::client::{Call, Client};
 
-/// A sentence for each sealed node, with its reason.
-pub(super) async fn look(client: &Client, cluster: &Value, within: Duration) -> Vec<String> {
+/// What the nodes report about their sealing.
+#[derive(Default)]
+pub(super) struct Sealing {
+    pub(super) is_any_sealed: bool,
+    /// A sentence for each node that is sealed, or whose keys are not stored as configured.
+    pub(super) warnings: Vec<String>,
+}
+
+pub(super) async fn look(client: &Client, cluster: &Value, within: Duration) -> Sealing {
+    let nodes = cluster["nodes"].as_array().map(Vec::as_slice).unwrap_or_default();
     let ask = async |node: &Value| {
         let path = format!("/cluster/nodes/{}", node["id"]);
-        let call = Call::get(&path).once().within(within);
-        let facts = client.call(call).await.ok()?;
-        let why = facts["sealed"].as_str()?;
-        Some(format!(
-            "Node {} ({}) is sealed: {why}",
-            node["id"],
-            text(node, "/name")
-        ))
+        client
+            .call(Call::get(&path).once().within(within))
+            .await
+            .unwrap_or_default()
     };
-    let answers = join_all(cluster["nodes"].as_array().into_iter().flatten().map(ask)).await;
-    answers.into_iter().flatten().collect()
+    let mut sealing = Sealing::default();
+    for (node, facts) in nodes.iter().zip(join_all(nodes.iter().map(ask)).await) {
+        let node = format!("Node {} ({})", node["id"], text(node, "/name"));
+        if let Some(why) = facts["sealed"].as_str() {
+            sealing.is_any_sealed = true;
+            sealing.warnings.push(format!("{node} is sealed: {why}"));
+        } else if let Some(why) = facts["seal_problem"].as_str() {
+            sealing
+                .warnings
+                .push(format!("{node} has a problem with seal.key: {why}"));
+        }
+    }
+    sealing
 }

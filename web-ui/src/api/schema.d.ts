@@ -602,6 +602,26 @@ export interface paths {
         patch: operations["change_identity_provider"];
         trace?: never;
     };
+    "/api/v1/identity-providers/{id}/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Check that the responding node can fetch an identity provider's discovery document and keys. The client ID and the secret
+         *     are not checked, and nothing is fetched from GitHub.
+         */
+        get: operations["check_identity_provider"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/imports": {
         parameters: {
             query?: never;
@@ -3455,6 +3475,16 @@ export interface components {
             scopes?: components["schemas"]["ScopeName"][];
             /** @description Whether to create a customer account for unknown users when they sign in. */
             self_registration?: boolean;
+            /**
+             * @description Whether the addresses of all accounts count as verified. Only for `oidc`. Linked accounts stay linked. A change needs
+             *     cluster version 3.
+             */
+            trust_email?: boolean;
+        };
+        /** @description The result of a check of an identity provider. */
+        IdentityProviderCheck: {
+            /** @description What failed and what to do; `null` if nothing did. */
+            problem?: string | null;
         };
         /**
          * @description The protocol of a provider.
@@ -4052,7 +4082,7 @@ export interface components {
             self_registration?: boolean;
             /**
              * @description Whether the addresses of all accounts count as verified, also if the provider does not say so. Only for `oidc`, and
-             *     only if its users cannot choose their own address. It cannot be changed.
+             *     only if its users cannot choose their own address.
              */
             trust_email?: boolean;
         };
@@ -4353,6 +4383,8 @@ export interface components {
              * @description The size of its log on disk.
              */
             log_bytes?: number | null;
+            /** @description Why the keys of an unsealed node are not stored as `seal.key` says; `null` if they are. */
+            seal_problem?: string | null;
             /** @description Why the node is sealed and answers no calls; `null` if it is not. */
             sealed?: string | null;
             /** @description The usher version of the node. */
@@ -6894,6 +6926,17 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
+        /** @description `RATE_LIMITED`, `RATE_LIMITED` */
+        "RATE_LIMITED-RATE_LIMITED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
         /** @description `REQUEST_TOO_LATE` */
         REQUEST_TOO_LATE: {
             headers: {
@@ -8564,6 +8607,36 @@ export interface operations {
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["OVERLOADED-NO_LEADER"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    check_identity_provider: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The provider's id or name. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["IdentityProviderCheck"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED-RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NO_LICENSES_YET-NODE_SEALED"];
         };
     };
     import_table: {

@@ -34,6 +34,9 @@ pub(super) struct About {
     /// Why it is sealed, if it is.
     #[serde(deserialize_with = "if_sent")]
     pub(super) sealed: Option<String>,
+    /// Why the keys of an unsealed node are not stored as configured.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) seal_problem: Option<String>,
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "serde calls it")]
@@ -59,7 +62,7 @@ pub(crate) fn publish(config: &ApiConfig) {
         config.backups.clone(),
         config.seams.clock.clone(),
     );
-    let metrics = config.metrics.clone();
+    let (metrics, seal_problem) = (config.metrics.clone(), config.seal_problem.clone());
     let finishes_at = config.finish_upgrade_after.map(|wait| clock.boot_ms() + wait.ms());
     config.cluster.tell_about(move || {
         let about = About {
@@ -71,6 +74,7 @@ pub(crate) fn publish(config: &ApiConfig) {
             chain: Some(signer.chain().to_vec()),
             last_hour: Some(metrics.service_levels().last_hour()),
             sealed: None,
+            seal_problem: seal_problem.current(),
         };
         about.to_bytes()
     });
@@ -88,6 +92,7 @@ pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl F
             chain: None,
             last_hour: None,
             sealed: Some(why()),
+            seal_problem: None,
         };
         about.to_bytes()
     });

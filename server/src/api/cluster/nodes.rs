@@ -283,6 +283,8 @@ pub(crate) struct NodeFacts {
     certified_until: Option<Timestamp>,
     /// Why the node is sealed and answers no calls; `null` if it is not.
     sealed: Option<String>,
+    /// Why the keys of an unsealed node are not stored as `seal.key` says; `null` if they are.
+    seal_problem: Option<String>,
 }
 
 /// Get the status of a node: version, disk, clock and certificate. Works without a quorum.
@@ -309,6 +311,7 @@ pub(crate) async fn get_node(
             .as_ref()
             .map(|about| Timestamp(At::from_ms(about.certified_until_ms))),
         sealed: about.as_ref().and_then(|about| about.sealed.clone()),
+        seal_problem: about.as_ref().and_then(|about| about.seal_problem.clone()),
         version: about.map(|about| about.version),
         last_log: facts.map(|facts| facts.last_log),
         lag: facts.map(|facts| facts.last_log.saturating_sub(facts.applied)),

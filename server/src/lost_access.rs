@@ -1,0 +1,69 @@
+//! A new admin token for an operator who has lost all tokens and logins, but controls a node's machine.
+//!
+//! It gives nothing away: root and the server's user can read the keys, with which they could add the token themselves.
+
+use anyhow::{Context, Result, bail};
+use licensing::cluster::Scope;
+use licensing::command::{Command, Proposal};
+use licensing::id::ApiTokenId;
+use licensing::ledger::Ledger;
+use licensing::outcome::Outcome;
+use licensing::time::Span;
+use raft::Cluster;
+use raft::seams::Entropy;
+use serde::{Deserialize, Serialize};
+use zeroize::Zeroizing;
+
+use crate::api::http::time::Timestamp;
+use crate::keyed_hash::{LookupKey, token_text};
+
+/// Long enough to create lasting credentials. A forgotten one then does no harm.
+const LIFE: Span = Span::from_secs(86_400);
+
+/// The new token, with the members that the API uses.
+#[derive(Serialize, Deserialize)]
+pub struct RecoveredToken {
+    /// Its id.
+    pub id: String,
+    /// Its name, which the audit log shows.
+    pub name: String,
+    /// Its secret.
+    pub token: String,
+    /// When it expires.
+    pub expires_at: String,
+}
+
+/// Creates the token for the local user with this id.
+pub(crate) async fn recover(
+    cluster: &Cluster,
+    lookup: &LookupKey,
+    entropy: &dyn Entropy,
+    uid: u32,
+) -> Result<RecoveredToken> {
+    let no_majority =
+        "no token was created. This needs a majority of the nodes: start them, or see `usher cluster recover --help`";
+    cluster.barrier().await.context(no_majority)?;
+    let (mut id, mut secret) = ([0; ApiTokenId::BYTES], Zeroizing::new([0; 20]));
+    entropy.fill(&mut id);
+    entropy.fill(&mut *secret);
+    let (id, token) = (ApiTokenId::from_bytes(id), token_text(&secret));
+    let name = format!("recovered on node {} by uid {uid}", cluster.me());
+    let expires_at = cluster.ledger(Ledger::at).after(LIFE);
+    let command = Command::IssueApiToken {
+        id,
+        name: name.as_str().into(),
+        secret: lookup.api_token(&token),
+        scope: Scope::Admin,
+        expires_at: Some(expires_at),
+    };
+    if let Outcome::Rejected(rejection) = cluster.propose(Proposal::by_system(command)).await?.outcome {
+        bail!("no token was created: {rejection}");
+    }
+    tracing::warn!(%id, uid, "a user of this machine created an admin token with `usher token recover`");
+    Ok(RecoveredToken {
+        id: id.to_string(),
+        name,
+        token: token.to_string(),
+        expires_at: Timestamp(expires_at).to_string(),
+    })
+}
