@@ -145,7 +145,7 @@ pub(crate) async fn add_admin_token(
     entropy.fill(&mut id);
     let command = Command::CreateApiToken {
         id: ApiTokenId::from_bytes(id),
-        name: "the founder's".into(),
+        name: "first admin token".into(),
         secret: lookup.api_token(token),
         scope: Scope::Admin,
         expires_at: None,

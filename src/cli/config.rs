@@ -50,7 +50,7 @@ Examples:
         #[command(flatten)]
         settings: Settings,
     },
-    /// Check the configuration and report all errors
+    /// Check the configuration and report up to 20 errors
     #[command(after_help = "\
 Example:
   usher config validate --config /etc/usher/usher.toml")]
@@ -63,8 +63,7 @@ Example:
 impl Noun {
     pub(super) fn run(self, output: Output) -> Answered {
         match self.verb {
-            Verb::Init { out: None } => Ok(write_out(&template())?),
-            Verb::Init { out: Some(path) } => init(&path),
+            Verb::Init { out } => parse::file_or_stdout(out.as_ref()).map_or_else(|| Ok(write_out(&template())?), init),
             Verb::Show { origin, settings } => show(output, &settings.resolve()?, origin),
             Verb::Validate { settings } => {
                 let Resolved { shown, .. } = settings.resolve()?;

@@ -82,7 +82,7 @@ Example:
   usher init --root-key ~/vendor-root/vendor-root.key.json")]
     Create {
         /// The output directory; it is created if it does not exist
-        #[arg(long, value_name = "DIR", value_parser = parse::path())]
+        #[arg(long, value_name = "DIR", value_parser = parse::new_path())]
         out: PathBuf,
     },
     /// Print the public root file of a node's cluster
@@ -284,7 +284,7 @@ impl Certify {
             },
         };
         let certificate = issue_certificate(root.key(), None, &claims)?;
-        if let Some(path) = &self.out {
+        if let Some(path) = parse::file_or_stdout(self.out.as_ref()) {
             write_new(path, &format!("{certificate}\n"))?;
             remark(&format!("Certificate written to {}.", path.display()));
             return Ok(());

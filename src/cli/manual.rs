@@ -34,7 +34,7 @@ Example:
   usher man --out ~/.local/share/man/man1")]
 pub(super) struct Man {
     /// The output directory; it is created if it does not exist
-    #[arg(long, value_name = "DIR", value_parser = parse::path())]
+    #[arg(long, value_name = "DIR", value_parser = parse::new_path())]
     out: PathBuf,
 }
 

@@ -1,6 +1,6 @@
 //! Parses values on the command line: durations, dates, URLs, entitlements. Each error says what is expected.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::builder::{PathBufValueParser, TypedValueParser};
@@ -158,6 +158,17 @@ pub(super) fn past_end(text: &str) -> Result<Timestamp, String> {
 /// A path. Expands `~` where the shell does not, as in `--data=~/usher`.
 pub(super) fn path() -> impl TypedValueParser<Value = PathBuf> {
     PathBufValueParser::new().map(|path: PathBuf| path.to_str().map_or_else(|| path.clone(), pasted::path))
+}
+
+/// The path of an output that cannot go to standard output.
+pub(super) fn new_path() -> impl TypedValueParser<Value = PathBuf> {
+    let refusal = "this command cannot write to standard output; give a path";
+    path().try_map(move |path| file_or_stdout(Some(&path)).map(Path::to_owned).ok_or(refusal))
+}
+
+/// The file of an `--out`; `None` for standard output, which `-` means too.
+pub(super) fn file_or_stdout(out: Option<&PathBuf>) -> Option<&Path> {
+    out.map(PathBuf::as_path).filter(|path| *path != Path::new("-"))
 }
 
 /// The API URLs in one value of a flag, separated by commas.

@@ -150,7 +150,7 @@ fn three_empty_nodes_form_a_cluster_and_the_first_may_lose_its_volume() {
     site.on(0, "health").expect_code(0);
     site.write("secret", &"t".repeat(32));
     site.start(2, "");
-    site.says(0, "another bootstrap secret");
+    assert!(site.says(0, "another bootstrap secret").contains("restart"));
     site.kill(2);
     site.write("secret", &"s".repeat(32));
     site.start(2, "");
@@ -205,11 +205,9 @@ fn nodes_find_each_other_after_all_have_moved() {
     let after = site.whole();
     assert_eq!(after["id"], before["id"]);
 
-    let nodes = after["nodes"].as_array().unwrap();
-    let number = |node: usize| &nodes.iter().find(|known| known["name"] == format!("n{node}")).unwrap()["id"];
     site.kill(2);
     let removed = wait_for("the removal", || {
-        Some(site.on(0, &format!("cluster remove {}", number(2)))).filter(|ended| ended.code == 0)
+        Some(site.on(0, "cluster remove n2")).filter(|ended| ended.code == 0)
     });
     assert!(removed.err.contains("bootstrap.secret_file"), "{removed:?}");
     site.start(2, "");

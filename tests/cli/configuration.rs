@@ -65,3 +65,43 @@ fn a_server_without_a_prepared_directory_explains_how_to_prepare_one() {
         ended.err
     );
 }
+
+#[test]
+fn the_errors_of_a_large_wrong_file_are_short() {
+    let directory = directory();
+    let file = directory.path().join("usher.toml");
+    let keys: Vec<String> = (0..10_000).map(|number| format!("key{number} = 1\n")).collect();
+    let (keys, long) = (keys.concat(), "x".repeat(200_000));
+    for text in [
+        format!("[log]\n{keys}"),
+        keys,
+        format!("{long} = 1\n[log]\nlevel = '{long}'"),
+    ] {
+        std::fs::write(&file, &text).unwrap();
+        let told = usher(&format!("config validate --config {}", shown(&file)))
+            .expect_code(1)
+            .err;
+        assert!(told.len() < 5_000, "{told:.5000}");
+        assert_eq!(told.contains("there are more errors"), text.contains("key1"));
+    }
+}
+
+#[test]
+fn a_dash_as_the_output_is_never_a_file() {
+    let directory = directory();
+    let run = |line: &str| command(line).current_dir(&directory).output().unwrap();
+    assert_eq!(run("config init --out -").stdout, run("config init").stdout);
+    for line in ["backup key", "key root create", "audit export", "man"] {
+        assert_eq!(run(&format!("{line} --out -")).status.code(), Some(64), "{line}");
+    }
+    assert_eq!(std::fs::read_dir(&directory).unwrap().count(), 0);
+}
+
+#[test]
+fn a_file_for_a_mail_template_is_not_read_beyond_the_limit() {
+    let directory = directory();
+    let file = directory.path().join("large");
+    std::fs::write(&file, "x".repeat(2 << 20)).unwrap();
+    let ended = crate::usher::Dev::start().usher(&format!("mail template key --body-file {}", shown(&file)));
+    assert!(ended.err.contains("is longer than 1048576 bytes"), "{ended:?}");
+}

@@ -91,7 +91,7 @@ async fn a_token_is_created_used_listed_and_revoked() {
     assert_eq!(
         listed["items"].as_array().unwrap().len(),
         2,
-        "the founder's and this one"
+        "the first one and this one"
     );
     assert!(!listed.to_string().contains(&secret));
     for _ in 0..2 {

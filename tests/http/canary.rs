@@ -284,7 +284,7 @@ async fn use_every_call(server: &TestServer) -> Secrets {
     secrets.add("a hardware id", hardware, &[]);
     secrets.add("a session id", &session, &session_bytes(&session));
     secrets.add("an expired session id", &expired, &session_bytes(&expired));
-    secrets.add("the founder's token", &server.token, &token_bytes(&server.token));
+    secrets.add("the first admin token", &server.token, &token_bytes(&server.token));
     secrets.add("a gateway's token", &gateway, &token_bytes(&gateway));
     secrets.add("a join token", &join, &join_secret.secret);
     secrets.add("a user's token", jwt, &[]);

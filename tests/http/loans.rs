@@ -81,7 +81,7 @@ async fn a_refused_loan_names_the_field_and_takes_no_seat() {
     for (body, field, words) in [
         (damaged, "request", "copy it again"),
         (borrow(1, 8), "until", "at most 7 days"),
-        (borrow(1, 40_000), "until", "certificate"),
+        (borrow(1, 40_000), "until", "usher.borrow_days allows at most 7 days"),
         (borrow(1, 1), "email", "is assigned"),
     ] {
         let problem = server.post(&path, body).await.problem(400, "INVALID_REQUEST");

@@ -67,7 +67,10 @@ impl Schedule {
     async fn run(mut self) {
         let backups = self.source.backups.clone();
         let (mut look_at, mut retry_at, mut pause) = (Instant::now(), Instant::now(), RETRY_FIRST);
+        let mut looked = self.now();
         loop {
+            // A node that was still catching up took newer backups for those of the future, or of another epoch.
+            let has_caught_up = self.now().since(looked) > AHEAD_MAX;
             let request = timeout(TICK, backups.requested()).await.ok().flatten();
             if request.is_some() || (self.is_due() && Instant::now() >= retry_at) {
                 let failure = self.attempt(request.is_some()).await.err().map(|error| words(&error));
@@ -84,7 +87,8 @@ impl Schedule {
                     report.failure = failure;
                     report.requests_done = request.unwrap_or(report.requests_done);
                 });
-            } else if Instant::now() >= look_at {
+            } else if Instant::now() >= look_at || has_caught_up {
+                looked = self.now();
                 if let Err(error) = self.look().await {
                     tracing::warn!(%error, "cannot use backup.destination");
                 }

@@ -19,7 +19,7 @@ use crate::client::{Call, Client};
 #[derive(Debug, Args)]
 pub(super) struct Export {
     /// The file to write; it must not exist
-    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    #[arg(long, value_name = "FILE", value_parser = parse::new_path())]
     out: PathBuf,
 }
 

@@ -23,7 +23,7 @@ Example:
   usher backup key --out recovery.key")]
 pub(super) struct Key {
     /// The new file for the private key
-    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    #[arg(long, value_name = "FILE", value_parser = parse::new_path())]
     out: PathBuf,
 }
 

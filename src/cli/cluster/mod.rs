@@ -1,6 +1,7 @@
 //! `usher cluster`: manages the nodes of a cluster.
 
 mod clock;
+mod node_name;
 mod recover;
 mod upgrade;
 
@@ -61,29 +62,29 @@ Examples:
   usher cluster transfer
   usher cluster transfer 3               the numbers are in `usher status`")]
     Transfer {
-        /// The new leader [default: the most up-to-date voter]
+        /// The new leader's number or name [default: the most up-to-date voter]
         #[arg(value_name = "NODE")]
-        to: Option<u64>,
+        to: Option<String>,
     },
     /// Remove a node permanently; to return, it must join again under a new number
     #[command(after_help = "\
 Example:
   usher cluster remove 3             the numbers are in `usher status`")]
     Remove {
-        /// The node's number
+        /// The node's number or name
         #[arg(value_name = "NODE")]
-        node: u64,
+        node: String,
     },
     /// Check whether the cluster keeps its majority and its history while a node is stopped
     #[command(after_help = "\
 Exit codes: 0 the node can stop, 2 it should not, 1 failure.
 
 Example:
-  usher cluster can-stop 3 && ssh usher-3 reboot")]
+  usher cluster can-stop usher-3 && ssh usher-3 reboot")]
     CanStop {
-        /// The node's number
+        /// The node's number or name
         #[arg(value_name = "NODE")]
-        node: u64,
+        node: String,
     },
     Recover(Box<recover::Recover>),
     /// Confirm that the system clocks are right, so that the cluster clock follows them
@@ -135,7 +136,7 @@ impl Noun {
         let client = || self.connection.client();
         match self.verb {
             Verb::Recover(recover) => recover.run(output).await,
-            Verb::CanStop { node } => can_stop(&client()?, output, node).await,
+            Verb::CanStop { node } => can_stop(&client()?, output, &node).await,
             Verb::Status => status::print(&client()?, output).await,
             Verb::JoinToken {
                 verb: Some(JoinTokenVerb::List { paging }),
@@ -148,9 +149,10 @@ impl Noun {
                 let token = JOIN_TOKEN.create(&client, &body).await?;
                 created(&client, output, &token).await
             }
-            Verb::Transfer { to } => transfer(&client()?, output, to).await,
+            Verb::Transfer { to } => transfer(&client()?, output, to.as_deref()).await,
             Verb::Remove { node } => {
                 let client = client()?;
+                let node = node_name::number(&client, &node).await?;
                 let cluster = client.call(Call::delete(&format!("/cluster/nodes/{node}"))).await?;
                 removed(&client, output, node, cluster).await?;
                 super::output::remark(KEEP_OUT);
@@ -162,7 +164,8 @@ impl Noun {
     }
 }
 
-async fn can_stop(client: &Client, output: Output, node: u64) -> Answered {
+async fn can_stop(client: &Client, output: Output, node: &str) -> Answered {
+    let node = node_name::number(client, node).await?;
     let answer = client
         .call(Call::get(&format!("/cluster/nodes/{node}/can-stop")))
         .await?;
@@ -232,12 +235,14 @@ fn has_left(cluster: &Value, node: u64) -> bool {
 }
 
 /// Only the leader can transfer its leadership, so the call goes directly to it.
-async fn transfer(client: &Client, output: Output, to: Option<u64>) -> Answered {
+async fn transfer(client: &Client, output: Output, to: Option<&str>) -> Answered {
     let cluster = client.call(Call::get("/cluster")).await?;
     let url =
         status::leader_url(&cluster).context("there is no leader at the moment; `usher status` shows the nodes")?;
     let mut body = json!({});
-    set(&mut body, "to", to);
+    if let Some(to) = to {
+        body["to"] = node_name::number(client, to).await?.into();
+    }
     let cluster = client.at(url).call(Call::post("/cluster/transfer", &body)).await?;
     shown(output, &cluster)
 }

@@ -81,7 +81,7 @@ pub(super) struct Destination {
 impl Destination {
     /// Refuses an existing file before the cluster is changed.
     pub(super) fn check(&self) -> Answered {
-        match self.out.as_ref().filter(|path| path.exists()) {
+        match parse::file_or_stdout(self.out.as_ref()).filter(|path| path.exists()) {
             Some(path) => Err(Failure::Usage(format!(
                 "--out: {} exists already; choose a new file",
                 path.display()
@@ -94,7 +94,7 @@ impl Destination {
     pub(super) fn save(&self, file: &str, next: &str, output: Output) -> Answered {
         let mut contents = inspect(file)?;
         contents["file"] = file.into();
-        let Some(path) = &self.out else {
+        let Some(path) = parse::file_or_stdout(self.out.as_ref()) else {
             return Ok(output.answer(&contents, |_| file.to_owned())?);
         };
         write_new(path, file)?;

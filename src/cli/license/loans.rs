@@ -64,10 +64,11 @@ Example:
     },
     /// Return a borrowed seat early
     #[command(after_help = "\
-Example:
-  usher license return return_…")]
+Examples:
+  usher license return return_…
+  usher license return laptop.code")]
     Return {
-        /// The codes that `python -m usher_client borrow return` printed on the machine
+        /// The codes that `python -m usher_client borrow return` printed on the machine, or files with them
         #[arg(required = true)]
         codes: Vec<String>,
     },
@@ -103,7 +104,7 @@ pub(super) struct Borrow {
     email: Option<String>,
 
     /// The token file to write; it must not exist
-    #[arg(long, value_name = "FILE", value_parser = parse::path())]
+    #[arg(long, value_name = "FILE", value_parser = parse::new_path())]
     out: PathBuf,
 }
 
@@ -123,7 +124,10 @@ impl Verb {
                 let found = Listing::fetch(client, &paging, ("cursor", "next_cursor"), || Call::get(&path)).await?;
                 return KIND.write(output, &found);
             }
-            Self::Return { codes } => ("/licenses/return".to_owned(), json!({"return_code": codes.concat()})),
+            Self::Return { codes } => (
+                "/licenses/return".to_owned(),
+                json!({"return_code": return_codes(&codes)?}),
+            ),
             Self::WriteOff { session, reason } => (
                 format!("/sessions/{}/write-off", segment(&session)),
                 json!({"reason": reason}),
@@ -142,6 +146,22 @@ impl Verb {
     }
 }
 
+/// The codes in the arguments and in the files that they name. A code may be split over several arguments.
+fn return_codes(arguments: &[String]) -> anyhow::Result<String> {
+    let is_code = |text: &String| pasted::name(text).to_lowercase().starts_with("return_");
+    let mut codes = String::new();
+    for argument in arguments {
+        let path = pasted::path(argument);
+        if path.is_file() || !arguments.iter().any(is_code) {
+            codes +=
+                &pasted::read_file(&path).context("expected a code that starts with return_, or a file with one")?;
+        } else {
+            codes += argument;
+        }
+    }
+    Ok(codes)
+}
+
 impl Borrow {
     async fn run(self, client: &Client, output: Output) -> Answered {
         let request = pasted::read_file(&self.request).context("--request")?;
@@ -157,5 +177,20 @@ impl Borrow {
             self.out.display()
         );
         KIND.show_with(output, &loan, &next)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_return_code_is_given_directly_or_in_a_file() -> anyhow::Result<()> {
+        let file = tempfile::NamedTempFile::new()?;
+        std::fs::write(&file, "return_ab\n")?;
+        assert_eq!(return_codes(&[file.path().display().to_string()])?, "return_ab\n");
+        assert_eq!(return_codes(&["return_a".into(), "b".into()])?, "return_ab");
+        assert!(return_codes(&["missing.code".into()]).is_err_and(|why| format!("{why:#}").contains("cannot be read")));
+        Ok(())
     }
 }

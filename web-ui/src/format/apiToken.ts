@@ -33,7 +33,7 @@ export const ENDS: { value: Ends; label: string }[] = [
   { value: 'never', label: 'never' },
 ];
 
-/** The name that the server gives to the token of a new cluster. */
+/** The name that releases before 0.3.0 gave to the token of a new cluster. */
 const FIRST_TOKEN = "the founder's";
 
 /** A token's name for readers. Names of people stay as they are. */

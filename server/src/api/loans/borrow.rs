@@ -129,10 +129,7 @@ fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
     {
         Some(limit) if borrow.until <= limit => Ok(()),
         Some(limit) => {
-            let problem = format!(
-                "give a date up to {}, the limit of the server's certificate or the site's grant",
-                Timestamp(limit)
-            );
+            let problem = api.cluster().ledger(|ledger| too_long(ledger, borrow.license, limit));
             Err(ApiError::field("until", problem))
         }
         None => Err(ApiError::new(
@@ -140,6 +137,18 @@ fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
             "The server's certificate does not cover this product. Install one that does.",
         )),
     }
+}
+
+/// Names the tighter limit of a loan. A site's certificate often repeats that of the license.
+fn too_long(ledger: &Ledger, license: LicenseId, signs_until: At) -> String {
+    let days = ledger.borrow_days(license);
+    let latest = ledger.at().after(Span::from_secs(days * 86_400));
+    let limit = if latest.since(signs_until) <= Span::from_secs(CLOCK_TOLERANCE.get()) {
+        format!("because the license's {DAYS_ENTITLEMENT} allows at most {days} days")
+    } else {
+        "the limit of the server's certificate or the site's grant".to_owned()
+    };
+    format!("give a date up to {}, {limit}", Timestamp(latest.min(signs_until)))
 }
 
 /// The file has the members of an acquire's response that clients and `usher verify` read.
