@@ -1,6 +1,6 @@
 //! The invariants of extra seats and key changes.
 
-use crate::command::Command;
+use crate::command::{Command, LicenseChange};
 use crate::id::LicenseId;
 use crate::invariant::broken::{Verdict, require};
 use crate::invariant::step::Step;
@@ -19,9 +19,9 @@ pub(super) fn seats_now(ledger: &Ledger, id: LicenseId) -> u32 {
         .saturating_add(extra.map_or(0, |extra| extra.seats))
 }
 
-/// The command of a step, if it changed a row.
+/// The command of a step, if it was accepted.
 fn accepted(step: Step<'_>) -> Option<&Command> {
-    let is_accepted = matches!(step.applied.outcome, Outcome::Changed { .. }) && !step.is_remembered();
+    let is_accepted = matches!(step.applied.outcome, Outcome::Changed { .. } | Outcome::Done) && !step.is_remembered();
     is_accepted.then_some(&step.proposal.command)
 }
 
@@ -32,6 +32,10 @@ pub(super) fn ended_by_themselves(step: Step<'_>) -> Vec<At> {
         Some(Command::EndPreviousKey { license }) => (None, Some(*license)),
         Some(Command::ReplaceKey(replace)) => (None, Some(replace.license)),
         Some(Command::UpdateLicense(update)) if update.key.is_some() => (None, Some(update.id)),
+        Some(Command::WriteDocuments(write)) => match &write.license {
+            Some(LicenseChange::Update(update)) if update.key.is_some() => (None, Some(update.id)),
+            _ => (None, None),
+        },
         Some(Command::InstallGrant(_)) => return Vec::new(),
         _ => (None, None),
     };
