@@ -314,3 +314,23 @@ async fn a_member_sees_only_the_figures_of_their_own_customer() {
     };
     assert_eq!((list(&own).await, list(&foreign).await), (2, 0));
 }
+
+#[tokio::test]
+async fn what_if_replays_a_seat_that_was_passed_on_in_an_overfull_license() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 5})).await;
+    let mut seat = Value::Null;
+    for machine in 0..5 {
+        seat = server
+            .acquire(&sold.key, &format!("machine-{machine}"))
+            .await
+            .expect(200);
+    }
+    server.acquire(&sold.key, "machine-5").await.expect(409);
+    let license = format!("/licenses/{}", sold.license);
+    server.patch(&license, json!({"seats": 2})).await.expect(200);
+    let again = json!({"license_key": sold.key, "hardware_id": "machine-4", "replaces": seat["session_id"]});
+    server.public("POST", "/licenses/acquire", &again).await.expect(200);
+    let what_if = server.get(&format!("{license}/analytics/what-if")).await.expect(200);
+    assert_eq!(what_if["items"][0], json!({"seats": 1, "avoided": 1, "left": 0}));
+}

@@ -108,6 +108,8 @@ impl Firsts {
 
 struct Replay {
     ledger: Ledger,
+    /// The recorded seat limit.
+    limit: u32,
     more: u32,
     hold: Span,
     avoided: u64,
@@ -128,6 +130,7 @@ impl Replay {
     fn begin(history: &History, more: u32, hold: Span) -> Result<Self, Unreplayable> {
         let mut replay = Self {
             ledger: Ledger::new(),
+            limit: history.limit,
             more,
             hold,
             avoided: 0,
@@ -198,9 +201,16 @@ impl Replay {
         }
     }
 
-    /// Replays a recorded grant.
+    /// Replays a recorded grant. It needs no free seat: in a license with more holders than seats, a replaced session
+    /// passes its seat on, and the history shows that as an end and a grant.
     fn grant(&mut self, at: At, no: SessionNo, holder: HolderKey) -> Result<(), Unreplayable> {
-        let session = self.acquire(at, holder)?;
+        let mut session = self.acquire(at, holder)?;
+        if session.is_none() {
+            let limit = self.limit;
+            self.set_limit(at, SEATS_MAX)?;
+            session = self.acquire(at, holder)?;
+            self.set_limit(at, limit)?;
+        }
         let session = session.ok_or_else(|| Unreplayable("a grant was refused".to_owned()))?;
         self.recorded.insert(no, session);
         for extra in self.extra_of.remove(&holder).unwrap_or_default() {
@@ -252,6 +262,7 @@ impl Replay {
     }
 
     fn set_limit(&mut self, at: At, limit: u32) -> Result<(), Unreplayable> {
+        self.limit = limit;
         let command = Command::UpdateLicense(UpdateLicense {
             id: LICENSE,
             if_version: None,

@@ -33,6 +33,8 @@ pub(super) enum Deed {
     Again,
     /// Releases the live session with this position.
     Release(u8),
+    /// Its holder acquires again and replaces it.
+    Replace(u8),
     Revoke(u8),
     Limit(u32),
     /// This many extra seats for an hour.
@@ -46,6 +48,7 @@ pub(super) fn deeds() -> impl Strategy<Value = Vec<(u64, Deed)>> {
         8 => (0_u8..12).prop_map(Deed::Acquire),
         3 => Just(Deed::Again),
         4 => any::<u8>().prop_map(Deed::Release),
+        2 => any::<u8>().prop_map(Deed::Replace),
         1 => any::<u8>().prop_map(Deed::Revoke),
         1 => (0_u32..6).prop_map(Deed::Limit),
         1 => (1_u32..3).prop_map(Deed::ExtraSeats),
@@ -114,12 +117,18 @@ impl Life {
                 self.last = holder;
                 // A second license is used at the same time.
                 let license = if holder % 5 == 4 { OTHER } else { LICENSE };
-                let command = self.acquire(license, holder);
+                let command = self.acquire(license, holder, None);
                 self.apply(command);
             }
             Deed::Release(nth) => {
                 if let Some(session) = session(self, nth) {
                     self.apply(Command::Release { session });
+                }
+            }
+            Deed::Replace(nth) => {
+                if let Some(old) = session(self, nth).and_then(|no| self.ledger.session(no)) {
+                    let command = self.acquire(LICENSE, old.holder.as_bytes()[0], Some(old.no));
+                    self.apply(command);
                 }
             }
             Deed::Revoke(nth) => {
@@ -157,7 +166,7 @@ impl Life {
         }
     }
 
-    fn acquire(&mut self, license: LicenseId, holder: u8) -> Command {
+    fn acquire(&mut self, license: LicenseId, holder: u8, replaces: Option<SessionNo>) -> Command {
         self.hashes += 1;
         let mut hash = [0; 32];
         hash[..8].copy_from_slice(&self.hashes.to_be_bytes());
@@ -167,7 +176,7 @@ impl Life {
             by_fingerprint: HolderKey::from_bytes([holder; 16]),
             by_instance: None,
             fingerprint: FingerprintHash::from_bytes([holder; 32]),
-            replaces: None,
+            replaces,
             client: None,
         })
     }
