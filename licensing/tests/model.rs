@@ -12,7 +12,7 @@ use licensing::catalogue::{LicenseStatus, PlanTerms};
 use licensing::command::{Actor, Entry, Proposal};
 use licensing::id::SecretHash;
 use licensing::invariant::check_ledger;
-use licensing::ledger::Ledger;
+use licensing::ledger::{Ledger, Preview};
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::At;
 use licensing::usage::UsageHour;
@@ -97,7 +97,9 @@ impl World {
 
     /// Applies to both, and checks that they agree and that every law holds.
     fn apply(&mut self, at: At, proposal: &Proposal) {
+        let preview = self.preview(at, proposal);
         let applied = apply_checked(&mut self.ledger, at, proposal);
+        self.check_preview(&preview, &applied.outcome);
         self.model.advance(at);
         assert_eq!(applied.outcome, self.model.apply(proposal), "to {proposal:?}");
         for number in 0..LICENSES {
@@ -116,6 +118,38 @@ impl World {
         self.closed.extend(self.ledger.take_changes().usage);
         self.note(&applied.outcome);
         self.caller.hear(&applied);
+    }
+
+    /// The preview on a copy of the ledger whose time has reached the entry's.
+    fn preview(&self, at: At, proposal: &Proposal) -> Preview {
+        if self.ledger.asker(&proposal.command).is_none() {
+            return Preview::Undecided;
+        }
+        let mut copy = Ledger::from_rows(self.ledger.rows()).unwrap();
+        copy.apply(&Entry::at(at, Vec::new()));
+        copy.preview(proposal)
+    }
+
+    /// Checks that a node which answers from the preview says what the ledger would.
+    fn check_preview(&mut self, preview: &Preview, outcome: &Outcome) {
+        let kind = match (preview, outcome) {
+            (Preview::Undecided, _) | (_, Outcome::Rejected(Rejection::RequestTooLate))
+            // The message may still count extra seats that have just ended.
+            | (
+                Preview::Refusal(Rejection::SeatNotAssigned { .. }),
+                Outcome::Rejected(Rejection::SeatNotAssigned { .. }),
+            )
+            | (Preview::Heartbeat(_), Outcome::Rejected(_)) => return,
+            (Preview::Refusal(rejection), _) => {
+                assert_eq!(*outcome, Outcome::Rejected(rejection.clone()));
+                "previewed refusal"
+            }
+            (Preview::Heartbeat(session), _) => {
+                assert!(matches!(outcome, Outcome::Granted(grant) if grant.session == *session));
+                "previewed heartbeat"
+            }
+        };
+        *self.answers.entry(kind).or_insert(0) += 1;
     }
 
     /// Counts what kind of answer it was.
@@ -207,6 +241,8 @@ fn the_random_commands_reach_every_answer() {
     for answer in [
         "granted",
         "granted before",
+        "previewed refusal",
+        "previewed heartbeat",
         "renewed",
         "released",
         "released before",

@@ -27,24 +27,10 @@ impl Ledger {
     /// Grants a seat, or renews the session that the same request was granted before.
     pub(super) fn acquire(&mut self, actor: Actor, asked: Asked<'_>) -> Result<Outcome, Rejection> {
         let Asked { ask, user, .. } = asked;
-        if !self.catalogue.licenses.contains(ask.license) {
-            return Err(not_found(Kind::License));
-        }
-        validate::client(ask.client.as_deref())?;
-        validate::optional(user, |by_user| validate::user(&by_user.user))?;
-        if asked.by_address.is_some() {
-            validate::sign_in_email(asked.email().map_or("", |email| email))?;
-        }
+        self.check_asked(asked)?;
         let in_use = self.settle(ask.license);
-        if let Some(known) = self.sessions.by_hash(&ask.session, self.meta.session_time) {
-            return match known {
-                SessionState::Live(session) if is_for(session, asked) => {
-                    let no = session.no;
-                    self.renew(actor, no, ask.license, in_use).map(Outcome::Granted)
-                }
-                SessionState::Live(_) => Err(Rejection::RequestIdReused),
-                SessionState::Ended(ended) => Err(self.why_ended(ended)),
-            };
+        if let Some(no) = self.repeated(asked)? {
+            return self.renew(actor, no, ask.license, in_use).map(Outcome::Granted);
         }
         let claim = self.check_claim(asked)?;
         let grant = self.take_seat(actor, ask, claim, None);
@@ -54,8 +40,31 @@ impl Ledger {
         Ok(Outcome::Granted(grant))
     }
 
+    /// Rejects an acquire with an unknown license or an invalid text.
+    pub(super) fn check_asked(&self, asked: Asked<'_>) -> Result<(), Rejection> {
+        if !self.catalogue.licenses.contains(asked.ask.license) {
+            return Err(not_found(Kind::License));
+        }
+        validate::client(asked.ask.client.as_deref())?;
+        validate::optional(asked.user, |by_user| validate::user(&by_user.user))?;
+        if asked.by_address.is_some() {
+            validate::sign_in_email(asked.email().map_or("", |email| email))?;
+        }
+        Ok(())
+    }
+
+    /// The live session that the same request was granted before; `None` for a new request.
+    pub(super) fn repeated(&self, asked: Asked<'_>) -> Result<Option<SessionNo>, Rejection> {
+        match self.sessions.by_hash(&asked.ask.session, self.meta.session_time) {
+            None => Ok(None),
+            Some(SessionState::Live(session)) if is_for(session, asked) => Ok(Some(session.no)),
+            Some(SessionState::Live(_)) => Err(Rejection::RequestIdReused),
+            Some(SessionState::Ended(ended)) => Err(self.why_ended(ended)),
+        }
+    }
+
     /// Rejects an acquire if the limits do not allow it. Changes nothing.
-    fn check_claim(&self, asked: Asked<'_>) -> Result<Claim, Rejection> {
+    pub(super) fn check_claim(&self, asked: Asked<'_>) -> Result<Claim, Rejection> {
         let license = asked.ask.license;
         let terms = self.catalogue.known_terms(license);
         check_usable(terms, self.meta.at)?;

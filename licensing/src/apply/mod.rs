@@ -18,6 +18,7 @@ mod login;
 mod person;
 mod plan;
 mod pools;
+pub(crate) mod preview;
 mod product;
 mod release;
 mod retention;
@@ -46,14 +47,10 @@ impl Ledger {
     /// Returns the result of a proposal: the stored one if the request is a repetition, otherwise by applying its
     /// command.
     pub(crate) fn decide(&mut self, proposal: &Proposal) -> Outcome {
-        if let Some(answer) = proposal
-            .request
-            .and_then(|request| self.answers.get(request.id, self.meta.session_time))
-        {
-            if Some(answer.request) == proposal.request {
-                return answer.outcome.clone();
-            }
-            return self.refuse(proposal, Rejection::RequestIdReused);
+        match self.stored_result(proposal) {
+            Some(Ok(outcome)) => return outcome.clone(),
+            Some(Err(rejection)) => return self.refuse(proposal, rejection),
+            None => {}
         }
         // Only a stored result is returned before this check. Everything else would change the ledger, which a request
         // that its client gave up on must not do.
@@ -68,6 +65,14 @@ impl Ledger {
             self.remember(request, &outcome);
         }
         outcome
+    }
+
+    /// The stored result for the proposal's request id, or a rejection if it belongs to a different request.
+    fn stored_result(&self, proposal: &Proposal) -> Option<Result<&Outcome, Rejection>> {
+        let request = proposal.request?;
+        let answer = self.answers.get(request.id, self.meta.session_time)?;
+        let is_same = answer.request == request;
+        Some(is_same.then_some(&answer.outcome).ok_or(Rejection::RequestIdReused))
     }
 
     fn run(&mut self, actor: Actor, command: &Command) -> Result<Outcome, Rejection> {

@@ -5,10 +5,12 @@
 //! Audit leaves and closed usage hours are only written, not loaded.
 
 mod documents;
+mod footprint;
 mod load;
 mod loans;
 mod lookup;
 
+pub use crate::apply::preview::Preview;
 pub use crate::seats::Seats;
 pub use crate::state::{LoadError, SessionState};
 

@@ -77,7 +77,8 @@ impl Ghosts {
         }
     }
 
-    fn over_of(&self, license: LicenseId, at: At) -> Option<HolderKey> {
+    /// A ghost of a license whose grace period has ended.
+    pub(crate) fn over_of(&self, license: LicenseId, at: At) -> Option<HolderKey> {
         let (end, holder) = self.ends_of(license).next()?;
         (end <= at).then_some(holder)
     }

@@ -8,6 +8,7 @@ mod assignments;
 mod bulk;
 mod catalogue;
 mod entitlements;
+mod footprint;
 mod ghosts;
 mod holder;
 mod hours;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::id::{HolderKey, LicenseId, SessionHash, SessionNo};
 use crate::session::{EndedSession, Session};
 use crate::state::bulk::bulk;
+use crate::state::footprint::{Footprint, weight};
 use crate::state::holder::HolderSessions;
 use crate::state::rows::Rows;
 use crate::time::{At, SessionTime};
@@ -26,6 +27,8 @@ pub(super) struct Index {
     pub(super) ending: BTreeSet<(At, LicenseId)>,
     /// Ended sessions, ordered by their deletion time.
     pub(super) forget: BTreeSet<(SessionTime, SessionNo)>,
+    /// The number of live and ended sessions by license.
+    pub(super) footprint: Footprint,
 }
 
 /// The totals of a license with live sessions.
@@ -74,7 +77,15 @@ impl Index {
                 ))
             })
             .collect();
+        let mut footprint = Footprint::default();
+        for session in live.iter() {
+            footprint.add(session.license, weight(session));
+        }
+        for session in ended.iter() {
+            footprint.add(session.license, 1);
+        }
         Self {
+            footprint,
             by_hash,
             by_holder: by_holder(places),
             by_deadline,
@@ -96,6 +107,7 @@ impl Index {
             no,
             ..
         } = *session;
+        self.footprint.add(license, weight(session));
         self.by_hash.insert(session.hash, no);
         self.by_deadline.insert((license, deadline, no));
         let held = self.held.entry(license).or_insert_with(|| {
@@ -130,6 +142,7 @@ impl Index {
             no,
             ..
         } = *session;
+        self.footprint.remove(license, weight(session));
         self.by_hash.remove(&session.hash);
         self.by_deadline.remove(&(license, deadline, no));
         let gone = self
@@ -174,11 +187,13 @@ impl Index {
     }
 
     pub(super) fn add_ended(&mut self, ended: &EndedSession) {
+        self.footprint.add(ended.license, 1);
         self.by_hash.insert(ended.hash, ended.no);
         self.forget.insert((ended.forget_at, ended.no));
     }
 
     pub(super) fn remove_ended(&mut self, ended: &EndedSession) {
+        self.footprint.remove(ended.license, 1);
         self.by_hash.remove(&ended.hash);
         self.forget.remove(&(ended.forget_at, ended.no));
     }

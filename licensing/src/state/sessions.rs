@@ -5,6 +5,7 @@ use crate::digest::Sum;
 use crate::id::{HolderKey, LicenseId, SessionHash, SessionName, SessionNo};
 use crate::row::{self, Table};
 use crate::session::{EndedSession, Session};
+use crate::state::footprint::Footprint;
 use crate::state::holder::HolderSessions;
 use crate::state::load_error::LoadError;
 use crate::state::loans::Loans;
@@ -44,6 +45,11 @@ impl Sessions {
     /// The totals of a license.
     pub(crate) fn held(&self, license: LicenseId) -> Option<Held> {
         self.index.held.get(&license).copied()
+    }
+
+    /// The number of live and ended sessions by license.
+    pub(crate) const fn footprint(&self) -> &Footprint {
+        &self.index.footprint
     }
 
     /// The seats in use of a license.
