@@ -1,5 +1,7 @@
 //! The caller's own account: profile, password and second factor.
 
+use std::sync::Arc;
+
 use axum::extract::State;
 use axum::http::StatusCode;
 use licensing::command::{Command, UpdatePerson};
@@ -182,11 +184,16 @@ pub(crate) async fn change_me(
     seen: SeenVersion,
     request: Json<MyChange>,
 ) -> Result<Shown<Me>, ApiError> {
+    let (person, if_version) = (find(&api, own.person)?, seen.or(request.value.if_version));
+    let name: Option<Arc<str>> = request.value.name.map(Into::into);
+    if name.as_ref().is_none_or(|name| *name == person.name) && if_version.is_none_or(|seen| seen == person.version) {
+        return Ok(Shown::at_version(Me::person(&person), person.version));
+    }
     let command = Command::UpdatePerson(UpdatePerson {
         id: own.person,
-        if_version: seen.or(request.value.if_version),
+        if_version,
         email: None,
-        name: request.value.name.map(Into::into),
+        name,
         role: None,
         disabled: None,
         forget_totp: false,
