@@ -12,7 +12,7 @@ use licensing::time::At;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use super::page::{Limit, Listed, Page, ROWS_PER_LOCK, list, read_cursor, read_id};
+use super::page::{Filling, Limit, Listed, Page, ROWS_PER_LOCK, fill, list, read_cursor, read_id};
 use super::problem::ApiError;
 use crate::api::Api;
 
@@ -232,6 +232,32 @@ pub(crate) async fn list_by<R: Listed<Id: FromStr>, S: SortBy<R>, T>(
     };
     let key = |ledger: &Ledger, row: &R| matches(ledger, row).then(|| sort.key(ledger, row));
     sorted(api, limit, order, read_place_cursor(cursor)?, key, show).await
+}
+
+/// Like [`list_by`], but reads only the rows with these ids, which are in order.
+pub(crate) async fn list_among<R: Listed<Id: FromStr>, S: SortBy<R>, T>(
+    api: &Api,
+    ids: &[R::Id],
+    limit: Limit,
+    cursor: Option<&str>,
+    sort: Option<(S, Order)>,
+    matches: impl Fn(&Ledger, &R) -> bool,
+    show: impl Fn(&Ledger, &R) -> Option<T>,
+) -> Result<Answer<Page<T>>, ApiError> {
+    let after = |last: Option<R::Id>| ids[ids.partition_point(|id| Some(*id) <= last)..].iter().copied();
+    let item = |ledger: &Ledger, id| show(ledger, R::find(ledger, id).filter(|row| matches(ledger, row))?);
+    let Some((sort, order)) = sort else {
+        let last = read_cursor(cursor, read_id)?.map(|id| id.0);
+        let look = |ledger: &Ledger, last, filling: &mut Filling<R::Id, T>| {
+            let _ = after(last).try_for_each(|id| filling.look_at(id, item(ledger, id)));
+        };
+        return fill(api, limit, last, |id| id.to_string(), look).await.map(Answer);
+    };
+    let look = |ledger: &Ledger, last| {
+        let key = |id| Some(sort.key(ledger, R::find(ledger, id).filter(|row| matches(ledger, row))?));
+        after(last).take(ROWS_PER_LOCK).map(|id| (id, key(id))).collect()
+    };
+    sorted_by(api, limit, order, read_place_cursor(cursor)?, look, item).await
 }
 
 /// A sorted page of rows, with the total number of matches. `key` returns a row's sort key, or `None` if it does not

@@ -27,7 +27,7 @@ use crate::api::http::page::{Limit, Page, contains};
 use crate::api::http::problem::ApiError;
 use crate::api::http::resource::Shown;
 use crate::api::http::seat_text::KeyText;
-use crate::api::http::sorted_page::{Order, SortBy, SortKey, list_by};
+use crate::api::http::sorted_page::{Order, SortBy, SortKey, list_among, list_by};
 use crate::api::http::text::{Handle, Reference, Search};
 use crate::api::http::time::{Timestamp, end};
 use crate::email;
@@ -288,7 +288,12 @@ pub(crate) async fn list_licenses(
         caller.sees(license.customer) && filter.matches(ledger, license)
     };
     let sort = query.sort.map(|sort| (sort, query.order));
-    list_by(&api, query.limit, query.cursor.as_deref(), sort, matches, License::of).await
+    let (limit, cursor) = (query.limit, query.cursor.as_deref());
+    let Some(customer) = caller.customer() else {
+        return list_by(&api, limit, cursor, sort, matches, License::of).await;
+    };
+    let own: Vec<_> = api.cluster().ledger(|ledger| ledger.license_ids_of(customer).collect());
+    list_among(&api, &own, limit, cursor, sort, matches, License::of).await
 }
 
 /// Create a license. The response contains the license key, which the server does not store.
