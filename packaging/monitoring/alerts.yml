@@ -259,6 +259,24 @@ groups:
           summary: "{{ $labels.job }} cannot apply subscriptions from Stripe to its licenses."
           runbook: docs/billing.md#outages-and-restores
 
+      - alert: UsherCustomerLimited
+        expr: sum by (job, limit) (increase(usher_limited_calls_total[10m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A customer of {{ $labels.job }} keeps reaching the limit for {{ $labels.limit }}."
+          runbook: docs/limits.md#see-who-is-limited
+
+      - alert: UsherSessionRoomLow
+        expr: usher_sessions_stored > 0.75 * usher_sessions_stored_max
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 75 % of its room for sessions."
+          runbook: docs/limits.md#room-for-sessions
+
       - alert: UsherManyRefusals
         expr: |
           sum by (job) (rate(usher_acquires_total{result=~".*_LIMIT_REACHED|LICENSE_.*|SEAT_NOT_ASSIGNED|RATE_LIMITED"}[15m]))

@@ -23,6 +23,7 @@ mod identity;
 pub mod joining;
 pub mod keyed_hash;
 pub mod keys;
+pub mod limits;
 pub mod listener;
 pub mod lost_access;
 pub mod mail;

@@ -20,6 +20,7 @@ mod dev;
 mod failures;
 mod founding;
 mod import;
+mod limits;
 mod login;
 mod lost_access;
 mod mistakes;

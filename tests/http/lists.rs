@@ -374,7 +374,7 @@ async fn the_summary_agrees_with_what_happened() {
     assert_eq!(summary["products"][0]["in_use"], 2);
     assert_eq!(
         summary["refusals"],
-        json!({"total": 2, "by_reason": {"seat_limit_reached": 2}})
+        json!({"total": 2, "counted": 0, "by_reason": {"seat_limit_reached": 2}})
     );
     let ending = &summary["ending"];
     assert_eq!(

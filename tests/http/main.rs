@@ -16,6 +16,7 @@ mod clock;
 mod cluster;
 mod console;
 mod edge;
+mod fairness;
 mod gate;
 mod idempotency;
 mod identity;

@@ -298,6 +298,28 @@ tests:
         eval_time: 130m
         exp_samples: [{labels: '{alertname="UsherVersionsMixed",job="bad"}', value: 1}]
 
+  - name: a customer that stays limited, but not one that was limited once
+    interval: 1m
+    input_series:
+      - {series: 'usher_limited_calls_total{job="bad",limit="sessions"}', values: 0+5x30}
+      - {series: 'usher_limited_calls_total{job="good",limit="sessions"}', values: 0x12 900x17}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="UsherCustomerLimited",job="bad"}', value: 1}]
+
+  - name: little room for sessions
+    interval: 1m
+    input_series:
+      - {series: 'usher_sessions_stored{job="bad"}', values: 76x20}
+      - {series: 'usher_sessions_stored{job="good"}', values: 74x20}
+      - {series: 'usher_sessions_stored_max{job="bad"}', values: 100x20}
+      - {series: 'usher_sessions_stored_max{job="good"}', values: 100x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="UsherSessionRoomLow",job="bad"}', value: 1}]
+
   - name: many refusals
     interval: 1m
     input_series:

@@ -157,7 +157,8 @@ impl Machine {
             .args([&*self.entry, "--", "env"])
             .args(self.clock.environment())
             .arg(&self.usher)
-            .args(["server", "--config"])
+            // The checkers expect that every refusal is remembered.
+            .args(["server", "--set=limits.refusals_per_hour=100000000", "--config"])
             .arg(self.config_file())
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)

@@ -48,7 +48,7 @@ use licensing::outcome::Applied;
 use licensing::time::{At, Span};
 use raft::seams::Seams;
 use raft::{Authority, Beats, Cluster, ProposeError};
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::watch;
 use tower::ServiceBuilder;
 use tower_http::catch_panic::CatchPanicLayer;
 use trust::RootSet;
@@ -60,6 +60,7 @@ use crate::billing::sync::Billing;
 use crate::identity::password::Passwords;
 use crate::identity::providers::Providers;
 use crate::keyed_hash::LookupKey;
+use crate::limits::CustomerLimits;
 use crate::listener::TrustedProxies;
 use crate::ops::Metrics;
 use crate::outbox::Worker;
@@ -68,12 +69,12 @@ use crate::signer::Signer;
 use auth::last_used::Uses;
 use auth::mail_limit::MailLimits;
 use auth::rate_limit::Failures;
+use auth::shares::Shares;
 use history::license_history::Recall;
 use history::past_hours::PastHours;
 use http::middleware::{self, CallIds};
 use http::problem::ApiError;
 use http::trace::Trace;
-use sessions::stream::Watching;
 
 pub(crate) use audit::record::Record as ExportedRecord;
 pub use auth::access::access_table;
@@ -142,6 +143,8 @@ pub struct ApiLimits {
     pub failed_sign_ins_burst: u32,
     /// How many more sign-ins may fail per minute, per address and per account.
     pub failed_sign_ins_per_minute: u32,
+    /// What one customer or license may use.
+    pub customers: CustomerLimits,
 }
 
 impl Default for ApiLimits {
@@ -152,6 +155,7 @@ impl Default for ApiLimits {
             failed_lookups_per_minute: 120,
             failed_sign_ins_burst: 10,
             failed_sign_ins_per_minute: 10,
+            customers: CustomerLimits::default(),
         }
     }
 }
@@ -169,17 +173,16 @@ struct Inner {
     failed_codes: Failures<IpAddr>,
     explained: Failures<IpAddr>,
     mail_limits: MailLimits,
-    /// A list decodes its whole collection, so only one runs at a time.
-    document_lists: Arc<Semaphore>,
+    shares: Shares,
     passwords: Passwords,
     providers: Providers,
     uses: Uses,
     billing: Billing,
     billing_limit: billing::CallLimit,
     stripe_events: Arc<Intake>,
+    large_events: billing::LargeEvents,
     recall: Recall,
     past_hours: PastHours,
-    watching: Watching,
 }
 
 impl Api {
@@ -200,7 +203,7 @@ impl Api {
             failed_codes: Failures::new(burst, per_minute, IpAddr::V4(Ipv4Addr::UNSPECIFIED)),
             explained: auth::lookup_limit::explained(),
             mail_limits: MailLimits::default(),
-            document_lists: Arc::new(Semaphore::new(1)),
+            shares: Shares::default(),
             passwords: Passwords::new(&config.lookup),
             providers: Providers::new(Arc::clone(&config.seams.clock)),
             uses: Uses::default(),
@@ -213,9 +216,9 @@ impl Api {
             },
             billing_limit: billing::CallLimit::default(),
             stripe_events: Arc::default(),
+            large_events: billing::LargeEvents::default(),
             recall: Recall::default(),
             past_hours: PastHours::default(),
-            watching: Watching::default(),
             config,
         }))
     }
@@ -301,6 +304,11 @@ impl Api {
     /// This node's wall clock, for times that are compared with other systems' clocks.
     fn unix_ms(&self) -> u64 {
         self.0.config.seams.clock.unix_ms()
+    }
+
+    /// This node's monotonic clock, for rate limits.
+    fn boot_ms(&self) -> u64 {
+        self.0.config.seams.clock.boot_ms()
     }
 
     /// This node's URL for users.

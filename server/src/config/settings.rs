@@ -13,6 +13,7 @@ use super::values::{
     Count, FinishMode, List, LogFormat, LogLevel, Maybe, Millis, NodeName, Path, Spelling, TlsMode, Value,
 };
 use crate::api::ApiLimits;
+use crate::limits::CustomerLimits;
 use crate::listener::{ServeLimits, TrustedProxies};
 use crate::networks::Networks;
 use crate::sealing::SealKey;
@@ -276,6 +277,18 @@ settings! {
         connections_max: Count<1, 1_000_000> = ServeLimits::default().connections_max,
         /// Maximum number of concurrent connections to the API from one IP address.
         connections_per_source_max: Count<1, 1_000_000> = ServeLimits::default().connections_per_source_max,
+        /// Refusals per hour that are recorded for one license, plus one per seat. Further ones are only counted.
+        refusals_per_hour: Count<1, 100_000_000> = CustomerLimits::default().refusals_per_hour,
+        /// New sessions per hour of one license, for each of its seats and ten more.
+        sessions_per_seat_hour: Count<1, 100_000_000> = CustomerLimits::default().sessions_per_seat_hour,
+        /// Ceiling for the new sessions per hour of one license, unless it has more seats than this.
+        sessions_per_hour_max: Count<1, 1_000_000_000> = CustomerLimits::default().sessions_per_hour_max,
+        /// Live and ended sessions of all licenses that this node has room for. Default: what fits into its memory.
+        sessions_stored_max: Maybe<Count<100, 1_000_000_000>> = "",
+        /// Changes and sign-ins per hour by the people of one customer, plus one per seat.
+        changes_per_hour: Count<1, 100_000_000> = CustomerLimits::default().changes_per_hour,
+        /// Live views that the people of one customer may have open.
+        streams_per_customer: Count<1, 64> = CustomerLimits::default().streams_per_customer,
     }
 }
 

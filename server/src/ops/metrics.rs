@@ -13,7 +13,7 @@ use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::{Registry, Unit};
 
 use super::billing::BillingMetrics;
-use super::encode::count;
+use super::encode::{count, whole};
 use super::outboxes::Outboxes;
 use super::service_levels::ServiceLevels;
 
@@ -39,6 +39,8 @@ pub struct Metrics {
     unknown_sessions: Counter,
     unknown_tokens: Counter,
     rate_limited: Counter,
+    limited: Family<[(&'static str, &'static str); 1], Counter>,
+    sessions_stored_max: Gauge,
     panics: Counter,
     connections: Gauge,
     connections_refused: Family<ReasonLabel, Counter>,
@@ -95,6 +97,8 @@ impl Metrics {
             unknown_sessions: Counter::default(),
             unknown_tokens: Counter::default(),
             rate_limited: Counter::default(),
+            limited: Family::default(),
+            sessions_stored_max: Gauge::default(),
             panics: Counter::default(),
             connections: Gauge::default(),
             connections_refused: Family::default(),
@@ -131,6 +135,10 @@ impl Metrics {
         );
         let help = "Calls refused because their address used too many unknown credentials";
         registry.register("rate_limited", help, self.rate_limited.clone());
+        let help = "Calls that a limit for customers applied to, by limit";
+        registry.register("limited_calls", help, self.limited.clone());
+        let help = "Live and ended sessions that the node has room for";
+        registry.register("sessions_stored_max", help, self.sessions_stored_max.clone());
         registry.register(
             "panics",
             "Requests that failed with an internal error",
@@ -207,6 +215,18 @@ impl Metrics {
 
     pub(crate) fn rate_limited(&self) {
         self.rate_limited.inc();
+    }
+
+    /// Announces the limits for customers, with a counter at zero for each.
+    pub(crate) fn set_customer_limits(&self, names: &[&'static str], sessions_stored_max: u64) {
+        self.sessions_stored_max.set(whole(sessions_stored_max));
+        for name in names {
+            self.limited.get_or_create(&[("limit", name)]).inc_by(0);
+        }
+    }
+
+    pub(crate) fn limited(&self, limit: &'static str) {
+        self.limited.get_or_create(&[("limit", limit)]).inc();
     }
 
     pub(crate) fn panic(&self) {

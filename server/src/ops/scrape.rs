@@ -47,6 +47,7 @@ pub(super) async fn text(
         seats: count_seats(cluster).await,
         status: cluster.status(),
         audit: cluster.ledger(Ledger::audit_size),
+        sessions_stored: cluster.ledger(Ledger::sessions_stored),
     };
     let mut registry = Registry::with_prefix(PREFIX);
     registry.register_collector(Box::new(facts));
@@ -71,6 +72,7 @@ struct Facts {
     status: ClusterStatus,
     seats: Vec<ProductSeats>,
     audit: u64,
+    sessions_stored: u64,
 }
 
 #[derive(Debug)]
@@ -300,6 +302,8 @@ impl Facts {
         let help = "The size of the log's files";
         let mut size = encoder.encode_descriptor("storage_log_size", help, Some(&Unit::Bytes), MetricType::Gauge)?;
         size.encode_gauge(&whole(log.file_bytes))?;
+        let help = "Live and ended sessions in memory";
+        gauge(encoder, "sessions_stored", help, whole(self.sessions_stored))?;
         counter(encoder, "audit_records", "Records in the audit log", self.audit)
     }
 

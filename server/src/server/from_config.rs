@@ -11,6 +11,7 @@ use super::{Addresses, ApiTransport, ServerConfig};
 use crate::api::ApiLimits;
 use crate::backups::BackupSettings;
 use crate::config::{Backup, Config, FinishMode, TlsMode};
+use crate::limits::{CustomerLimits, memory};
 use crate::listener::{ServeLimits, descriptors};
 use crate::sealing::SealProblem;
 
@@ -48,6 +49,7 @@ impl ServerConfig {
             api_limits: ApiLimits {
                 failed_lookups_burst: count(limits.failed_lookups_burst.get()),
                 failed_lookups_per_minute: count(limits.failed_lookups_per_minute.get()),
+                customers: customer_limits(config),
                 ..ApiLimits::default()
             },
             serve_limits: serve_limits(config),
@@ -66,6 +68,21 @@ impl ServerConfig {
 
 fn size(count: u64) -> usize {
     usize::try_from(count).unwrap_or(usize::MAX)
+}
+
+fn customer_limits(config: &Config) -> CustomerLimits {
+    let limits = &config.limits;
+    let room = limits.sessions_stored_max.get().map(|count| count.get());
+    CustomerLimits {
+        refusals_per_hour: limits.refusals_per_hour.get(),
+        sessions_per_seat_hour: limits.sessions_per_seat_hour.get(),
+        sessions_per_hour_max: limits.sessions_per_hour_max.get(),
+        sessions_stored_max: room
+            .or_else(memory::sessions_that_fit)
+            .unwrap_or(CustomerLimits::default().sessions_stored_max),
+        changes_per_hour: limits.changes_per_hour.get(),
+        streams_per_customer: limits.streams_per_customer.get(),
+    }
 }
 
 fn backup_settings(backup: &Backup) -> Option<BackupSettings> {

@@ -30,6 +30,8 @@ use crate::backups::create::Source;
 use crate::backups::{BackupSettings, Backups, schedule};
 use crate::billing;
 use crate::keys::{Keys, Secrets};
+use crate::limits::CustomerLimits;
+use crate::limits::tally::{self, Limit};
 use crate::listener::{ServeLimits, Transport, TrustedProxies, serve};
 use crate::networks::Networks;
 use crate::ops::{self, Draining, Metrics, Ops};
@@ -138,7 +140,14 @@ impl ServerConfig {
             advertise: None,
             discovery: Discovery::default(),
             tuning,
-            api_limits: ApiLimits::default(),
+            api_limits: ApiLimits {
+                // The checkers expect that every refusal is remembered.
+                customers: CustomerLimits {
+                    refusals_per_hour: 100_000_000,
+                    ..CustomerLimits::default()
+                },
+                ..ApiLimits::default()
+            },
             serve_limits: ServeLimits::default(),
             proxies: TrustedProxies::default(),
             webhook_networks: Networks::default(),
@@ -252,6 +261,10 @@ impl Server {
         if api.billing().stripe_url.is_some() {
             announcing.spawn(billing::worker::run(api.billing().clone(), Arc::clone(&metrics)));
         }
+        let worker = Worker::new(&cluster, &secrets.lookup, &seams, &metrics);
+        announcing.spawn(tally::run(Arc::clone(api.tally()), worker));
+        let room = config.api_limits.customers.sessions_stored_max;
+        metrics.set_customer_limits(&Limit::ALL.map(Limit::name), room);
         let api = serve(
             api_listener,
             transport,

@@ -1,6 +1,7 @@
 //! `usher cluster`: manages the nodes of a cluster.
 
 mod clock;
+mod limits;
 mod node_name;
 mod recover;
 mod upgrade;
@@ -86,6 +87,9 @@ Example:
         #[arg(value_name = "NODE")]
         node: String,
     },
+    /// Show the limits for customers, and who has reached them
+    #[command(after_help = limits::HELP)]
+    Limits,
     Recover(Box<recover::Recover>),
     /// Confirm that the system clocks are right, so that the cluster clock follows them
     #[command(after_help = clock::HELP)]
@@ -137,6 +141,7 @@ impl Noun {
         match self.verb {
             Verb::Recover(recover) => recover.run(output).await,
             Verb::CanStop { node } => can_stop(&client()?, output, &node).await,
+            Verb::Limits => limits::run(&client()?, output).await,
             Verb::Status => status::print(&client()?, output).await,
             Verb::JoinToken {
                 verb: Some(JoinTokenVerb::List { paging }),

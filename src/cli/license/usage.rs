@@ -93,6 +93,10 @@ fn lines(answer: &Value) -> Vec<(String, String)> {
         line("in use", in_use(&answer["idle"])),
         line("refusals", refusals(answer)),
     ];
+    if let Some(counted @ 1..) = answer["peaks"]["refusals_counted"].as_u64() {
+        let text = format!("{counted} more attempts, beyond the license's budget of recorded refusals");
+        lines.push(line("only counted", text));
+    }
     if answer["what_if"]["problem"].is_object() {
         let reason = "too many records; use a smaller --seats or --days";
         lines.push(line("with more seats", reason.to_owned()));

@@ -2,6 +2,7 @@
 
 mod backups;
 mod certificate;
+mod limits;
 mod sealed;
 mod silent;
 
@@ -126,7 +127,8 @@ pub(super) async fn print(client: &Client, output: Output) -> Answered {
         Err(error) => return Err(error.into()),
     };
     let upgrade = client.call(Call::get("/cluster/upgrade").once().within(ONE_NODE_WITHIN));
-    let (sealed, backups, upgrade) = tokio::join!(
+    let (limits, sealed, backups, upgrade) = tokio::join!(
+        limits::look(client, ONE_NODE_WITHIN),
         sealed::look(client, &cluster, ONE_NODE_WITHIN),
         backups::look(client),
         async { upgrade.await.unwrap_or_default() }
@@ -149,10 +151,15 @@ pub(super) async fn print(client: &Client, output: Output) -> Answered {
            "exit_code": state.exit_code(),
            "cluster": cluster,
            "backups": backups,
+           "limits": limits,
     "upgrade": upgrade,
        });
     output.answer(&answer, |page| {
-        table(*page, &cluster, state) + &silent::warnings(&cluster) + &backups::in_words(&backups) + unfinished
+        table(*page, &cluster, state)
+            + &silent::warnings(&cluster)
+            + &limits::in_words(&limits)
+            + &backups::in_words(&backups)
+            + unfinished
     })?;
     match state.exit_code() {
         0 => Ok(()),

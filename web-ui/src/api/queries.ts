@@ -77,6 +77,11 @@ export const queries = {
     queryFn: () => body(api.GET('/api/v1/cluster/backups')),
     refetchInterval: 3000,
   }),
+  limits: queryOptions({
+    queryKey: ['cluster', 'limits'],
+    queryFn: () => body(api.GET('/api/v1/cluster/limits')),
+    refetchInterval: 10_000,
+  }),
   serviceLevels: queryOptions({
     queryKey: ['cluster', 'service-levels'],
     queryFn: () => body(api.GET('/api/v1/cluster/service-levels')),

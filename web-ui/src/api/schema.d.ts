@@ -327,6 +327,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/cluster/limits": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Show the limits for customers, and who was limited in the last 24 hours. */
+        get: operations["get_limits"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/cluster/nodes/{id}": {
         parameters: {
             query?: never;
@@ -2554,6 +2571,12 @@ export interface components {
             from: components["schemas"]["Timestamp"];
             kept_from?: components["schemas"]["Timestamp"] | null;
             license: components["schemas"]["LicenseId"];
+            /**
+             * Format: int64
+             * @description Refused acquires in the hours of the period that were only counted, because the license had used its budget of
+             *     recorded refusals. The other members do not include them.
+             */
+            refusals_counted: number;
             /** @description The end of the period, exclusive. */
             to: components["schemas"]["Timestamp"];
         };
@@ -3039,7 +3062,7 @@ export interface components {
          *     - `ALREADY_EXISTS` (409): Another resource already has this value, which must be unique.
          *     - `REQUEST_ID_REUSED` (409): The request id or idempotency key was already used for a different request. Use a new one.
          *     - `REQUEST_TOO_LATE` (409): The request took too long to arrive and was not executed. Send it again with a new request id.
-         *     - `RATE_LIMITED` (429): Too many failed lookups or sign-ins from this address, or for this account. Wait for `retry_after`.
+         *     - `RATE_LIMITED` (429): Too many failed lookups or sign-ins from this address or for this account, or too many sessions, changes or streams of one license or customer. Nothing was changed. Wait for `retry_after`.
          *     - `NO_LEADER` (503): The cluster currently has no leader. Nothing was changed. Retry, on this or another node.
          *     - `OVERLOADED` (503): This node is overloaded or shutting down. Nothing was changed. Retry, on this or another node.
          *     - `NODE_SEALED` (503): This node cannot decrypt its keys yet, and answers no call. Nothing was changed. Retry on another node.
@@ -3816,6 +3839,53 @@ export interface components {
         };
         /** @default 50 */
         Limit: number;
+        /**
+         * @description A limit for customers.
+         * @enum {string}
+         */
+        LimitName: "refusals" | "sessions" | "changes" | "streams" | "reads";
+        /** @description The responding node's settings, from the section `limits` of its configuration. */
+        LimitSettings: {
+            /** Format: int64 */
+            changes_per_hour: number;
+            /** Format: int64 */
+            refusals_per_hour: number;
+            /** Format: int64 */
+            sessions_per_hour_max: number;
+            /** Format: int64 */
+            sessions_per_seat_hour: number;
+            /** Format: int64 */
+            sessions_stored_max: number;
+            /** Format: int64 */
+            streams_per_customer: number;
+        };
+        /** @description The calls of a customer that one limit applied to. */
+        Limited: {
+            /**
+             * Format: int64
+             * @description The number of calls.
+             */
+            calls: number;
+            customer: components["schemas"]["CustomerId"];
+            customer_name: string;
+            /** @description The time of the last one. */
+            last_at: components["schemas"]["Timestamp"];
+            license?: components["schemas"]["LicenseId"] | null;
+            limit: components["schemas"]["LimitName"];
+        };
+        /** @description The limits for customers, and who has reached them. */
+        LimitsView: {
+            /** @description Who was limited in the last 24 hours, the latest first; at most 100. */
+            limited: components["schemas"]["Limited"][];
+            /**
+             * Format: int64
+             * @description The live and ended sessions in memory.
+             */
+            sessions_stored: number;
+            settings: components["schemas"]["LimitSettings"];
+            /** @description What needs an operator's attention now. */
+            warnings: string[];
+        };
         /** @description A link that can be used. */
         LinkPreview: {
             /** @description The address of the invited person; `null` if the link is for the first owner. */
@@ -5213,8 +5283,12 @@ export interface components {
                  * @description The maximum number of seats in use at the same time.
                  */
                 peak: number;
-                /** @description The number of rejected acquires, by reason. */
+                /** @description The number of recorded refusals, by reason. */
                 refusals: {
+                    [key: string]: number;
+                };
+                /** @description The number of further refusals that were only counted, by reason. */
+                refusals_counted: {
                     [key: string]: number;
                 };
                 /**
@@ -5686,6 +5760,11 @@ export interface components {
             by_reason: {
                 [key: string]: number;
             };
+            /**
+             * Format: int64
+             * @description Further refusals that were only counted, because their licenses had used their budgets of recorded refusals.
+             */
+            counted: number;
             /** Format: int64 */
             total: number;
         };
@@ -6510,8 +6589,12 @@ export interface components {
              * @description The maximum number of seats in use at the same time.
              */
             peak: number;
-            /** @description The number of rejected acquires, by reason. */
+            /** @description The number of recorded refusals, by reason. */
             refusals: {
+                [key: string]: number;
+            };
+            /** @description The number of further refusals that were only counted, by reason. */
+            refusals_counted: {
                 [key: string]: number;
             };
             /**
@@ -7841,6 +7924,32 @@ export interface operations {
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["OVERLOADED-NO_LEADER"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_limits: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The limits, and who has reached them. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LimitsView"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER"];
         };
     };
     get_node: {

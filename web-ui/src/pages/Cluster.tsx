@@ -22,6 +22,7 @@ import { Table } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 import { Backups } from './cluster/Backups';
+import { Limits } from './cluster/Limits';
 import { Upgrade } from './cluster/Upgrade';
 
 const RENEWAL_DUE_MS = 30 * 86_400_000;
@@ -75,6 +76,7 @@ export function Page() {
               <Nodes view={view} mayChange={mayChange} />
               <Upgrade mayChange={mayChange} />
               <Backups mayChange={mayChange} />
+              <Limits />
               <Panel title={`Status reported by ${nodeName(view, view.node)}`}>
                 <FactList
                   wide={['Queue']}

@@ -150,13 +150,14 @@ function RefusalsCard({ summary: { refusals } }: Of) {
         {number(refusals.total)} <small>{refusals.total === 1 ? 'attempt' : 'attempts'}</small>
       </Link>
       <Text size="xs" c="dimmed" component="div">
-        {refusals.total === 0 ? (
+        {refusals.total === 0 && !refusals.counted ? (
           'Nobody was refused.'
         ) : (
           <>
             {Object.entries(refusals.by_reason).map(([reason, count]) => (
               <div key={reason}>{`${number(count)} × ${reasonText(reason)}`}</div>
             ))}
+            {refusals.counted > 0 && <div>{`${number(refusals.counted)} more were only counted`}</div>}
             <div className="card-more">
               Repeated attempts count separately here.{' '}
               <Link to="/refusals" search={{ days: 1 }}>

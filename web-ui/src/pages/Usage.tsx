@@ -99,6 +99,11 @@ function OfLicense({ license }: { license: License }) {
           {(data) => (
             <>
               <Missing peaks={data} asked={asked.from} />
+              {data.refusals_counted > 0 && (
+                <Status tone="warn">
+                  {`Not included: ${quantity(data.refusals_counted, 'refused attempt')} that usher only counted, because the license was refused too often.`}
+                </Status>
+              )}
               <PeaksPlot peaks={data} />
               <Link to="/refusals" search={{ license: id }} className="more figure-foot">
                 Show refusals

@@ -9,7 +9,7 @@ mod report;
 
 use axum::extract::State;
 use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use licensing::time::{At, Hour, Span};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -54,8 +54,13 @@ async fn figure<T: Send + 'static>(
 ) -> Result<(AboutFigure, T), ApiError> {
     let license = named(api, caller, license).await?;
     let at = |time: Option<Timestamp>| time.map(|Timestamp(at)| at);
-    let (history, figure) = figures(api, license, at(from), at(to), make).await?;
-    Ok((AboutFigure::of(license, &history), figure))
+    let turn = api.read_turn(caller.customer()).await?;
+    let (history, figure) = figures(api, turn, license, at(from), at(to), make).await?;
+    let last = Hour::of(At::from_ms(history.period.to.ms().saturating_sub(1)));
+    let hours = Hour::of(history.period.from)..Hour::new(last.get() + 1);
+    let counted = api.tally().refusals(api.cluster(), license, hours).await;
+    let counted = counted.iter().map(|(.., calls)| calls).sum();
+    Ok((AboutFigure::of(license, &history, counted), figure))
 }
 
 /// Show the exact peak of each hour, with the capacity and the refusals.

@@ -229,6 +229,7 @@ pub(crate) const RULES: &[Rule] = &[
     rule("GET", "/cluster/upgrade", Auditor, Nobody),
     rule("POST", "/cluster/upgrade/finish", Owner, Nobody),
     rule("GET", "/cluster/service-levels", Auditor, Nobody),
+    rule("GET", "/cluster/limits", Auditor, Nobody),
     rule("GET", "/cluster/backups", Auditor, Nobody),
     rule("POST", "/cluster/backups", Owner, Nobody),
     rule("GET", "/cluster/join-tokens", Auditor, Nobody),
@@ -258,6 +259,11 @@ impl Rule {
                     | "/cluster/backups"
             ) | ("PUT", "/licenses/heartbeats")
         )
+    }
+
+    /// Whether the call is charged to the budget for changes. Signing out always works: the sign-in was charged.
+    pub(crate) fn is_limited_change(&self) -> bool {
+        self.method != "GET" && self.path != "/logins/current"
     }
 
     /// Whether a caller with this role may make the call.

@@ -100,6 +100,9 @@ impl FromRequestParts<Api> for Caller {
         let call = access::find(parts.method.as_str(), below)
             .ok_or_else(|| ApiError::internal(format!("no permission rule for {} {route}", parts.method)))?;
         let (who, role) = authenticated(parts, api, call).await?;
+        if let (Who::Person(person, _), true) = (who, call.is_limited_change()) {
+            api.limit_change(person)?;
+        }
         let mut scope = who.bytes().to_vec();
         scope.extend_from_slice(parts.method.as_str().as_bytes());
         scope.extend_from_slice(route.as_bytes());

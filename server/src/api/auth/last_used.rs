@@ -53,7 +53,7 @@ impl Api {
     /// Records a use, unless that was done recently. Does not wait for the result: if a record is lost, the next use
     /// replaces it.
     pub(crate) fn note_use(&self, used: Used) {
-        if !self.0.uses.is_due(used, self.0.config.seams.clock.boot_ms()) {
+        if !self.0.uses.is_due(used, self.boot_ms()) {
             return;
         }
         let is_news = self.cluster().ledger(|ledger| {

@@ -49,14 +49,14 @@ impl Source {
         self.check(api)?;
         let found = api.find(look).await?;
         if found.is_none() {
-            api.0.strangers.count(self.0, api.0.config.seams.clock.boot_ms());
+            api.0.strangers.count(self.0, api.boot_ms());
         }
         Ok(found)
     }
 
     /// Limits requests for explanations of refusals, with valid and invalid links.
     pub(crate) fn explained(self, api: &Api) -> Result<(), ApiError> {
-        let now_ms = api.0.config.seams.clock.boot_ms();
+        let now_ms = api.boot_ms();
         api.0.explained.take(self.0, now_ms).map_err(|wait| {
             api.metrics().rate_limited();
             let detail = format!(
@@ -82,7 +82,7 @@ impl Source {
     }
 
     fn check(self, api: &Api) -> Result<(), ApiError> {
-        let now_ms = api.0.config.seams.clock.boot_ms();
+        let now_ms = api.boot_ms();
         api.0.strangers.check(self.0, now_ms).map_err(|wait| {
             api.metrics().rate_limited();
             let detail = format!(

@@ -9,3 +9,4 @@ pub(crate) mod mail_limit;
 pub(crate) mod rate_limit;
 pub(crate) mod role;
 pub(crate) mod same_site;
+pub(crate) mod shares;

@@ -49,7 +49,7 @@ impl Api {
     }
 
     fn count_billing_call(&self, limit: &Failures<CustomerId>, caller: &Caller) -> Result<(), ApiError> {
-        let now = self.0.config.seams.clock.boot_ms();
+        let now = self.boot_ms();
         let taken = caller.customer().map_or(Ok(()), |customer| limit.take(customer, now));
         taken.map_err(|wait| {
             ApiError::new(Code::RateLimited, "Too many billing requests. Wait, and try again.").retry_after(wait)

@@ -18,6 +18,7 @@ use utoipa_axum::routes;
 use super::Api;
 
 pub(super) use connection::CallLimit;
+pub(super) use webhook::LargeEvents;
 
 pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::default()

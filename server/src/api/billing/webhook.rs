@@ -1,8 +1,11 @@
 //! Stripe's webhook: verify, queue, answer. The worker does the rest.
 
+use axum::body::{Body, HttpBody};
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
+use raft::ProposeError;
 use serde::Serialize;
+use tokio::sync::{Semaphore, SemaphorePermit};
 use utoipa::ToSchema;
 
 use super::connection::not_connected;
@@ -14,10 +17,30 @@ use crate::billing::settings::Settings;
 use crate::billing::stripe::event::{Event, TOLERANCE_SECONDS, signed_at};
 
 const BODY_BYTES_MAX: usize = 1 << 20;
+const LARGE_BODY_BYTES: u64 = 64 << 10;
+const LARGE_BODIES_MAX: usize = 16;
 const SIGNATURE: &str = "Stripe-Signature";
 
 /// The label in the metric, and the response.
 type Refusal = (&'static str, ApiError);
+
+/// Anyone can send a body, and it is verified only when it is complete. So only a few that are larger than those of other
+/// calls are read at the same time.
+pub(in crate::api) struct LargeEvents(Semaphore);
+
+impl Default for LargeEvents {
+    fn default() -> Self {
+        Self(Semaphore::new(LARGE_BODIES_MAX))
+    }
+}
+
+impl LargeEvents {
+    fn place_for(&self, body: &Body) -> Result<Option<SemaphorePermit<'_>>, Refusal> {
+        let is_large = body.size_hint().upper().is_none_or(|bytes| bytes > LARGE_BODY_BYTES);
+        let place = is_large.then(|| self.0.try_acquire()).transpose();
+        place.map_err(|_| ("unavailable", ProposeError::Overloaded.into()))
+    }
+}
 
 /// What became of an event.
 #[derive(Serialize, ToSchema)]
@@ -50,24 +73,30 @@ pub(crate) async fn receive_stripe_event(
 
 async fn verified(api: &Api, request: Request) -> Result<Event, Refusal> {
     let (parts, body) = request.into_parts();
-    let body = read_body(body, BODY_BYTES_MAX, api).await.map_err(|error| {
-        let is_large = error.problem("").status == StatusCode::PAYLOAD_TOO_LARGE;
-        (if is_large { "oversized" } else { "malformed" }, error)
-    })?;
     let settings = api.cluster().ledger(Settings::of);
     let secrets: Vec<_> = settings
         .webhook_secrets
         .iter()
         .filter_map(|secret| secret.open(api.lookup()))
         .collect();
-    let header = parts.headers.get(SIGNATURE).and_then(|value| value.to_str().ok());
-    let Some(time) = header.and_then(|header| signed_at(header, &body, &secrets)) else {
+    let forged = || {
         let problem = format!(
             "matches none of the {} known secrets; add this endpoint's signing secret to the billing settings",
             secrets.len()
         );
-        return Err(("forged", ApiError::field(SIGNATURE, problem)));
+        ("forged", ApiError::field(SIGNATURE, problem))
     };
+    if secrets.is_empty() {
+        return Err(forged());
+    }
+    let _place = api.0.large_events.place_for(&body)?;
+    let body = read_body(body, BODY_BYTES_MAX, api).await.map_err(|error| {
+        let is_large = error.problem("").status == StatusCode::PAYLOAD_TOO_LARGE;
+        (if is_large { "oversized" } else { "malformed" }, error)
+    })?;
+    let header = parts.headers.get(SIGNATURE).and_then(|value| value.to_str().ok());
+    let time = header.and_then(|header| signed_at(header, &body, &secrets));
+    let time = time.ok_or_else(forged)?;
     if time.abs_diff(api.unix_ms() / 1_000) > TOLERANCE_SECONDS {
         let problem = format!("its time is more than {TOLERANCE_SECONDS} s from this server's clock");
         return Err(("stale", ApiError::field(SIGNATURE, problem)));
@@ -96,5 +125,23 @@ async fn store(api: &Api, event: Event) -> Result<&'static str, Refusal> {
         // After any status but 2xx, Stripe would send it again for three days.
         Ok(false) => Ok("duplicate"),
         Err(error) => Err(("unavailable", error.into())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_few_large_bodies_are_read_at_a_time_and_small_ones_always() {
+        let events = LargeEvents::default();
+        let large = Body::from(vec![0; BODY_BYTES_MAX]);
+        let places: Vec<_> = (0..100).map_while(|_| events.place_for(&large).ok()).collect();
+        assert_eq!(places.len(), LARGE_BODIES_MAX);
+        let chunked = Body::from_stream(futures::stream::pending::<std::io::Result<Vec<u8>>>());
+        assert!(events.place_for(&chunked).is_err());
+        assert!(events.place_for(&Body::from("{}")).is_ok());
+        drop(places);
+        assert!(events.place_for(&large).is_ok());
     }
 }

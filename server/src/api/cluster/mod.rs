@@ -5,6 +5,7 @@ pub(crate) mod backups;
 pub(crate) mod branding;
 pub(crate) mod clock;
 pub(crate) mod join_tokens;
+pub(crate) mod limits;
 pub(crate) mod nodes;
 pub(crate) mod root_keys;
 pub(crate) mod service_levels;
@@ -26,6 +27,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(upgrade::finish_upgrade))
         .routes(routes!(backups::get_backups, backups::create_backup))
         .routes(routes!(service_levels::get_service_levels))
+        .routes(routes!(limits::get_limits))
         .routes(routes!(join_tokens::list_join_tokens, join_tokens::create_join_token))
         .routes(routes!(branding::get_branding, branding::set_branding))
         .routes(routes!(root_keys::get_root_keys))

@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafV1, Topic};
 use licensing::command::Command;
@@ -15,14 +14,13 @@ use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use licensing::time::{At, Hour, Span};
 use storage::checkpoint::{Order, StateFile};
-use tokio::sync::{Semaphore, SemaphorePermit};
-use tokio::time::timeout;
 
 use super::period_records::{Bounds, PeriodRecords};
 use crate::analytics::history::{Event, Held, History, Limits, Period, What, granted_before, open_before};
 use crate::api::Api;
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
+use crate::limits::turns::Turn;
 use crate::sites::usage;
 
 /// The maximum period of a call.
@@ -43,16 +41,12 @@ const BOUNDS: Bounds = Bounds {
 /// How many records are read at a time, so that other reads do not wait long.
 const RECORDS_AT_ONCE: usize = 5_000;
 
-/// How long a call waits for its turn before it fails because the node is overloaded.
-const TURN_WITHIN: Duration = Duration::from_secs(10);
-
 /// How many histories are cached, so that all figures of a console page use the same one.
 const KEPT_MAX: usize = 8;
 
-/// Limits concurrent readings of histories, and caches the latest ones.
-#[derive(Debug)]
+/// Caches the latest histories.
+#[derive(Debug, Default)]
 pub(crate) struct Recall {
-    turns: Semaphore,
     kept: Mutex<Vec<(Key, Arc<History>)>>,
 }
 
@@ -82,25 +76,7 @@ struct Glimpse {
     live: Vec<Held>,
 }
 
-impl Default for Recall {
-    fn default() -> Self {
-        Self {
-            turns: Semaphore::new(1),
-            kept: Mutex::default(),
-        }
-    }
-}
-
 impl Recall {
-    /// Waits for its turn.
-    async fn turn(&self) -> Result<SemaphorePermit<'_>, ApiError> {
-        match timeout(TURN_WITHIN, self.turns.acquire()).await {
-            Ok(Ok(turn)) => Ok(turn),
-            Ok(Err(closed)) => Err(ApiError::internal(closed)),
-            Err(_) => Err(raft::ProposeError::Overloaded.into()),
-        }
-    }
-
     fn find(&self, key: &Key) -> Option<Arc<History>> {
         let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         kept.iter()
@@ -126,20 +102,20 @@ impl Recall {
 /// Calculates figures from a license's history, on a separate thread pool.
 pub(crate) async fn figures<T: Send + 'static>(
     api: &Api,
+    turn: Turn,
     license: LicenseId,
     from: Option<At>,
     to: Option<At>,
     make: impl FnOnce(&History) -> T + Send + 'static,
 ) -> Result<(Arc<History>, T), ApiError> {
-    let _turn = api.0.recall.turn().await?;
     let mut history = history(api, license, (from, to)).await?;
     let at_site = usage::imported(api.cluster(), license);
     if !at_site.is_empty() {
         usage::add_to(Arc::make_mut(&mut history), &at_site);
     }
     let shared = Arc::clone(&history);
-    let calculated = tokio::task::spawn_blocking(move || make(&shared)).await;
-    Ok((history, calculated.map_err(ApiError::internal)?))
+    let calculated = tokio::task::spawn_blocking(move || (make(&shared), turn)).await;
+    Ok((history, calculated.map_err(ApiError::internal)?.0))
 }
 
 async fn history(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) -> Result<Arc<History>, ApiError> {
@@ -393,11 +369,11 @@ fn plan(leaf: &LeafV1) -> Option<PlanId> {
 /// if there are too many later records.
 pub(crate) async fn held_at(
     api: &Api,
+    _: &Turn,
     license: LicenseId,
     index: u64,
     records_max: usize,
 ) -> Result<Option<Vec<(Held, Option<At>)>>, ApiError> {
-    let _turn = api.0.recall.turn().await?;
     let look = |ledger: &Ledger| (ledger.audit_size(), live(ledger, license));
     let (audit_size, live) = api.cluster().ledger(look);
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;

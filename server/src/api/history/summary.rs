@@ -102,6 +102,8 @@ pub(crate) struct Refusals {
     total: u64,
     /// The number per reason.
     by_reason: BTreeMap<&'static str, u64>,
+    /// Further refusals that were only counted, because their licenses had used their budgets of recorded refusals.
+    counted: u64,
 }
 
 /// Data from the ledger, read in several steps so that no lock is held for long.
@@ -177,7 +179,7 @@ pub(crate) async fn get_summary(State(api): State<Api>, _: Caller, _: NoQuery) -
         all,
         products,
         ending: ending(&api, at, &gathered.ending),
-        refusals: refusals(&sums, at),
+        refusals: refusals(&api, &sums, at).await,
         counted_from: counted_from.map(Timestamp),
     }))
 }
@@ -233,9 +235,14 @@ fn set_peaks(figures: &mut Figures, at: At, hours: &[(Hour, u64)]) {
     figures.peak_30_days = since(now.saturating_sub(HOURS_KEPT));
 }
 
-fn refusals(sums: &Sums, at: At) -> Refusals {
+async fn refusals(api: &Api, sums: &Sums, at: At) -> Refusals {
     let first = Hour::of(at).get().saturating_sub(23);
-    let mut refusals = Refusals::default();
+    let days = api.tally().since(api.cluster(), Hour::new(first)).await;
+    let counts = days.iter().flat_map(|day| &day.counts);
+    let mut refusals = Refusals {
+        counted: counts.filter_map(|count| count.reason.map(|_| count.calls)).sum(),
+        ..Refusals::default()
+    };
     for (_, Sum { refusals: of_hour, .. }) in sums.iter().filter(|((hour, _), _)| hour.get() >= first) {
         for (reason, count) in of_hour {
             refusals.total += count;

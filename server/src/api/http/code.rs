@@ -96,7 +96,8 @@ codes! {
     RequestIdReused = "REQUEST_ID_REUSED", CONFLICT, "The request id was already used";
     /// The request took too long to arrive and was not executed. Send it again with a new request id.
     RequestTooLate = "REQUEST_TOO_LATE", CONFLICT, "The request arrived too late";
-    /// Too many failed lookups or sign-ins from this address, or for this account. Wait for `retry_after`.
+    /// Too many failed lookups or sign-ins from this address or for this account, or too many sessions, changes or
+    /// streams of one license or customer. Nothing was changed. Wait for `retry_after`.
     RateLimited = "RATE_LIMITED", TOO_MANY_REQUESTS, "Too many requests";
     /// The cluster currently has no leader. Nothing was changed. Retry, on this or another node.
     NoLeader = "NO_LEADER", SERVICE_UNAVAILABLE, "The cluster has no leader";

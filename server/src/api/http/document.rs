@@ -1,9 +1,9 @@
 //! Resources that are stored as documents: lookups, versions and lists.
 
 use std::cmp::Reverse;
-use std::sync::Arc;
 
-use licensing::id::{DocumentId, Seq};
+use licensing::document::Document as Row;
+use licensing::id::{CustomerId, DocumentId, Seq};
 use licensing::time::At;
 
 use super::code::Code;
@@ -38,9 +38,11 @@ pub(crate) fn expected(seen: SeenVersion, version: u32, revision: Option<Seq>) -
     }
 }
 
-/// A page of a collection, the newest first. `time` returns `None` for documents that do not belong in the list.
+/// A page of a collection, the newest first. `time` returns `None` for documents that do not belong in the list. With
+/// a `customer`, only documents that mention it are decoded.
 pub(crate) async fn newest_first<T: Document + Send + 'static, V>(
     api: &Api,
+    customer: Option<CustomerId>,
     limit: Limit,
     cursor: Option<&str>,
     time: impl Fn(&T) -> Option<At> + Send + 'static,
@@ -48,15 +50,14 @@ pub(crate) async fn newest_first<T: Document + Send + 'static, V>(
 ) -> Result<Page<V>, ApiError> {
     let invalid = || ApiError::field("cursor", "expected the next_cursor of the previous page");
     let before = cursor.map(|text| position(text).ok_or_else(invalid)).transpose()?;
-    let permit = Arc::clone(&api.0.document_lists)
-        .acquire_owned()
-        .await
-        .map_err(ApiError::internal)?;
+    let turn = api.read_turn(customer).await?;
+    let mention = customer.map(|id| serde_json::json!(id).to_string());
     let rows = rows::<T>(api.cluster()).await;
     let select = move || {
-        let _permit = permit;
+        let _turn = turn;
         let placed = |row| Some(((time(&Stored::decode(row)?.value)?, row.key.id), row));
-        let mut found: Vec<_> = rows.iter().filter_map(placed).collect();
+        let may_match = |row: &&Row| mention.as_ref().is_none_or(|id| row.body.contains(id));
+        let mut found: Vec<_> = rows.iter().filter(may_match).filter_map(placed).collect();
         found.retain(|(place, _)| before.is_none_or(|before| *place < before));
         found.sort_unstable_by_key(|(place, _)| Reverse(*place));
         let last = (found.len() > limit.get()).then(|| found[limit.get() - 1].0);

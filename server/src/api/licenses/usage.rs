@@ -39,8 +39,10 @@ pub(crate) struct UsageHour {
     releases: u64,
     /// The number of sessions that expired without a heartbeat.
     expiries: u64,
-    /// The number of rejected acquires, by reason.
+    /// The number of recorded refusals, by reason.
     refusals: BTreeMap<&'static str, u64>,
+    /// The number of further refusals that were only counted, by reason.
+    refusals_counted: BTreeMap<&'static str, u64>,
 }
 
 impl UsageHour {
@@ -66,6 +68,7 @@ impl UsageHour {
                 .iter()
                 .map(|(reason, count)| (reason.name(), *count))
                 .collect(),
+            refusals_counted: BTreeMap::new(),
         }
     }
 }
@@ -140,6 +143,12 @@ pub(crate) async fn get_usage(
                 .or_insert_with(|| UsageHour::of(&Row::new(license, hour, 0), false))
                 .add(used);
         }
+    }
+    let now = Hour::of(api.cluster().ledger(Ledger::at));
+    for (hour, reason, calls) in api.tally().refusals(api.cluster(), license, hours).await {
+        let unused = || UsageHour::of(&Row::new(license, hour, 0), hour == now);
+        let item = items.entry(hour).or_insert_with(unused);
+        *item.refusals_counted.entry(reason.name()).or_default() += calls;
     }
     Ok(Answer(page(items.into_iter().collect(), query.limit, kept_from)))
 }

@@ -142,7 +142,7 @@ pub(super) async fn list_mails(
     };
     let show = |mail| view(&api, &caller, mail);
     Ok(Answer(
-        newest_first(&api, query.limit, query.cursor.as_deref(), time, show).await?,
+        newest_first(&api, own, query.limit, query.cursor.as_deref(), time, show).await?,
     ))
 }
 

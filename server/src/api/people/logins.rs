@@ -294,6 +294,7 @@ pub(crate) async fn begin_login(
     person: &Person,
     totp_step: Option<u64>,
 ) -> Result<(LoginId, HeaderValue), ApiError> {
+    api.limit_change(person.id)?;
     let login = LoginId::from_bytes(api.draw());
     let secret: Zeroizing<String> = Zeroizing::new(encode_base32(&api.draw::<20>()));
     let command = Command::SignIn(SignIn {

@@ -333,6 +333,7 @@ async fn begin_login(
         let by_email = || ledger.person_by_email(email.as_deref()?).map(|person| person.id);
         linked.or_else(by_email).unwrap_or(newcomer)
     });
+    api.limit_change(person).map_err(|_| Failed::TooMany)?;
     let customer = CustomerId::from_bytes(api.draw());
     let actor = if person != newcomer {
         Actor::Person(person)

@@ -176,6 +176,7 @@ pub(crate) async fn redeem_login_code(
     let person = person.ok_or_else(refused)?;
     // The code was valid, so the attempt counts as successful even if a later step fails.
     attempt.succeeded(&api);
+    api.limit_change(person.id)?;
     let expires_at = api.cluster().ledger(Ledger::at).after(LIFE);
     let allow = allowed(person.id, UserTokenStep::CodeRedeemed, expires_at, &visitor);
     let at = record(&api, allow).await?.map_err(|_| refused())?;

@@ -89,10 +89,14 @@ pub(super) async fn explain_refusal(
     if api.cluster().ledger(Ledger::seq) < facts.seq {
         api.cluster().barrier().await?;
     }
-    let (at, is_known) = api
-        .cluster()
-        .ledger(|ledger| (ledger.at(), ledger.license(facts.license).is_some()));
-    if !is_known || at.since(facts.at) > LINK_LIFE {
+    let look = |ledger: &Ledger| {
+        (
+            ledger.at(),
+            ledger.license(facts.license).map(|license| license.customer),
+        )
+    };
+    let (at, customer) = api.cluster().ledger(look);
+    if customer.is_none() || at.since(facts.at) > LINK_LIFE {
         return Err(not_found());
     }
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
@@ -100,8 +104,9 @@ pub(super) async fn explain_refusal(
     let refused = find(file, &facts).await?.filter(|refused| refused.at >= kept_from);
     let (mut oldest, mut tries) = (None, None);
     if let Some(refused) = &refused {
+        let turn = api.read_turn(customer).await?;
         tries = Some(walk::around(file, refused).await?.tries);
-        let held = held_at(&api, facts.license, refused.index, RECORDS_MAX)
+        let held = held_at(&api, &turn, facts.license, refused.index, RECORDS_MAX)
             .await?
             .unwrap_or_default();
         let own = |held: &crate::analytics::history::Held| match facts.reason {

@@ -88,10 +88,11 @@ pub(crate) async fn get_refusal(
     if !api.cluster().ledger(is_seen) {
         return Err(not_found());
     }
+    let turn = api.read_turn(caller.customer()).await?;
     let row = walk::around(file, &refused).await?;
     let held = match row.last.rejection {
         Rejection::SeatLimitReached { .. } | Rejection::GhostLimitReached { .. } => {
-            held_at(&api, refused.license, row.last.index, RECORDS_MAX).await?
+            held_at(&api, &turn, refused.license, row.last.index, RECORDS_MAX).await?
         }
         _ => None,
     };

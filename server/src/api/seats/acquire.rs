@@ -15,7 +15,9 @@ use raft::ProposeError;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
+use super::admission::{Admission, admit};
 use super::after_recovery::{if_empty, soften};
+use super::heartbeat::renew;
 use super::measured::{CallKind, measured};
 use super::response::respond;
 use super::user::{Authenticated, user_of};
@@ -118,6 +120,9 @@ async fn acquire(api: &Api, source: Source, request: AcquireRequest) -> Result<S
     };
     let call = Call::new(api, license, user, request);
     let proposal = call.proposal(api, call.replaced(api).await?);
+    if let Admission::Heartbeat(session) = admit(api, license, &proposal).await? {
+        return renew(api, &call.session, session).await;
+    }
     let command = proposal.command.clone();
     let applied = api.propose(proposal).await?;
     match applied.outcome {

@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
+use licensing::id::SessionNo;
 use licensing::outcome::Kind;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -53,6 +54,11 @@ async fn keep(api: &Api, secret: &SessionId) -> Result<Seat, ApiError> {
         .await?
         .ok_or_else(|| not_found(Kind::Session))?;
     check_certificate(api)?;
+    renew(api, secret, session).await
+}
+
+/// Renews the session of a secret id.
+pub(super) async fn renew(api: &Api, secret: &SessionId, session: SessionNo) -> Result<Seat, ApiError> {
     let mut beats = api.heartbeat(vec![session]).await?;
     match beats.answers.pop() {
         Some(Ok(grant)) => seat(api, secret, &grant, beats.seq, beats.at),

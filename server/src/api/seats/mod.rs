@@ -2,6 +2,7 @@
 //! authorise them.
 
 mod acquire;
+mod admission;
 mod after_recovery;
 mod batch;
 mod check;

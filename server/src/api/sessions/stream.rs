@@ -5,7 +5,6 @@
 
 use std::borrow::Cow;
 use std::convert::Infallible;
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::{Body, Bytes};
@@ -15,9 +14,9 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use futures::stream;
 use licensing::ledger::SessionState;
-use raft::{ProposeError, SessionChanges, SessionUpdate};
+use raft::{SessionChanges, SessionUpdate};
 use serde::{Deserialize, Deserializer, Serialize};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, broadcast, watch};
+use tokio::sync::{broadcast, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
 use utoipa::{IntoParams, PartialSchema, ToSchema};
@@ -30,9 +29,7 @@ use crate::api::http::extract::Query;
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::text::{Handle, Search, digits, read_text};
-
-/// The maximum number of streams per node.
-const WATCHERS_MAX: usize = 256;
+use crate::limits::streams::Place;
 
 /// How often an idle stream sends a keep-alive. The client's login is checked at the same time.
 const ALIVE_EVERY: Duration = Duration::from_secs(5);
@@ -42,15 +39,6 @@ const LIVE_MAX: usize = 2_000;
 
 /// The maximum duration of a stream. Clients then reconnect.
 const SECONDS_MAX: u64 = 3_600;
-
-/// Limits the number of streams.
-pub(crate) struct Watching(Arc<Semaphore>);
-
-impl Default for Watching {
-    fn default() -> Self {
-        Self(Arc::new(Semaphore::new(WATCHERS_MAX)))
-    }
-}
 
 /// The duration of the stream in seconds.
 #[derive(Debug, Clone, Copy)]
@@ -153,9 +141,8 @@ pub(crate) async fn stream_sessions(
     caller: Caller,
     Query(query): Query<StreamQuery>,
 ) -> Result<Response, ApiError> {
-    let place = Arc::clone(&api.0.watching.0).try_acquire_owned();
     let watch = Watch {
-        _place: place.map_err(|_| ProposeError::Overloaded)?,
+        _place: api.stream_place(caller.customer())?,
         updates: api.cluster().watch_sessions(),
         until: Instant::now() + Duration::from_secs(query.seconds.0),
         stopping: api.0.config.stopping.clone(),
@@ -178,7 +165,7 @@ pub(crate) async fn stream_sessions(
 
 /// An open stream.
 struct Watch {
-    _place: OwnedSemaphorePermit,
+    _place: Place,
     updates: broadcast::Receiver<SessionUpdate>,
     until: Instant,
     stopping: watch::Receiver<bool>,

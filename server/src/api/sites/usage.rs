@@ -125,7 +125,7 @@ async fn usage_of(api: &Api, license: &GrantedLicense, from: At, to: At) -> Resu
             total.add(history);
             total
         };
-        (_, total) = figures(api, pool, Some(from), Some(to), add).await?;
+        (_, total) = figures(api, api.read_turn(None).await?, pool, Some(from), Some(to), add).await?;
     }
     Ok(LicenseUsage {
         id: license.id.clone(),

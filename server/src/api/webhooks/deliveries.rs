@@ -142,7 +142,7 @@ pub(super) async fn list_webhook_deliveries(
         matches.then_some(delivery.created_at)
     };
     Ok(Answer(
-        newest_first(&api, query.limit, query.cursor.as_deref(), time, view).await?,
+        newest_first(&api, None, query.limit, query.cursor.as_deref(), time, view).await?,
     ))
 }
 

@@ -36,6 +36,9 @@ pub(crate) struct AboutFigure {
     complete: bool,
     /// The start of the retained history; earlier history was deleted. `null` if nothing was deleted.
     kept_from: Option<Timestamp>,
+    /// Refused acquires in the hours of the period that were only counted, because the license had used its budget of
+    /// recorded refusals. The other members do not include them.
+    refusals_counted: u64,
 }
 
 impl AboutFigure {
@@ -47,8 +50,9 @@ impl AboutFigure {
         [self.from.to_string(), self.to.to_string(), self.complete.to_string()]
     }
 
-    pub(super) fn of(license: LicenseId, history: &History) -> Self {
+    pub(super) fn of(license: LicenseId, history: &History, refusals_counted: u64) -> Self {
         Self {
+            refusals_counted,
             license: Id(license),
             from: Timestamp(history.period.from),
             to: Timestamp(history.period.to),

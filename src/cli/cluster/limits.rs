@@ -1,0 +1,48 @@
+//! `usher cluster limits`: the limits for customers, and who has reached them.
+
+use serde_json::Value;
+
+use crate::cli::Answered;
+use crate::cli::output::{Output, Page};
+use crate::cli::resource::{cell, minute, number};
+use crate::client::{Call, Client};
+
+pub(super) const HELP: &str = "\
+Example:
+  usher cluster limits
+
+To change a limit, set it in the section `limits` of each node's configuration, and restart the nodes one at a time.";
+
+pub(super) async fn run(client: &Client, output: Output) -> Answered {
+    let limits = client.call(Call::get("/cluster/limits")).await?;
+    Ok(output.answer(&limits, |page| {
+        format!("{}\n{}", settings(*page, &limits), limited(*page, &limits))
+    })?)
+}
+
+fn settings(page: Page, limits: &Value) -> String {
+    let members = limits["settings"].as_object().into_iter().flatten();
+    let named: Vec<_> = members
+        .map(|(name, value)| (format!("limits.{name}"), cell(value, "")))
+        .collect();
+    let mut lines: Vec<_> = named.iter().map(|(name, value)| (&**name, value.clone())).collect();
+    lines.push(("sessions stored", cell(limits, "/sessions_stored")));
+    page.details(&lines)
+}
+
+fn limited(page: Page, limits: &Value) -> String {
+    let row = |item: &Value| {
+        vec![
+            cell(item, "/customer_name"),
+            cell(item, "/license"),
+            cell(item, "/limit"),
+            number(item, "/calls"),
+            minute(item, "/last_at"),
+        ]
+    };
+    let rows: Vec<_> = limits["limited"].as_array().into_iter().flatten().map(row).collect();
+    if rows.is_empty() {
+        return "No customer was limited in the last 24 hours.\n".to_owned();
+    }
+    page.table(&["CUSTOMER", "LICENSE", "LIMIT", "CALLS IN 24 H", "LAST"], &rows)
+}
