@@ -70,6 +70,9 @@ KILL_ROUNDS ?= 3
 POWER_ROUNDS ?= 4
 # The shortest time in which every kind of fault occurs once.
 STORM_MINUTES ?= 0.1
+# The duration of each flood of `make bench-flood`, and its binary; by default, a new release build.
+FLOOD_SECONDS ?= 600
+BINARY ?=
 INPUTS ?= 5000
 CHANGES ?= 200
 
@@ -351,6 +354,14 @@ bench-many: ## Benchmark a million live sessions: SESSIONS=n OUT=file (12 minute
 bench-scale: ## Benchmark lists and usage figures of a large cluster: ROUNDS=n KEEP=dir OUT=file (10 minutes)
 	$(RELEASE)
 	python3 bench/scale.py $(TARGET)/release/usher $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(KEEP),--keep $(KEEP)) $(if $(OUT),--out $(OUT))
+
+.PHONY: bench-flood flood
+bench-flood: $(VENV)/.installed ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)
+	$(if $(BINARY),,$(RELEASE))
+	PYTHONPATH=tests/upgrade $(PYTHON) bench/flood.py $(or $(BINARY),$(TARGET)/release/usher) --seconds $(FLOOD_SECONDS) $(if $(OUT),--out $(OUT))
+
+flood: build $(VENV)/.installed ## Check with a short flood and small budgets that one customer cannot harm another
+	PYTHONPATH=tests/upgrade $(PYTHON) bench/flood.py $(USHER) --seconds 5 --quick
 
 bench-backup: ## Benchmark a backup and a restore of a million live sessions: SESSIONS=n OUT=file
 	$(RELEASE)

@@ -57,7 +57,7 @@ stop_if_failed
 # `released`, `rust` and `check` need cargo's lock, and must reach it in this order: `check` keeps it for minutes.
 start_background 19 sim disasters bootstraps verifiers web chart check
 start_background 0 released selling browser-pages sealing upgrade-quick
-stages python coditect rust docs compat schema e2e watch sites drill installer-test processes
+stages python coditect rust docs compat schema e2e watch sites drill flood installer-test processes
 finish_background released
 stages browser-frames
 finish_background sim

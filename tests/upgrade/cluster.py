@@ -49,6 +49,10 @@ class Node:
         self._pid: int = facts["pid"]
         self._process: subprocess.Popen[bytes] | None = None
 
+    @property
+    def pid(self) -> int:
+        return self._pid
+
     def runs(self) -> bool:
         if self._process is not None:
             return self._process.poll() is None
