@@ -6,7 +6,7 @@ use std::ops::Bound::{Excluded, Unbounded};
 
 use jiff::SignedDuration;
 
-use crate::{Error, Listed, Name, Receipt, Store};
+use crate::{Error, Listed, Manifest, Name, Receipt, Sealed, Store};
 
 /// No node is still writing a backup of this age.
 const ABANDONED_AFTER: SignedDuration = SignedDuration::from_hours(24);
@@ -41,7 +41,11 @@ impl Retention {
         for old in self.expired(&listed, new).iter().rev() {
             let mut later = audit_missing.range((Excluded(old.name), Unbounded));
             let next_lacks = later.next().map_or(own.audit_missing, |(_, missing)| *missing);
-            if audit_missing.get(&old.name).is_none_or(|lacks| *lacks >= next_lacks) {
+            let may_go = match audit_missing.get(&old.name) {
+                Some(lacks) => *lacks >= next_lacks,
+                None => is_leftover(store, old.name, &own).await?,
+            };
+            if may_go {
                 store.remove(old.name).await?;
             }
         }
@@ -70,6 +74,16 @@ impl Retention {
             expired.extend(unfinished.into_iter().filter(is_abandoned));
         }
         expired
+    }
+}
+
+/// Whether a file without a receipt is of the epoch of `own`, or ends before it says which epoch it is of.
+async fn is_leftover(store: &Store, name: Name, own: &Manifest) -> Result<bool, Error> {
+    match Sealed::open(store, &name.to_string()).await {
+        Ok(file) => Ok(file.manifest().shares_epoch_with(own)),
+        Err(Error::NotABackup | Error::Damaged(_)) => Ok(true),
+        Err(Error::NewerFormat(_)) => Ok(false),
+        Err(error) => Err(error),
     }
 }
 

@@ -217,3 +217,22 @@ async fn epochs_that_run_side_by_side_keep_their_own_backups_and_neither_is_the_
         }
     }
 }
+
+#[tokio::test]
+async fn an_old_file_without_a_receipt_is_deleted_unless_it_is_of_another_epoch() {
+    let mut folder = Folder::new();
+    for (second, epoch) in [(1, (0, 0)), (2, (1, 1)), (3, (1, 1))] {
+        let name = folder.add(second, epoch, 0).await;
+        fs::remove_file(folder.directory.path().join(format!("{name}.json"))).unwrap();
+    }
+    fs::write(folder.path(), "").unwrap();
+    let retention = Retention {
+        last: 1.try_into().unwrap(),
+        days: 0,
+    };
+    let new = folder.add(900_000, (1, 1), 0).await;
+    retention.apply(&folder.store, new).await.unwrap();
+    let listed = folder.store.list().await.unwrap();
+    let seconds: Vec<_> = listed.iter().map(|backup| backup.name.at.as_second()).collect();
+    assert_eq!(seconds, [900_000, 1]);
+}
