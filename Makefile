@@ -253,10 +253,11 @@ upgrade-quick: build $(VENV)/.installed
 drill: build $(VENV)/.installed ## Delete the data of three nodes under load, and restore it from a scheduled backup
 	PYTHONPATH=tests/upgrade $(PYTHON) tests/backup/drill.py $(USHER)
 
-buckets: build $(VENV)/.installed ## Test backups to S3 and Google Cloud Storage against moto, without a network
+buckets: build $(VENV)/.installed $(VENV)/kubernetes/s3.installed ## Test backups to MinIO, and to S3 and Google Cloud Storage against moto, without a network
 	python3 -m venv $(VENV)/buckets
 	$(VENV)/buckets/bin/python $(PIP_INSTALL) --requirement tests/backup/requirements.txt
 	unshare -rn sh -c 'ip link set lo up && exec $(VENV)/buckets/bin/python tests/backup/buckets.py $(USHER)'
+	unshare -rn sh -c 'ip link set lo up && exec $(VENV)/buckets/bin/python tests/backup/s3_server.py $(USHER) $(VENV)/kubernetes/s3/bin/minio'
 
 .PHONY: sealing
 sealing: build $(VENV)/.installed ## Test sealed keys on real nodes with a stand-in for Cloud KMS, without a network

@@ -9,6 +9,7 @@ KUBERNETES_ENV := PYTHONPATH=tests/docs:tests/install \
 CONDA_clients := kubernetes-helm=4.2 kubernetes-client=1.34
 CONDA_tofu := opentofu=1.11 terraform-provider-google=7.33 terraform-provider-helm=3.1
 CONDA_servers := kubernetes-server=1.34 etcd=3
+CONDA_s3 := minio-server=2025.01
 
 # The OCI archive that `pods-test` runs. Default: one with the debug build.
 PODS_IMAGE ?=

@@ -1,19 +1,19 @@
 //! Why a backup cannot be written or read.
 
-type Cause = Box<dyn std::error::Error + Send + Sync>;
+pub(crate) type Cause = Box<dyn std::error::Error + Send + Sync>;
 
 /// Why a backup cannot be written or read.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The directory or bucket refused an operation, or did not respond.
-    #[error("cannot {action} {place}: {source}")]
+    #[error("cannot {action} {place}: {why}")]
     Access {
         /// The operation, as a verb.
         action: &'static str,
         /// The file, directory or URL.
         place: String,
         /// The error of the system or service.
-        source: Cause,
+        why: String,
     },
     /// The file does not start like a backup.
     #[error("it is not a backup of usher; choose a file that `usher backup list` shows")]
@@ -49,7 +49,7 @@ impl Error {
         move |source| Self::Access {
             action,
             place: place.to_string(),
-            source: source.into(),
+            why: crate::explain::cause(&*source.into()),
         }
     }
 }

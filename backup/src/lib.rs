@@ -4,10 +4,12 @@
 //! never interpret the parts, or call a backup good that it has not read back. Its futures compress, encrypt and sync
 //! without yielding, so a server runs them on a separate thread.
 //!
-//! Reading order: `key` and `format` (the file), `location` and `store` (where it is), `writer` and `reader`, `name` and
-//! `retention`.
+//! Reading order: `key` and `format` (the file), `location`, `environment` and `store` (where it is), `writer` and
+//! `reader`, `name` and `retention`.
 
+mod environment;
 mod error;
+mod explain;
 mod format;
 mod key;
 mod location;
@@ -20,6 +22,7 @@ mod sink;
 mod store;
 mod writer;
 
+pub use environment::{Environment, VariableError};
 pub use error::Error;
 pub use key::{KeyError, PrivateKey, PublicKey};
 pub use location::{Location, LocationError};

@@ -7,16 +7,17 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use jiff::Timestamp;
-use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey};
-use object_store::gcp::{GoogleCloudStorageBuilder, GoogleConfigKey};
+use object_store::aws::AmazonS3ConfigKey;
+use object_store::gcp::GoogleConfigKey;
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
 use object_store::prefix::PrefixStore;
 use object_store::{ClientConfigKey, ObjectStore, ObjectStoreExt, RetryConfig};
 
+use crate::error::Cause;
 use crate::location::{Place, Service};
 use crate::sink::Sink;
-use crate::{Error, Location, Name, Receipt};
+use crate::{Environment, Error, Location, Name, Receipt};
 
 /// The time for one request: enough for a part of an upload at 1 Mbit/s.
 const REQUEST_WITHIN: &str = "90s";
@@ -190,7 +191,7 @@ fn path(file: &str) -> Path {
     Path::parse(file).unwrap_or_else(|_| Path::from(file))
 }
 
-fn connect(place: &Place) -> object_store::Result<Arc<dyn ObjectStore>> {
+fn connect(place: &Place) -> Result<Arc<dyn ObjectStore>, Cause> {
     let (service, bucket, path) = match place {
         Place::Local(path) => return Ok(Arc::new(LocalFileSystem::new_with_prefix(path)?.with_fsync(true))),
         Place::Cloud { service, bucket, path } => (service, bucket, path.clone()),
@@ -200,22 +201,25 @@ fn connect(place: &Place) -> object_store::Result<Arc<dyn ObjectStore>> {
         retry_timeout: Duration::from_secs(120),
         ..RetryConfig::default()
     };
+    let environment = Environment::of_process();
     Ok(match service {
         Service::S3 => {
-            let builder = AmazonS3Builder::from_env()
-                .with_bucket_name(bucket)
-                .with_config(AmazonS3ConfigKey::Client(ClientConfigKey::Timeout), REQUEST_WITHIN)
-                // Not every S3-compatible service has it.
-                .with_disable_bulk_delete(true)
-                .with_retry(retry);
-            Arc::new(PrefixStore::new(builder.build()?, path))
+            let objects = environment.s3(bucket, |builder| {
+                builder
+                    .with_config(AmazonS3ConfigKey::Client(ClientConfigKey::Timeout), REQUEST_WITHIN)
+                    // Not every S3-compatible service has it.
+                    .with_disable_bulk_delete(true)
+                    .with_retry(retry.clone())
+            });
+            Arc::new(PrefixStore::new(objects?, path))
         }
         Service::Google => {
-            let builder = GoogleCloudStorageBuilder::from_env()
-                .with_bucket_name(bucket)
-                .with_config(GoogleConfigKey::Client(ClientConfigKey::Timeout), REQUEST_WITHIN)
-                .with_retry(retry);
-            Arc::new(PrefixStore::new(builder.build()?, path))
+            let objects = environment.google(bucket, |builder| {
+                builder
+                    .with_config(GoogleConfigKey::Client(ClientConfigKey::Timeout), REQUEST_WITHIN)
+                    .with_retry(retry.clone())
+            });
+            Arc::new(PrefixStore::new(objects?, path))
         }
     })
 }

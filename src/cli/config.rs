@@ -2,9 +2,12 @@
 
 use std::path::PathBuf;
 
+use anyhow::Context;
+use backup::Environment;
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use usher::config::{Resolved, Shown, template};
+use usher::config::{Config, Resolved, Shown, template};
+use usher::sealing::SealKey;
 
 use super::Answered;
 use super::node::Settings;
@@ -51,6 +54,8 @@ Examples:
         settings: Settings,
     },
     /// Check the configuration and report up to 20 errors
+    ///
+    /// If it names a bucket or a key in Cloud KMS, the AWS_… or GOOGLE_… variables are checked too. No service is called.
     #[command(after_help = "\
 Example:
   usher config validate --config /etc/usher/usher.toml")]
@@ -66,7 +71,8 @@ impl Noun {
             Verb::Init { out } => parse::file_or_stdout(out.as_ref()).map_or_else(|| Ok(write_out(&template())?), init),
             Verb::Show { origin, settings } => show(output, &settings.resolve()?, origin),
             Verb::Validate { settings } => {
-                let Resolved { shown, .. } = settings.resolve()?;
+                let Resolved { shown, config } = settings.resolve()?;
+                check_environment(&config)?;
                 let given = shown.iter().filter(|shown| !shown.origin.is_default()).count();
                 let answer = json!({"valid": true, "settings_given": given});
                 Ok(output.answer(&answer, |_| {
@@ -75,6 +81,21 @@ impl Noun {
             }
         }
     }
+}
+
+/// A server starts in spite of these errors and reports them, because seats do not depend on backups.
+fn check_environment(config: &Config) -> anyhow::Result<()> {
+    let environment = Environment::of_process();
+    for (setting, location) in [
+        ("backup.destination", config.backup.destination.get()),
+        ("restore.from", config.restore.from.get()),
+    ] {
+        location.map(|it| environment.check(it)).transpose().context(setting)?;
+    }
+    if let Some(SealKey::GoogleKms(_)) = config.seal.key.get() {
+        environment.google_credentials().context("seal.key")?;
+    }
+    Ok(())
 }
 
 fn init(path: &std::path::Path) -> Answered {

@@ -84,9 +84,13 @@ def check(usher: Usher, service: Service, destination: str) -> None:
     print(f"{destination}: {made['bytes']} bytes written, verified, restored and deleted", flush=True)
 
 
-def main() -> None:
+def is_isolated() -> bool:
     routes = subprocess.run(["ip", "route", "show", "table", "all"], check=True, capture_output=True, text=True).stdout
-    if len(sys.argv) != 2 or any(" dev lo " not in route for route in routes.splitlines()):
+    return all(" dev lo " in route for route in routes.splitlines())
+
+
+def main() -> None:
+    if len(sys.argv) != 2 or not is_isolated():
         sys.exit(__doc__)
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     service = Service()

@@ -1,6 +1,6 @@
 //! `usher config`: values, their sources, and errors.
 
-use crate::usher::{command, compare, directory, redact, shown, usher};
+use crate::usher::{Ended, command, compare, directory, redact, shown, usher};
 
 #[test]
 fn the_template_explains_every_setting_and_is_valid() {
@@ -104,4 +104,21 @@ fn a_file_for_a_mail_template_is_not_read_beyond_the_limit() {
     std::fs::write(&file, "x".repeat(2 << 20)).unwrap();
     let ended = crate::usher::Dev::start().usher(&format!("mail template key --body-file {}", shown(&file)));
     assert!(ended.err.contains("is longer than 1048576 bytes"), "{ended:?}");
+}
+
+#[test]
+fn validation_names_an_unusable_variable_of_a_service_that_is_configured() {
+    let kms = "--set seal.key=gcp-kms:projects/p/locations/l/keyRings/r/cryptoKeys/k";
+    for (settings, name, value) in [
+        ("--set restore.from=s3://b", "AWS_ENDPOINT", "127.0.0.1:9"),
+        (kms, "GOOGLE_APPLICATION_CREDENTIALS", "/nowhere"),
+    ] {
+        let validate = |settings| {
+            let line = format!("config validate {settings}");
+            Ended::from(command(&line).env(name, value).output().unwrap())
+        };
+        validate("").expect_code(0);
+        let refused = validate(settings).expect_code(1);
+        assert!(refused.err.contains(&format!("variable {name}: ")), "{}", refused.err);
+    }
 }

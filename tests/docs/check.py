@@ -122,6 +122,7 @@ def rules(usher: Path, machines: Machines) -> Rules:
         ("docs/backup.md", "toml", "[backup]", backup.config),
         ("docs/backup.md", "sh", "usher backup restore*--now", backup.restore),
         ("docs/backup.md", "sh", "", backup.type),
+        ("docs/backup.md", "ini", "", NotHere("`make buckets` uses it")),
         ("docs/sealing.md", "sh", "sudo", NotHere("`make install-test` runs it")),
         ("docs/sealing.md", "sh", "", NotHere("`make sealing` runs it")),
         ("docs/air-gap.md", "sh", "", NotHere("`make install-test` runs it")),

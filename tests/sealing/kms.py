@@ -23,6 +23,7 @@ class Kms(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.primary, self.oldest_enabled = 1, 1
         self.permitted = {"encrypt", "decrypt"}
+        self.damages_answers = False
         self.encrypted: dict[bytes, tuple[int, str]] = {}
         self._account = rsa.generate_private_key(65537, 2048)
 
@@ -54,6 +55,8 @@ class Kms(ThreadingHTTPServer):
         version, plaintext = self.encrypted[base64.b64decode(body["ciphertext"])]
         if version < self.oldest_enabled:
             return _error(400, f"version {version} is not enabled")
+        if self.damages_answers:
+            plaintext = base64.b64encode(os.urandom(32)).decode()
         return 200, {"plaintext": plaintext, **({"usedPrimary": True} if version == self.primary else {})}
 
 

@@ -144,6 +144,11 @@ def test_a_kms_seals_the_keys_through_outages_and_new_versions(node: Node, kms: 
     node.run("usher server")
     license_key = node.sell()
 
+    kms.damages_answers, before = True, node.stored()
+    assert "decrypted other bytes" in node.fails("usher seal rotate")
+    assert node.stored() == before
+    kms.damages_answers = False
+
     kms.permitted = set()
     assert "permission denied" in node.fails("usher seal rotate")
     assert node.grants(license_key)

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, Result, bail};
-use object_store::gcp::GoogleCloudStorageBuilder;
+use anyhow::{Context, Result, bail, ensure};
+use backup::Environment;
 use reqwest::redirect::Policy;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -37,9 +37,14 @@ pub(super) struct Decrypted {
 }
 
 impl Kms<'_> {
+    /// Also decrypts the result, so that nothing is sealed with a key that may only encrypt, or after a damaged answer.
     pub(super) async fn encrypt(&self, plaintext: &Base64) -> Result<Base64> {
-        let encrypted: Encrypted = self.call("encrypt", json!({"plaintext": plaintext})).await?;
-        Ok(encrypted.ciphertext)
+        let Encrypted { ciphertext } = self.call("encrypt", json!({"plaintext": plaintext})).await?;
+        ensure!(
+            self.decrypt(&ciphertext).await?.plaintext.0 == plaintext.0,
+            "Cloud KMS decrypted other bytes than it had encrypted; nothing was changed, try again"
+        );
+        Ok(ciphertext)
     }
 
     pub(super) async fn decrypt(&self, ciphertext: &Base64) -> Result<Decrypted> {
@@ -49,9 +54,7 @@ impl Kms<'_> {
     async fn call<T: DeserializeOwned>(&self, method: &str, body: Value) -> Result<T> {
         let url = format!("{}/v1/{}:{method}", self.url.trim_end_matches('/'), self.key);
         let address = Address::parse(&url).context("seal.kms_url")?;
-        let token = access_token().await.context(
-            "no Google credentials; give this machine a service account, or set GOOGLE_APPLICATION_CREDENTIALS",
-        )?;
+        let token = access_token().await?;
         let client = reqwest::Client::builder().redirect(Policy::none()).timeout(WITHIN);
         let client = if address.is_here() { client.no_proxy() } else { client }.build()?;
         let sent = client
@@ -71,11 +74,13 @@ impl Kms<'_> {
     }
 }
 
-/// Credentials are found exactly as for backups. The library offers them only through a bucket, which is never called.
+/// Credentials are found exactly as for backups.
 async fn access_token() -> Result<String> {
-    let storage = GoogleCloudStorageBuilder::from_env()
-        .with_bucket_name("unused")
-        .build()?;
-    let credential = timeout(WITHIN, storage.credentials().get_credential()).await??;
+    let credentials = Environment::of_process().google_credentials()?;
+    let fetched = async { anyhow::Ok(timeout(WITHIN, credentials.get_credential()).await??) };
+    let credential = fetched.await.context(
+        "Google gave no access token; check the service account of this machine, or the key that \
+         GOOGLE_APPLICATION_CREDENTIALS names",
+    )?;
     Ok(credential.bearer.clone())
 }

@@ -93,11 +93,22 @@ impl Sealer {
     }
 
     pub(super) async fn new_key(&self, seal_key: &SealKey) -> Result<Option<DataKey>> {
-        let mut key_input = Base64::of(&[0; 32]);
-        SystemEntropy.fill(&mut key_input.0);
+        let mut random = Zeroizing::new([0; 32]);
+        SystemEntropy.fill(&mut random[..]);
+        let key_input = Base64::of(&random[..]);
+        let data_key = |cipher, fingerprint, key_input| DataKey {
+            cipher,
+            fingerprint,
+            seal_key: seal_key.clone(),
+            key_input,
+            api_names: self.api_names(),
+        };
         match seal_key {
             SealKey::Off => return Ok(None),
-            SealKey::GoogleKms(key) => key_input = self.kms(key).encrypt(&key_input).await?,
+            SealKey::GoogleKms(key) => {
+                let encrypted = self.kms(key).encrypt(&key_input).await?;
+                return Ok(Some(data_key(Seal::with_key(&random), None, encrypted)));
+            }
             SealKey::Passphrase => {
                 let passphrase = self.passphrase.as_ref();
                 let passphrase = passphrase.context("no passphrase is set; run `usher seal passphrase` on the node")?;
@@ -108,20 +119,14 @@ impl Sealer {
             }
             SealKey::File(_) | SealKey::Credential(_) => {}
         }
-        // The data key is found as at the next start, so nothing is sealed with a key that may only encrypt.
+        // The data key is found as at the next start.
         let Candidate {
             cipher, fingerprint, ..
         } = self.candidates(seal_key, &key_input).await?.swap_remove(0);
         if let SealKey::File(path) = seal_key.clone() {
             tokio::task::spawn_blocking(move || make_durable(&path)).await?;
         }
-        Ok(Some(DataKey {
-            cipher,
-            fingerprint,
-            seal_key: seal_key.clone(),
-            key_input,
-            api_names: self.api_names(),
-        }))
+        Ok(Some(data_key(cipher, fingerprint, key_input)))
     }
 
     /// Opens a file with the seal key that it names, or with the configured one if the key was moved there.
