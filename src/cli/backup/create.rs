@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::anyhow;
+use anyhow::{anyhow, ensure};
 use clap::Args;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -20,6 +20,10 @@ const ASK_EVERY: Duration = Duration::from_millis(250);
 
 /// How long the node may be silent before the command stops waiting.
 const SILENT_MAX: Duration = Duration::from_secs(30);
+
+/// A destination that does not answer, such as a lost network mount, can block the node without an error.
+const STILL_REMARK_AFTER: Duration = Duration::from_secs(10);
+const STILL_MAX: Duration = Duration::from_secs(300);
 
 /// Make a backup now
 ///
@@ -58,6 +62,7 @@ impl Create {
 async fn until_done(client: &Client, accepted: &Value) -> Result<Value, Failure> {
     let (id, request) = (&accepted["node"], accepted["request"].as_u64());
     let (mut progress, mut heard) = (progress::lines(remark), Instant::now());
+    let mut stall = Stall::new();
     while heard.elapsed() < SILENT_MAX {
         sleep(ASK_EVERY).await;
         let backups = client.call(Call::get(PATH)).await?;
@@ -72,9 +77,62 @@ async fn until_done(client: &Client, accepted: &Value) -> Result<Value, Failure>
         if node["requests"].as_u64() < request {
             break;
         }
+        stall.check(node)?;
         if let Some(percent) = node["running"]["percent"].as_u64() {
             progress(&text(node, "/running/step").replace('_', " "), percent);
         }
     }
     Err(anyhow!("node {id} stopped or restarted during the backup; run the command again").into())
+}
+
+/// The time for which a node's backup has not advanced.
+struct Stall {
+    progress: Value,
+    since: Instant,
+    is_remarked: bool,
+}
+
+impl Stall {
+    fn new() -> Self {
+        Self {
+            progress: Value::Null,
+            since: Instant::now(),
+            is_remarked: false,
+        }
+    }
+
+    fn check(&mut self, node: &Value) -> anyhow::Result<()> {
+        if node["running"] != self.progress {
+            (self.progress, self.since) = (node["running"].clone(), Instant::now());
+        }
+        let (id, destination) = (&node["id"], text(node, "/destination"));
+        ensure!(
+            self.since.elapsed() < STILL_MAX,
+            "node {id} has made no progress for {} minutes; check that it can reach {destination}. It keeps trying, and \
+             `usher status` shows the last good backup",
+            STILL_MAX.as_secs() / 60
+        );
+        if self.since.elapsed() >= STILL_REMARK_AFTER && !std::mem::replace(&mut self.is_remarked, true) {
+            remark(&format!("Node {id} is waiting for {destination}."));
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn the_command_waits_only_while_the_backup_advances() {
+        let at = |percent: u64| json!({"id": 1, "destination": "/mnt/nfs", "running": {"percent": percent}});
+        let mut stall = Stall::new();
+        for percent in 0..3 {
+            sleep(STILL_MAX).await;
+            stall.check(&at(percent)).unwrap();
+        }
+        sleep(STILL_MAX).await;
+        let why = stall.check(&at(2)).unwrap_err().to_string();
+        assert!(why.contains("no progress for 5 minutes; check that it can reach /mnt/nfs"));
+    }
 }
