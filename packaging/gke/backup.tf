@@ -24,10 +24,7 @@ resource "google_storage_bucket" "backups" {
 resource "google_storage_bucket_iam_member" "pods" {
   bucket = google_storage_bucket.backups.name
   role   = "roles/storage.objectUser"
-  member = join("/", [
-    "principal://iam.googleapis.com/projects/${data.google_project.this.number}/locations/global",
-    "workloadIdentityPools/${var.project}.svc.id.goog/subject/ns/${var.name}/sa/usher",
-  ])
+  member = local.pods_principal
 
   # The identity pool exists only after the project's first cluster does.
   depends_on = [google_container_cluster.this]

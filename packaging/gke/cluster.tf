@@ -1,6 +1,17 @@
 locals {
   new_cluster = var.existing_cluster == null
   existing    = one(data.google_container_cluster.existing)
+
+  # The provider leaves the own zone of a zonal cluster out of node_locations.
+  existing_zones = local.new_cluster ? [] : distinct(concat(
+    tolist(local.existing.node_locations),
+    regexall("^.+-[a-z]$", var.existing_cluster.location),
+  ))
+
+  pods_principal = join("/", [
+    "principal://iam.googleapis.com/projects/${data.google_project.this.number}/locations/global",
+    "workloadIdentityPools/${var.project}.svc.id.goog/subject/ns/${var.name}/sa/usher",
+  ])
 }
 
 data "google_container_cluster" "existing" {

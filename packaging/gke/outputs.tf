@@ -13,6 +13,11 @@ output "backups" {
   value       = "gs://${google_storage_bucket.backups.name}/usher"
 }
 
+output "pods_principal" {
+  description = "The pods in IAM policies, to give them further roles."
+  value       = local.pods_principal
+}
+
 output "cluster_host" {
   description = "Address of the Kubernetes API, for the Helm provider."
   value       = "https://${local.new_cluster ? google_container_cluster.this[0].endpoint : local.existing.endpoint}"

@@ -78,6 +78,17 @@ variable "backup_location" {
   default     = null
 }
 
+variable "kms_key" {
+  description = "A symmetric key in Cloud KMS that seals the keys on the volumes. Default: they are not sealed."
+  type        = string
+  default     = null
+
+  validation {
+    condition     = var.kms_key == null || can(regex("^projects/[^/]+/locations/[^/]+/keyRings/[^/]+/cryptoKeys/[^/]+$", var.kms_key))
+    error_message = "Expected projects/P/locations/L/keyRings/R/cryptoKeys/K, without a version."
+  }
+}
+
 variable "deletion_protection" {
   description = "Refuses to destroy the cluster that this module created."
   type        = bool

@@ -58,3 +58,8 @@ def test_the_module_passes_its_tests_and_fits_the_chart(home: Path) -> None:
     assert {"name": "ops", "containerPort": check["port"]} in pod["containers"][0]["ports"]
     assert {"HTTPRoute/usher", "PodMonitoring/usher", "Rules/usher"} <= objects.keys()
     assert {443, 465, 587} <= open_egress_ports(objects)
+
+    # The manual's first apply on a new cluster must create nothing that needs Google's monitoring webhook.
+    assert 'values = { monitoring = { prometheus = "none" } }' in (ROOT / "docs/gke.md").read_text()
+    first = render(yaml.safe_load(release["values"][0]) | {"monitoring": {"prometheus": "none"}}, release="usher")
+    assert not [name for name, item in first.items() if "monitoring.googleapis.com" in item["apiVersion"]]

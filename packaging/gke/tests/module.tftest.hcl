@@ -92,6 +92,30 @@ run "an_existing_cluster_is_not_changed" {
   }
 }
 
+run "a_zonal_cluster_counts_its_own_zone" {
+  variables {
+    existing_cluster = { name = "production", location = "europe-west1-d" }
+  }
+  assert {
+    condition     = yamldecode(helm_release.usher.values[0]).spread.zonesMin == 3
+    error_message = "Machines in three zones must get one pod each."
+  }
+}
+
+run "the_pods_may_use_a_seal_key" {
+  variables {
+    kms_key = "projects/example/locations/europe/keyRings/usher/cryptoKeys/seal"
+  }
+  assert {
+    condition     = google_kms_crypto_key_iam_member.pods[0].member == output.pods_principal && contains(keys(google_project_service.this), "cloudkms")
+    error_message = "The API must be enabled, and the pods need the role."
+  }
+  assert {
+    condition     = yamldecode(helm_release.usher.values[0]).seal.kmsKey == var.kms_key
+    error_message = "The chart must get the key."
+  }
+}
+
 run "everything_is_created_by_default" {
   assert {
     condition     = google_container_cluster.this[0].network == google_compute_network.this[0].id && output.cluster_host == "https://192.0.2.2"
