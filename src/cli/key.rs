@@ -18,7 +18,7 @@ use super::Answered;
 use super::node::Settings;
 use super::output::{Cell, Output, remark, write_new, write_out};
 use super::verify::standard_input;
-use super::{parse, pem};
+use super::{certificate_limits, parse, pem};
 
 /// Manage the vendor's root key, and the certificates that it signs for clusters
 #[derive(Debug, Args)]
@@ -45,7 +45,7 @@ Example:
     },
     /// Certify a cluster's signing key with the root key
     Certify(Box<Certify>),
-    /// Show a node's signing key, to certify it, and when its certificate expires
+    /// Show a node's signing key, to certify it, and the expiry and limits of its certificate
     #[command(after_help = "\
 Example:
   usher key show --data /var/lib/usher")]
@@ -146,9 +146,13 @@ struct Certify {
     #[arg(long, value_name = "TIME", value_parser = parse::seconds)]
     grace_max: Option<u64>,
 
-    /// Allow the cluster to issue grants to sites
+    /// Allow the cluster to issue grants to sites [default with --data: if its installed certificate allows it]
     #[arg(long)]
     sites: bool,
+
+    /// Do not allow that, even if the installed certificate does
+    #[arg(long, conflicts_with = "sites")]
+    no_sites: bool,
 
     /// Write the certificate to this new file instead of standard output
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
@@ -191,12 +195,17 @@ fn show(data: &Path, output: Output) -> Answered {
     );
     let answer = json!({"cluster": cluster, "public_key": key.to_string(), "certificate": certificate});
     output.answer(&answer, |page| {
-        page.details(&[
+        let mut lines = vec![
             ("cluster", Cell::new(cluster)),
             ("public key", Cell::new(key.to_string())),
             ("certified by", Cell::new(by)),
             ("certified until", Cell::new(until)),
-        ])
+        ];
+        let limits = certificate
+            .into_iter()
+            .flat_map(|it| certificate_limits::of(&it.limits));
+        lines.extend(limits.map(|limit| (limit.name, Cell::new(limit.value))));
+        page.details(&lines)
     })?;
     Ok(())
 }
@@ -209,7 +218,8 @@ fn install(file: &Path, data: &Path, output: Output) -> Answered {
     };
     let chain = read_chain(&text).with_context(|| format!("{} contains no certificates", file.display()))?;
     let now = UnixSeconds::new(SystemClock.unix_ms() / 1_000);
-    let before = certified_until(&KeyFile::load(data)?);
+    let previous = installed(&KeyFile::load(data)?).map(|previous| previous.limits);
+    let before = previous.as_ref().map(|limits| limits.expires_at);
     let certificate = Keys::install(data, chain, now)?;
     let ends = certificate.limits.expires_at;
     let answer = json!({"certificate": certificate, "data_dir": data, "certified_until_before": before});
@@ -225,6 +235,9 @@ fn install(file: &Path, data: &Path, output: Output) -> Answered {
             parse::at(before)
         ));
     }
+    if let Some(previous) = &previous {
+        certificate_limits::changes(previous, &certificate.limits).for_each(|warning| remark(&warning));
+    }
     Ok(())
 }
 
@@ -232,10 +245,10 @@ fn install(file: &Path, data: &Path, output: Output) -> Answered {
 /// hour.
 const EARLIER_UNREMARKED: Seconds = Seconds::new(86_400);
 
-/// Until when the node's certificate is valid, if its chain leads to a root key.
-fn certified_until(keys: &KeyFile) -> Option<UnixSeconds> {
+/// The node's certificate, if its chain leads to a root key.
+fn installed(keys: &KeyFile) -> Option<IssuerClaims> {
     let verified = verify_chain_undated(&keys.chain, &keys.roots).ok()?;
-    Some(verified.leaf().limits.expires_at)
+    Some(verified.leaf().clone())
 }
 
 fn create_root(directory: &Path, output: Output) -> Answered {
@@ -268,7 +281,14 @@ fn create_root(directory: &Path, output: Output) -> Answered {
 impl Certify {
     fn run(self, output: Output) -> Answered {
         let root = vendor_root::read_key(&self.root_key).context("--root-key")?;
-        let (cluster, key) = self.subject()?;
+        let (cluster, key, previous) = self.subject()?;
+        // Only what this root key has allowed is kept: the data directory may come from another party.
+        let had_sites = previous.is_some_and(|previous| {
+            previous.issuer == root.key().kid()
+                && previous.key == key
+                && certificate_limits::allows_sites(&previous.limits)
+        });
+        let sites = self.sites || (had_sites && !self.no_sites);
         let now = SystemClock.unix_ms() / 1_000;
         let expires = u64::try_from(self.expires.as_second()).unwrap_or(0);
         let claims = IssuerClaims {
@@ -278,7 +298,7 @@ impl Certify {
             issued_at: UnixSeconds::new(now),
             limits: IssuerLimits {
                 expires_at: UnixSeconds::new(expires),
-                path: PathLength::new(self.sites.into()),
+                path: PathLength::new(sites.into()),
                 products: (!self.product.is_empty()).then(|| self.product.iter().cloned().collect()),
                 grace_max: self.grace_max.map(Seconds::new),
             },
@@ -295,14 +315,18 @@ impl Certify {
         Ok(())
     }
 
-    /// The cluster and the key to certify.
-    fn subject(&self) -> anyhow::Result<(ClusterId, PublicKey)> {
+    /// The cluster and the key to certify, and with --data their present certificate.
+    fn subject(&self) -> anyhow::Result<(ClusterId, PublicKey, Option<IssuerClaims>)> {
         if let Some(data) = &self.data {
             let keys = KeyFile::load(data)?;
-            return Ok((keys.identity.cluster.to_string().parse()?, keys.public_key));
+            return Ok((
+                keys.identity.cluster.to_string().parse()?,
+                keys.public_key,
+                installed(&keys),
+            ));
         }
         match (&self.cluster, self.public_key) {
-            (Some(cluster), Some(key)) => Ok((cluster.clone(), key)),
+            (Some(cluster), Some(key)) => Ok((cluster.clone(), key, None)),
             _ => bail!("specify what to certify: --data DIR, or --cluster ID and --public-key KEY"),
         }
     }

@@ -7,6 +7,7 @@ mod audit;
 mod backup;
 mod bench;
 mod billing;
+mod certificate_limits;
 mod cluster;
 mod config;
 mod connection;

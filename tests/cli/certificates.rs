@@ -137,3 +137,35 @@ fn a_certificate_for_another_cluster_is_not_installed() {
     usher(&format!("key install {} --data {}", at("certificate"), at("one"))).expect_code(1);
     assert_eq!(std::fs::read(at("one/keys.json")).unwrap(), kept);
 }
+
+#[test]
+fn a_renewal_keeps_the_right_to_issue_grants_and_no_limit_changes_silently() {
+    let (directory, node) = (directory(), Node::new());
+    let (folder, data) = (shown(directory.path()), node.data());
+    usher(&format!("init {} --root-out {folder}/root", node.listening())).expect_code(0);
+    // The warnings of the installation, and what `key show` says then.
+    let renew = |name: &str, flags: &str| {
+        let root = format!("--root-key {folder}/root/vendor-root.key.json");
+        usher(&format!(
+            "key certify {root} --data {data} --out {folder}/{name} {flags}"
+        ))
+        .expect_code(0);
+        let installed = usher(&format!("key install {folder}/{name} --data {data}")).expect_code(0);
+        (installed.err, usher(&format!("key show --data {data}")).out)
+    };
+    assert_eq!(renew("1", "--sites").0, "");
+    let (warnings, limits) = renew("2", "");
+    assert!(
+        warnings.is_empty() && limits.contains("grants to sites  yes"),
+        "{limits}"
+    );
+    let (warnings, limits) = renew("3", "--no-sites --product cad");
+    assert!(
+        warnings.contains("\"grants to sites\" changed from yes to no"),
+        "{warnings}"
+    );
+    assert!(limits.contains("products         cad"), "{limits}");
+    let (warnings, limits) = renew("4", "");
+    assert!(warnings.contains("\"products\" changed from cad to all"), "{warnings}");
+    assert!(limits.contains("grants to sites  no"), "{limits}");
+}
