@@ -1,5 +1,6 @@
 """A license follows its subscription."""
 
+from concurrent.futures import ThreadPoolExecutor
 from typing import Literal
 
 import pytest
@@ -225,6 +226,23 @@ def test_only_the_vendor_gives_more_than_ten_seats_on_credit(vendor: Vendor, str
     assert sale.post("billing/preview", {"seats": 11}).status == 400
     vendor.offer("pro", kind="not_for_sale")
     assert sale.post("billing/preview", {"seats": 11}).status == 400
+
+
+def test_a_mailbox_has_one_unpaid_order_whatever_its_customer(vendor: Vendor, stripe: Stripe, relay: Relay) -> None:
+    order = {"plan_id": vendor.offer("pro", kind="invoice", prices=[vendor.monthly]), "seats": 10}
+    joes = [sign_up(vendor.usher, relay, f"joe{tag}@acme.example") for tag in ("", "+1", "+2")]
+    with ThreadPoolExecutor() as pool:
+        statuses = list(pool.map(lambda joe: joe.call("POST", "/billing/purchases", order).status, joes))
+    assert sorted(statuses) == [200, 409, 409]
+    refused = joes[statuses.index(409)]
+    assert "with your e-mail address is not paid" in refused.call("POST", "/billing/purchases", order).body["detail"]
+
+    [invoice] = stripe.store.all("invoice")
+    sign_up(vendor.usher, relay, "ida@acme.example").must("POST", "/billing/purchases", order)
+    stripe.call("POST", f"/v1/invoices/{invoice['id']}/pay", {"paid_out_of_band": True})
+    vendor.settle()
+    refused.must("POST", "/billing/purchases", order)
+    assert joes[statuses.index(200)].call("POST", "/billing/purchases", order).status == 409
 
 
 @pytest.mark.parametrize("interval", ["year", "month"])

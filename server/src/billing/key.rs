@@ -9,7 +9,7 @@ use pasted::LicenseKey;
 
 use crate::keyed_hash::LookupKey;
 
-pub(super) fn derive(lookup: &LookupKey, purpose: &str, name: &str) -> [u8; 16] {
+pub(crate) fn derive(lookup: &LookupKey, purpose: &str, name: &str) -> [u8; 16] {
     let bytes = lookup.derive(purpose, b"billing", name);
     std::array::from_fn(|at| bytes[at])
 }

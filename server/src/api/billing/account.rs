@@ -56,6 +56,10 @@ impl Account {
         id_of(&[Settings::of(ledger).mode(), &customer.to_string()])
     }
 
+    pub(super) fn last_order(ledger: &Ledger, customer: id::CustomerId) -> Option<Order> {
+        documents::get::<Self>(ledger, Self::id(ledger, customer))?.value.order
+    }
+
     /// The account of a customer. It is created at the first use, and again if Stripe no longer has it.
     pub(super) async fn open(
         api: &Api,

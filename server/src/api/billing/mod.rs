@@ -3,6 +3,7 @@
 mod account;
 mod change;
 mod connection;
+mod credit;
 mod figures;
 mod license;
 mod offers;

@@ -8,14 +8,14 @@ use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use licensing::time::Span;
 use serde_json::Value;
-use tokio::task::coop::consume_budget;
 
 use super::account::{Account, Order, buyer, member, note};
 use super::connection::conflict;
+use super::credit;
 use super::license::can_buy;
 use super::purchase_body::{NewPurchase, Purchase};
 use super::settings::within;
-use super::subscriptions::records;
+use super::subscriptions::has_subscription;
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::http::code::Code;
@@ -35,9 +35,6 @@ use crate::billing::wanted::State as SubscriptionState;
 use crate::billing::{days, free};
 use crate::documents::{Stored, Transaction};
 use crate::sign_up;
-
-/// How long an order without an answer from Stripe keeps others waiting.
-const ORDER_TIMEOUT: Span = Span::from_secs(60);
 
 /// How long a bank debit can take.
 const DEBIT_MAX: Span = days(14);
@@ -141,7 +138,7 @@ impl Buying {
                 && record.plan == Some(self.offer.plan)
                 && now.since(record.created) < DEBIT_MAX
         };
-        if self.has_subscription(is_debit).await {
+        if has_subscription(api, self.customer, is_debit).await {
             return Err(conflict(
                 "Your payment for this plan is on its way. You get the license when it arrives.",
             ));
@@ -192,17 +189,7 @@ impl Buying {
             }
         }
         let order = account.value.order.take();
-        self.store(account, order).await
-    }
-
-    async fn has_subscription(&self, matches: impl Fn(&Record) -> bool) -> bool {
-        for record in records(&self.api, None) {
-            if record.customer == Some(self.customer) && matches(&record) {
-                return true;
-            }
-            consume_budget().await;
-        }
-        false
+        self.store(account, order, Transaction::default()).await
     }
 
     /// The query with which the buying page shows this purchase again.
@@ -221,13 +208,13 @@ impl Buying {
 
     async fn by_invoice(&self) -> Result<Purchase, ApiError> {
         let api = &self.api;
-        self.confirmed_email()?;
+        let email = self.confirmed_email()?;
         let (stripe, account) = self.begin().await?;
         let call = api.stripe_key(&self.caller, "order");
         let repeated = account.value.order.as_ref().filter(|order| order.call == call);
         let subscription = match repeated.and_then(|order| order.subscription.clone()) {
             Some(subscription) => subscription,
-            None => self.order(&stripe, account, call).await?,
+            None => self.order(&stripe, account, call, email.as_deref()).await?,
         };
         // Stripe would leave the first invoice a draft for an hour.
         for invoice in stripe.invoices(&subscription).await? {
@@ -239,38 +226,32 @@ impl Buying {
         Ok(Purchase::of(api, subscription, &record))
     }
 
-    async fn order(&self, stripe: &Stripe, account: Stored<Account>, call: String) -> Result<String, ApiError> {
+    /// `email` is `None` for the vendor's staff, whose orders have no limit.
+    async fn order(
+        &self,
+        stripe: &Stripe,
+        account: Stored<Account>,
+        call: String,
+        email: Option<&str>,
+    ) -> Result<String, ApiError> {
         let Self { api, caller, .. } = self;
         let form = self
             .form("items", "metadata")?
             .with("customer", &account.value.payer)
             .with("collection_method", "send_invoice")
             .maybe("days_until_due", self.offer.days_until_due);
-        let other = account
-            .value
-            .order
-            .as_ref()
-            .filter(|order| order.call != call && caller.customer().is_some());
-        if let Some(order) = other
-            && (api.cluster().ledger(|ledger| is_in_progress(ledger, order))
-                || self
-                    .has_subscription(|record| record.on_credit && record.paid_until.is_none())
-                    .await)
-        {
-            return Err(conflict(
-                "Your last purchase by invoice is not paid yet. Pay it first, or ask the vendor.",
-            ));
-        }
+        let earlier = account.value.order.as_ref().filter(|order| order.call != call);
+        let claim = match email {
+            Some(email) => credit::claim(api, self.customer, earlier, email).await?,
+            None => Transaction::default(),
+        };
         let at = api.cluster().ledger(Ledger::at);
-        self.store(
-            account,
-            Some(Order {
-                call: call.clone(),
-                at,
-                subscription: None,
-            }),
-        )
-        .await?;
+        let begun = Order {
+            call: call.clone(),
+            at,
+            subscription: None,
+        };
+        self.store(account, Some(begun), claim).await?;
         let created = stripe
             .post::<Subscription>("subscriptions", form, &call)
             .await
@@ -281,14 +262,18 @@ impl Buying {
             at,
             subscription: created.as_ref().ok().cloned(),
         });
-        self.store(Account::open(api, caller, stripe, self.customer).await?, order)
-            .await?;
+        let account = Account::open(api, caller, stripe, self.customer).await?;
+        self.store(account, order, Transaction::default()).await?;
         Ok(created?)
     }
 
-    async fn store(&self, mut account: Stored<Account>, order: Option<Order>) -> Result<(), ApiError> {
+    async fn store(
+        &self,
+        mut account: Stored<Account>,
+        order: Option<Order>,
+        mut transaction: Transaction,
+    ) -> Result<(), ApiError> {
         account.value.order = order;
-        let mut transaction = Transaction::default();
         transaction.update(&account);
         Ok(self.api.billing().commit(transaction).await?)
     }
@@ -362,13 +347,6 @@ impl Buying {
             ));
         }
         Ok(Record::of_license(ledger, id).map(|record| record.id))
-    }
-}
-
-fn is_in_progress(ledger: &Ledger, order: &Order) -> bool {
-    match &order.subscription {
-        Some(id) => Record::of(ledger, id).is_none(),
-        None => ledger.at().since(order.at) < ORDER_TIMEOUT,
     }
 }
 

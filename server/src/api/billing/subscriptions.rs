@@ -131,3 +131,17 @@ pub(crate) async fn list_subscriptions(
     }
     Ok(Shown::plain(page))
 }
+
+pub(super) async fn has_subscription(
+    api: &Api,
+    customer: licensing::id::CustomerId,
+    matches: impl Fn(&Record) -> bool,
+) -> bool {
+    for record in records(api, None) {
+        if record.customer == Some(customer) && matches(&record) {
+            return true;
+        }
+        tokio::task::coop::consume_budget().await;
+    }
+    false
+}
