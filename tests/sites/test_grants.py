@@ -262,3 +262,27 @@ def test_a_license_moves_only_with_free_seats_and_returns_after_a_suspension(wor
     vendor.usher(f"license reinstate {lite['id']}")
     assert "own server" in vendor.acquire(lite["license_key"])
     assert len(vendor.usher("grant issue request")["grant"]["licenses"]) == 2
+
+
+def test_a_pool_that_a_smaller_grant_empties_is_reported_until_it_has_seats_again(world: World) -> None:
+    (vendor, sold), site = world.vendor(), world.site()
+
+    def renew(serial: int, seats: int) -> str:
+        vendor.usher(f"license update {sold} --seats {seats}")
+        site.usher(f"grant request --out {serial}.request")
+        vendor.usher(f"grant issue {serial}.request --license {sold} --out {serial}.grant")
+        return site.run(f"usher grant install {serial}.grant -o table")
+
+    def notices() -> str:
+        return " ".join(json.loads(site.get(f"{site.url()}/api/v1/cluster"))["notices"])
+
+    renew(1, 9)
+    site.usher("grant pool Design --plan cad:pro --seats 8")
+    lab = site.usher("grant pool Lab --plan cad:pro --seats 1")
+    shrunk = renew(2, 1)
+    assert "pool Design from 8 to 2" in shrunk and "pool Lab from 1 to 0" in shrunk
+    spare = "The pool Lab has no seats. The pools of cad:pro have only 2 of its 9 granted seats."
+    assert spare in renew(3, 9) and spare in notices()
+    site.usher(f"license update {lab['id']} --seats 1")
+    assert "pool" not in notices()
+    assert "only 3 of its 9" in site.usher("grant status")["notices"][0]

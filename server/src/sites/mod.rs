@@ -11,6 +11,7 @@ pub(crate) mod lineage;
 pub mod offline;
 pub(crate) mod record;
 pub(crate) mod request;
+pub(crate) mod spare_seats;
 pub(crate) mod terms;
 pub(crate) mod usage;
 pub mod view;

@@ -78,10 +78,11 @@ pub(super) fn installed(page: Page, installed: &Value) -> String {
     if pools.is_empty() {
         pools += "\nNo pools yet. `usher grant pool` creates one, with a license key.\n";
     }
-    let warning = installed["warning"]
-        .as_str()
-        .map(|text| format!("\n{}\n", page.paint(Style::Warning, text)));
-    grant(page, &installed["grant"]) + &pools + &warning.unwrap_or_default()
+    let notices = installed["notices"].as_array().into_iter().flatten();
+    let warnings = notices.chain([&installed["warning"]]).filter(|it| it.is_string());
+    warnings.fold(grant(page, &installed["grant"]) + &pools, |all, warning| {
+        format!("{all}\n{}\n", page.paint(Style::Warning, cell(warning, "").as_text()))
+    })
 }
 
 fn grant(page: Page, grant: &Value) -> String {

@@ -3633,6 +3633,8 @@ export interface components {
             grant?: components["schemas"]["SiteGrant"] | null;
             /** @description Whether the cluster's certificate allows it to issue grants to sites. */
             issues_grants: boolean;
+            /** @description The pools that this call has reduced, and granted seats that no pool has. */
+            notices: string[];
             /** @description The licenses that share the granted seats. */
             pools: components["schemas"]["Pool"][];
             /** @description Whether the cluster has neither a grant nor a certificate, so that it cannot sign yet. */

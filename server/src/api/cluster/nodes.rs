@@ -227,6 +227,7 @@ fn notices(api: &Api) -> Vec<String> {
         .chain(api.cluster().is_forming().then(|| crate::ops::FORMING.to_owned()))
         .chain(api.signer().certificate_missing())
         .chain(api.cluster().ledger(crate::sites::expiry::warning))
+        .chain(api.cluster().ledger(crate::sites::spare_seats::urgent_notices))
         .chain(first_day)
         .collect()
 }

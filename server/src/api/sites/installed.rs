@@ -10,7 +10,7 @@ use trust::{GrantClaims, SiteFileError, VerifyError};
 use utoipa::ToSchema;
 
 use super::file::{SiteFile, impossible, invalid};
-use super::pools::{Pool, pools};
+use super::pools::{Pool, pools, reductions};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::http::extract::{Json, MaybeJson, NoQuery};
@@ -18,7 +18,7 @@ use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
 use crate::signer::seconds;
 use crate::sites::view::SiteGrant;
-use crate::sites::{expiry, request, terms};
+use crate::sites::{expiry, request, spare_seats, terms};
 
 /// The grant under which this cluster runs.
 #[derive(Serialize, ToSchema)]
@@ -29,6 +29,8 @@ pub(crate) struct InstalledGrant {
     pools: Vec<Pool>,
     /// What to do, from 30 days before the end of the grant or of one of its licenses.
     warning: Option<String>,
+    /// The pools that this call has reduced, and granted seats that no pool has.
+    notices: Vec<String>,
     /// Whether the cluster has neither a grant nor a certificate, so that it cannot sign yet.
     uncertified: bool,
     /// Whether the cluster's certificate allows it to issue grants to sites.
@@ -41,6 +43,7 @@ fn shown(api: &Api) -> Answer<InstalledGrant> {
         grant: request::installed(api.cluster()).as_ref().map(SiteGrant::of),
         pools: api.cluster().ledger(pools),
         warning: api.cluster().ledger(expiry::warning),
+        notices: api.cluster().ledger(spare_seats::notices),
         uncertified: !api.signer().is_certified(),
         issues_grants: api.signer().certificate_for_sites().is_some(),
     })
@@ -90,6 +93,7 @@ pub(super) async fn install_grant(
     if let Some(why) = why_not_own(&api, &claims).await? {
         return Err(invalid(why));
     }
+    let before = api.cluster().ledger(pools);
     if request::installed(api.cluster()).as_ref() != Some(&claims) {
         let licenses = claims
             .licenses
@@ -105,7 +109,9 @@ pub(super) async fn install_grant(
         });
         caller.change(&api, &body.bytes, command).await?;
     }
-    Ok(shown(&api))
+    let mut installed = shown(&api);
+    installed.0.notices.extend(reductions(&before, &installed.0.pools));
+    Ok(installed)
 }
 
 /// The claims of a valid grant under this cluster's root.

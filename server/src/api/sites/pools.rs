@@ -73,6 +73,16 @@ pub(super) fn pools(ledger: &Ledger) -> Vec<Pool> {
     pools
 }
 
+/// A notice for each pool that has fewer seats than before.
+pub(super) fn reductions(before: &[Pool], after: &[Pool]) -> Vec<String> {
+    let reduction = |pool: &Pool| {
+        let had = before.iter().find(|old| old.id.0 == pool.id.0)?.seats;
+        let Pool { name, seats, .. } = pool;
+        (*seats < had).then(|| format!("The grant has reduced the seats of the pool {name} from {had} to {seats}."))
+    };
+    after.iter().filter_map(reduction).collect()
+}
+
 /// Create a pool: a license with a share of the granted seats. Change it like any other license.
 #[utoipa::path(
     post, path = "/grant/pools", tag = "sites", request_body = NewPool, security(("api_token" = [])),
