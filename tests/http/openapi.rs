@@ -28,6 +28,14 @@ fn operations(document: &Value) -> Vec<(String, Value)> {
 }
 
 #[test]
+fn every_operation_may_find_the_node_sealed() {
+    for (name, operation) in operations(&parsed()) {
+        let unavailable = operation["responses"]["503"]["$ref"].as_str().unwrap();
+        assert!(unavailable.contains("NODE_SEALED"), "{name}");
+    }
+}
+
+#[test]
 fn the_checked_in_document_matches_the_code() {
     let current = document();
     if std::env::var_os("UPDATE_OPENAPI").is_some() {

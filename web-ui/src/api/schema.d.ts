@@ -6934,8 +6934,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `OVERLOADED`, `NO_LEADER` */
-        "OVERLOADED-NO_LEADER": {
+        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED` */
+        "OVERLOADED-NO_LEADER-NODE_SEALED": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -6945,8 +6945,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `OVERLOADED`, `NO_LEADER`, `CERTIFICATE_EXPIRED` */
-        "OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED": {
+        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `CERTIFICATE_EXPIRED` */
+        "OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -6956,8 +6956,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `OVERLOADED`, `NO_LEADER`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NODE_SEALED` */
-        "OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NODE_SEALED": {
+        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED` */
+        "OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -6967,8 +6967,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `OVERLOADED`, `NO_LEADER`, `NO_LICENSES_YET`, `NODE_SEALED` */
-        "OVERLOADED-NO_LEADER-NO_LICENSES_YET-NODE_SEALED": {
+        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `NO_LICENSES_YET` */
+        "OVERLOADED-NO_LEADER-NODE_SEALED-NO_LICENSES_YET": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -6978,8 +6978,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `OVERLOADED`, `NO_LEADER`, `PROVIDER_UNAVAILABLE`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NO_LICENSES_YET`, `NODE_SEALED` */
-        "OVERLOADED-NO_LEADER-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET-NODE_SEALED": {
+        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `PROVIDER_UNAVAILABLE`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NO_LICENSES_YET` */
+        "OVERLOADED-NO_LEADER-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -6989,8 +6989,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `OVERLOADED`, `NO_LEADER`, `STRIPE_UNAVAILABLE` */
-        "OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE": {
+        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `STRIPE_UNAVAILABLE` */
+        "OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -7182,7 +7182,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_audit_checkpoint: {
@@ -7215,7 +7215,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7248,7 +7248,7 @@ export interface operations {
             409: components["responses"]["CONFLICT"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_sales_figures: {
@@ -7279,7 +7279,7 @@ export interface operations {
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     open_billing_portal: {
@@ -7317,7 +7317,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7346,7 +7346,7 @@ export interface operations {
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     start_purchase: {
@@ -7384,7 +7384,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7422,7 +7422,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7451,7 +7451,7 @@ export interface operations {
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     disconnect_stripe: {
@@ -7483,7 +7483,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7524,7 +7524,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7560,7 +7560,7 @@ export interface operations {
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     sync_with_stripe: {
@@ -7598,7 +7598,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7633,7 +7633,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7668,7 +7668,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7692,7 +7692,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     set_branding: {
@@ -7731,7 +7731,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7758,7 +7758,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_backups: {
@@ -7784,7 +7784,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_backup: {
@@ -7817,7 +7817,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7855,7 +7855,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7887,7 +7887,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_join_token: {
@@ -7924,7 +7924,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7981,7 +7981,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     remove_node: {
@@ -8018,7 +8018,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8049,7 +8049,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_service_levels: {
@@ -8075,7 +8075,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     transfer_lead: {
@@ -8112,7 +8112,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8139,7 +8139,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     finish_upgrade: {
@@ -8172,7 +8172,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8212,7 +8212,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_customer: {
@@ -8249,7 +8249,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8280,7 +8280,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     change_customer: {
@@ -8323,7 +8323,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8350,7 +8350,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     install_grant: {
@@ -8389,7 +8389,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8427,7 +8427,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8465,7 +8465,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8499,7 +8499,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8537,7 +8537,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8569,7 +8569,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_identity_provider: {
@@ -8606,7 +8606,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8637,7 +8637,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     remove_identity_provider: {
@@ -8672,7 +8672,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8716,7 +8716,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8784,7 +8784,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8841,7 +8841,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_license: {
@@ -8887,7 +8887,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8924,7 +8924,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET-NODE_SEALED"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8957,7 +8957,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NO_LICENSES_YET-NODE_SEALED"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-NO_LICENSES_YET"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8994,7 +8994,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NODE_SEALED"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9028,7 +9028,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9060,7 +9060,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9092,7 +9092,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9124,7 +9124,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9155,7 +9155,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     change_license: {
@@ -9198,7 +9198,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9237,7 +9237,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_forecast: {
@@ -9277,7 +9277,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_heat_map: {
@@ -9317,7 +9317,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_idle_seats: {
@@ -9355,7 +9355,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_peaks: {
@@ -9393,7 +9393,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_versions: {
@@ -9427,7 +9427,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_what_if: {
@@ -9472,7 +9472,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     assign_seat: {
@@ -9513,7 +9513,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9555,7 +9555,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_license_billing: {
@@ -9585,7 +9585,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     cancel_subscription: {
@@ -9622,7 +9622,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9664,7 +9664,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9696,7 +9696,7 @@ export interface operations {
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     pay_open_invoices: {
@@ -9733,7 +9733,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9775,7 +9775,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9813,7 +9813,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9855,7 +9855,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9893,7 +9893,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9931,7 +9931,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9973,7 +9973,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10015,7 +10015,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10051,7 +10051,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     list_loans: {
@@ -10086,7 +10086,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     reinstate_license: {
@@ -10123,7 +10123,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10165,7 +10165,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10207,7 +10207,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10245,7 +10245,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10287,7 +10287,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10327,7 +10327,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10367,7 +10367,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     list_logins: {
@@ -10393,7 +10393,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     sign_in: {
@@ -10427,7 +10427,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10459,7 +10459,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10491,7 +10491,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10527,7 +10527,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10565,7 +10565,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10592,7 +10592,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     set_mail_settings: {
@@ -10631,7 +10631,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10663,7 +10663,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10690,7 +10690,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_mail_template: {
@@ -10720,7 +10720,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     change_mail_template: {
@@ -10763,7 +10763,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10801,7 +10801,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10839,7 +10839,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_mail: {
@@ -10869,7 +10869,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     resend_mail: {
@@ -10906,7 +10906,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10933,7 +10933,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     change_me: {
@@ -10972,7 +10972,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11010,7 +11010,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11048,7 +11048,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11086,7 +11086,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11124,7 +11124,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11167,7 +11167,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11205,7 +11205,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11241,7 +11241,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11279,7 +11279,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11306,7 +11306,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_openapi: {
@@ -11327,6 +11327,9 @@ export interface operations {
                     "application/json": Record<string, never>;
                 };
             };
+            400: components["responses"]["INVALID_REQUEST"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_password_reset: {
@@ -11349,7 +11352,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     start_password_reset: {
@@ -11381,7 +11384,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11416,7 +11419,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11449,7 +11452,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11491,7 +11494,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_person: {
@@ -11528,7 +11531,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11559,7 +11562,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     remove_person: {
@@ -11594,7 +11597,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11638,7 +11641,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11674,7 +11677,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11712,7 +11715,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11748,7 +11751,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11784,7 +11787,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_plan: {
@@ -11821,7 +11824,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11852,7 +11855,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     change_plan: {
@@ -11895,7 +11898,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11927,7 +11930,7 @@ export interface operations {
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     set_offer: {
@@ -11970,7 +11973,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12004,7 +12007,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_product: {
@@ -12041,7 +12044,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12072,7 +12075,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     change_product: {
@@ -12115,7 +12118,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12159,7 +12162,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     explain_refusal: {
@@ -12191,7 +12194,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12222,7 +12225,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_retention: {
@@ -12248,7 +12251,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     set_retention: {
@@ -12287,7 +12290,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12314,7 +12317,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     list_sessions: {
@@ -12360,7 +12363,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     stream_sessions: {
@@ -12397,7 +12400,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_session: {
@@ -12427,7 +12430,7 @@ export interface operations {
             404: components["responses"]["SESSION_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     revoke_session: {
@@ -12469,7 +12472,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12512,7 +12515,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12547,7 +12550,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12580,7 +12583,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12602,7 +12605,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     list_sign_in_providers: {
@@ -12625,7 +12628,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     start_sign_in: {
@@ -12652,7 +12655,7 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             404: components["responses"]["NOT_FOUND"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_sign_up: {
@@ -12675,7 +12678,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     start_sign_up: {
@@ -12708,7 +12711,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12743,7 +12746,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12776,7 +12779,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12808,7 +12811,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     issue_grant: {
@@ -12845,7 +12848,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12879,7 +12882,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12917,7 +12920,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12948,7 +12951,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     remove_site: {
@@ -12983,7 +12986,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13010,7 +13013,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     list_tokens: {
@@ -13041,7 +13044,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_token: {
@@ -13078,7 +13081,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13109,7 +13112,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     revoke_token: {
@@ -13146,7 +13149,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13180,7 +13183,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13216,7 +13219,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_webhook_delivery: {
@@ -13246,7 +13249,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     resend_webhook_delivery: {
@@ -13283,7 +13286,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13310,7 +13313,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     create_webhook: {
@@ -13347,7 +13350,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13378,7 +13381,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     remove_webhook: {
@@ -13413,7 +13416,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13457,7 +13460,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13499,7 +13502,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13541,7 +13544,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13579,7 +13582,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };

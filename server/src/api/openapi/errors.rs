@@ -32,7 +32,13 @@ pub(super) fn codes_schema() -> RefOr<utoipa::openapi::Schema> {
 
 /// The error codes that an operation can return.
 pub(super) fn codes(path: &str, method: &str, guarded: bool, has_body: bool) -> Vec<Code> {
-    let mut codes = vec![Code::InvalidRequest, Code::Overloaded, Code::NoLeader, Code::Internal];
+    let mut codes = vec![
+        Code::InvalidRequest,
+        Code::Overloaded,
+        Code::NoLeader,
+        Code::NodeSealed,
+        Code::Internal,
+    ];
     if guarded {
         codes.extend([Code::Unauthenticated, Code::Forbidden, Code::RateLimited]);
     }
@@ -73,14 +79,8 @@ pub(super) fn codes(path: &str, method: &str, guarded: bool, has_body: bool) -> 
             Code::CertificateExpired,
             Code::RecentlyRestored,
             Code::NoLicensesYet,
-            Code::NodeSealed,
         ],
-        "check" => &[
-            Code::LicenseNotFound,
-            Code::RateLimited,
-            Code::NoLicensesYet,
-            Code::NodeSealed,
-        ],
+        "check" => &[Code::LicenseNotFound, Code::RateLimited, Code::NoLicensesYet],
         "borrow" => BORROW,
         "return" => &[Code::SessionNotFound],
         "export" => &[Code::Conflict],
@@ -98,7 +98,6 @@ pub(super) fn codes(path: &str, method: &str, guarded: bool, has_body: bool) -> 
             Code::LicenseRevoked,
             Code::CertificateExpired,
             Code::RecentlyRestored,
-            Code::NodeSealed,
         ],
         "heartbeats" => &[Code::CertificateExpired],
         "release" => &[Code::RequestTooLate],

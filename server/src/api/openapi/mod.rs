@@ -177,16 +177,16 @@ pub(super) fn complete(mut document: OpenApi) -> OpenApi {
         .schemas
         .insert(SessionSort::name().into(), SessionSort::schema());
     components.schemas.extend(super::analytics::schemas());
+    document
+        .paths
+        .paths
+        .insert(format!("{}/openapi.json", super::BASE), itself());
     for (path, item) in &mut document.paths.paths {
         for (method, operation) in operations(item) {
             complete_operation(path, method, operation, &mut components.responses);
         }
     }
     links::add(&mut document);
-    document
-        .paths
-        .paths
-        .insert(format!("{}/openapi.json", super::BASE), itself());
     document
 }
 
