@@ -4,7 +4,7 @@ use std::process::Stdio;
 
 use serde_json::Value;
 
-use crate::usher::{Dev, compare, directory, shown, terminate, usher, wait_for};
+use crate::usher::{DEV, Dev, command, compare, directory, shown, terminate, usher, wait_for};
 
 fn end(dev: &mut Dev) -> Option<i32> {
     terminate(&dev.process.0);
@@ -19,6 +19,19 @@ fn it_is_ready_to_grant_seats() {
     assert!(std::path::Path::new(dev.fact("root_file")).exists());
     let status = dev.usher("status -o json").expect_code(2).json();
     assert_eq!(status["state"], "degraded", "one node cannot be lost");
+}
+
+#[test]
+fn it_says_which_variables_it_ignores() {
+    let log = tempfile::NamedTempFile::new().unwrap();
+    let mut server = command(DEV);
+    server.env("USHER_STRIPE__API_URL", "http://127.0.0.1:9");
+    drop(Dev::of(server.stderr(log.reopen().unwrap())));
+    let said = std::fs::read_to_string(log.path()).unwrap();
+    assert!(
+        said.contains("ignores USHER_STRIPE__API_URL; use --set stripe.api_url="),
+        "{said}"
+    );
 }
 
 #[test]

@@ -101,13 +101,15 @@ class Machine:
         return out
 
     def _serve(self, arguments: list[str]) -> str:
+        environment = self.environment
         if "--dev" in arguments:
             # It reads flags only. Without these, all servers would use the same ports.
             arguments += ["--api-listen", f"{self.address}:4600", "--ops-listen", f"{self.address}:4602"]
+            environment = {name: value for name, value in environment.items() if "__" not in name}
         log = self.home / "server.log"
         with log.open("wb") as out:
             self._server = subprocess.Popen(
-                [self._usher, *arguments], cwd=self.home, env=self.environment, stdout=out, stderr=subprocess.STDOUT
+                [self._usher, *arguments], cwd=self.home, env=environment, stdout=out, stderr=subprocess.STDOUT
             )
         deadline = time.monotonic() + READY_WITHIN
         while True:

@@ -19,7 +19,7 @@ use super::{Running, Signals, gone, serve, stop};
 use crate::cli::Answered;
 use crate::cli::failure::Failure;
 use crate::cli::node::Settings;
-use crate::cli::output::{Cell, Output, Page, Style};
+use crate::cli::output::{Cell, Output, Page, Style, remark};
 use crate::client::{Client, Target};
 use crate::demo::sample;
 
@@ -42,6 +42,7 @@ struct Place {
 
 pub(super) async fn run(settings: &Settings, seats: u32, output: Output) -> Answered {
     let config = resolve(settings)?;
+    remark_on_variables();
     telemetry::start(config.log.level, config.log.format)?;
     let signals = Signals::catch()?;
     let place = Place::find(settings.data.as_deref())?;
@@ -144,6 +145,16 @@ fn resolve(settings: &Settings) -> Result<Config, Failure> {
     }
     .resolve()?
     .config)
+}
+
+/// Without a warning, a developer would assume that a variable such as `USHER_STRIPE__API_URL` is used.
+fn remark_on_variables() {
+    for name in std::env::vars_os().filter_map(|(name, _)| name.into_string().ok()) {
+        if let Some((section, key)) = name.strip_prefix("USHER_").and_then(|rest| rest.split_once("__")) {
+            let setting = format!("{section}.{key}").to_ascii_lowercase();
+            remark(&format!("warning: --dev ignores {name}; use --set {setting}=VALUE."));
+        }
+    }
 }
 
 fn founding_of(server: &Running, url: &str) -> Founding {

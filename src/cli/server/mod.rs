@@ -40,7 +40,7 @@ pub(super) struct Server {
     /// Run a development server with a product, a plan and a license: plain HTTP, this machine only
     ///
     /// Data is kept in memory, unless --data names a directory. Settings come only from flags and from the file of
-    /// --config; the default file and the environment are ignored.
+    /// --config; the default file and USHER_SECTION__KEY variables are ignored. Use --set instead.
     #[arg(long)]
     dev: bool,
 
