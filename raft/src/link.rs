@@ -6,9 +6,11 @@
 //! misses the answer.
 
 use std::io;
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::FutureExt;
 use licensing::id::NodeId;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
@@ -54,7 +56,7 @@ impl Link {
     /// A link to `peer`. It connects with the first request.
     pub(crate) fn to(peer: NodeId, peers: Arc<Peers>) -> Self {
         let (exchanges, waiting) = mpsc::channel(1);
-        let task = tokio::spawn(carry(peer, peers, waiting));
+        let task = tokio::spawn(keep_carrying(peer, peers, waiting));
         Self { exchanges, task }
     }
 
@@ -93,7 +95,18 @@ async fn connect(peers: &Arc<Peers>, peer: NodeId) -> io::Result<Connection> {
     peers.connect(peer).await
 }
 
-async fn carry(peer: NodeId, peers: Arc<Peers>, mut waiting: mpsc::Receiver<Exchange>) {
+/// A panic loses one request and the connection. If it ended the task, the peer would get no more entries.
+async fn keep_carrying(peer: NodeId, peers: Arc<Peers>, mut waiting: mpsc::Receiver<Exchange>) {
+    while AssertUnwindSafe(carry(peer, &peers, &mut waiting))
+        .catch_unwind()
+        .await
+        .is_err()
+    {
+        tracing::error!(%peer, "the link to a node panicked and connects again; please report this");
+    }
+}
+
+async fn carry(peer: NodeId, peers: &Arc<Peers>, waiting: &mut mpsc::Receiver<Exchange>) {
     let mut connection = None;
     while let Some(Exchange {
         request,
@@ -103,7 +116,7 @@ async fn carry(peer: NodeId, peers: Arc<Peers>, mut waiting: mpsc::Receiver<Exch
     {
         let mut open = match connection.take() {
             Some(open) => open,
-            None => match connect(&peers, peer).await {
+            None => match connect(peers, peer).await {
                 Ok(open) => open,
                 Err(error) => {
                     // The caller may have given up.
