@@ -44,6 +44,7 @@ def main() -> None:
         run(runbook.access_lost)
         run(runbook.credentials_compromised)
         run(runbook.cluster_keys_compromised)
+        run(runbook.secrets_of_the_keys_compromised)
         run(runbook.every_block_was_run)
 
 

@@ -6,21 +6,26 @@ The procedures that the runbook links to are run by tests/docs.
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
 from blocks import read
+from bundle import add_second_factor
 from dev import check_says, fill
-from nodes import ROOT, Node, Nodes, expect, until
+from nodes import CLOSED_PORT, ROOT, Node, Nodes, expect, until
+
+BOB = {"email": "bob@example.com", "password": "a sentence that was stolen"}
 
 
 class Runbook:
     """The blocks that were not run yet, and a method for each section."""
 
     def __init__(self, nodes: Nodes) -> None:
-        self._nodes = nodes
+        self._nodes, self._new_token = nodes, ""
         self._blocks = read(ROOT, ROOT / "docs/runbook.md")[0]
         self._stands_for = {"/mnt/backups/usher": str(nodes.backups), "recovery.key": str(nodes.recovery_key)}
 
@@ -152,6 +157,7 @@ class Runbook:
     def cluster_keys_compromised(self) -> None:
         heading, old, new = "The cluster's keys or the root key", self._nodes.first, self._nodes.spare
         _, key = self._nodes.sell()
+        self._store_secrets()
         (new.home / "old.json").write_text(json.dumps(old.acquire(key).body))
         self._step(heading, old)
         for node in self._nodes.members:
@@ -162,7 +168,7 @@ class Runbook:
         stolen = self._nodes.founded["admin_token"]
         tokens = new.call("GET", "/tokens", token=stolen).body["items"]
         self._stands_for["tok_…"] = min(tokens, key=lambda token: token["created_at"])["id"]
-        self._step(heading, new)
+        self._new_token = re.findall(r"usher_\w{32}", self._step(heading, new))[0]
         expect(new.call("GET", "/tokens", token=stolen).status == 401, "the old admin token is refused")
         (new.home / "new.json").write_text(json.dumps(new.acquire(key).body))
 
@@ -175,6 +181,47 @@ class Runbook:
         before, after = (json.loads((node.data / "keys.json").read_bytes()) for node in (old, new))
         kept = [name for name in before if name.endswith("_key") and before[name] == after[name]]
         expect(kept == ["lookup_key"], "only the lookup key stays", kept)
+
+    def _store_secrets(self) -> None:
+        """Gives the cluster one secret of each kind that its keys open."""
+        nodes, node = self._nodes, self._nodes.first
+        smtp = {"host": "127.0.0.1", "port": CLOSED_PORT, "tls": "none", "username": "usher", "password": "stolen"}
+        nodes.admin("PUT", "/mail/settings", {"from": "licenses@example.com", **smtp})
+        nodes.admin("PATCH", "/billing/settings", {"api_key": f"rk_test_{'0' * 24}"})
+        provider = {"name": "Stolen", "kind": "github", "client_id": "stolen", "client_secret": "stolen"}
+        self._stands_for["idp_…"] = nodes.admin("POST", "/identity-providers", provider)["id"]
+        self._stands_for["doc_…"] = nodes.admin("POST", "/webhooks", {"url": f"http://127.0.0.1:{CLOSED_PORT}"})["id"]
+        link = nodes.admin("POST", "/people", {"email": BOB["email"], "name": "Bob", "role": "operator"})["link"]
+        nodes.admin("POST", "/setup", {"secret": link.split("#")[1], "password": BOB["password"]})
+        add_second_factor(node, node.call("POST", "/logins", BOB).headers["set-cookie"].split(";")[0], BOB["password"])
+        for action in ("suspend", "revoke"):
+            nodes.admin("POST", f"/licenses/{nodes.sell()[0]}/{action}", {"reason": "It has a key too."})
+
+    def secrets_of_the_keys_compromised(self) -> None:
+        """Continues on the node that `cluster_keys_compromised` has restored."""
+        heading, node = "Secrets that the cluster's keys open", self._nodes.spare
+        node.environment["USHER_TOKEN"] = self._new_token
+
+        def get(path: str) -> Any:
+            return node.call("GET", path, token=self._new_token).body
+
+        endpoint = f"/webhooks/{self._stands_for['doc_…']}"
+        expect(not get("/billing/settings")["connected"] and get(endpoint)["disabled"], "no service is called")
+        files = {"stripe.key": f"rk_test_{'1' * 24}", "webhook.secret": f"whsec_{'1' * 32}"}
+        for name, secret in {**files, "smtp.password": "new", "client.secret": "new"}.items():
+            (node.home / name).write_text(secret)
+        self._stands_for["smtp.example.com"] = f"127.0.0.1 --port {CLOSED_PORT} --tls none"
+        link = re.findall(r"#(inv_\w+)", self._step(heading, node, "whsec_"))[0]
+        expect(get("/billing/settings")["connected"] and not get(endpoint)["disabled"], "the services are connected")
+        expect(node.call("POST", "/logins", BOB).status == 201, "the old password works, without a second factor")
+        node.call("POST", "/setup", {"secret": link, "password": "another sentence that is long"})
+        expect(node.call("POST", "/logins", BOB).status == 401, "it ends with the use of the link")
+
+        self._step(heading, node)
+        keys = re.findall(r'"license_key": "(.*)"', (node.home / "new-keys.json").read_text())
+        standing = [item for item in node.json("usher license list --all")["items"] if item["status"] != "revoked"]
+        expect(len(keys) == len(standing), "every license that is not revoked has a new key", (keys, standing))
+        expect(all(node.acquire(key).status != 404 for key in keys), "the new keys are known")
 
     def every_block_was_run(self) -> None:
         expect(not self._blocks, "every block of the runbook is run", self._blocks)
