@@ -42,8 +42,8 @@ impl Wal {
     /// Prepares an empty file. It has no room before the first cycle begins.
     pub(super) fn create(file: Box<dyn File>, store: StoreId) -> Result<Self, Error> {
         file.set_len(FILE_BYTES as u64).context(FILE, "create")?;
-        // Written blocks are allocated, so later syncs change no metadata. One large write would let the kernel cache
-        // the file in large pages, and each sync would handle a whole one.
+        // Written blocks are allocated, so later syncs change no metadata, unless the file system copies on write. One
+        // large write would let the kernel cache the file in large pages, and each sync would handle a whole one.
         for block in 0..BLOCKS {
             file.write_at(offset(block), &[0; BLOCK_BYTES])
                 .context(FILE, "create")?;
