@@ -6,7 +6,7 @@ use serde_json::json;
 use storage::disk::Lane;
 use tokio::time::Instant;
 
-use crate::support::{SOON, TestServer, until};
+use crate::support::{Answer, SOON, TestServer, until};
 
 async fn probe(server: &TestServer, path: &str) -> (u16, String) {
     let response = server.client.get(server.ops_url(path)).send().await.unwrap();
@@ -122,7 +122,6 @@ async fn metrics_count_events_and_contain_no_license() {
         text.contains(r#"route="/api/v1/licenses/acquire",method="POST",code="200""#),
         "{text}"
     );
-    assert!(text.ends_with("# EOF\n"));
     for secret in [&sold.license, &sold.customer, &sold.key, session] {
         assert!(!text.contains(secret), "{secret}");
     }
@@ -187,4 +186,26 @@ async fn unknown_methods_and_paths_create_no_new_labels() {
     assert!(!text.to_lowercase().contains("invented"), "{text}");
     let name = r#"usher_http_request_duration_seconds_count{route="unknown",method="other",code="404"}"#;
     assert_eq!(server.metric(name).await, Some(3.0));
+}
+
+#[tokio::test]
+async fn metrics_are_in_the_format_that_the_scraper_asks_for() {
+    let server = TestServer::start().await;
+    for (accept, content_type, counter) in [
+        ("*/*", "text/plain; version=0.0.4", "usher_releases_total"),
+        ("text/plain;version=0.0.4", "text/plain;", "usher_releases_total"),
+        (
+            "application/openmetrics-text;version=1.0.0,text/plain;q=0.5",
+            "application/openmetrics-text;",
+            "usher_releases",
+        ),
+    ] {
+        let answer = Answer::of(server.client.get(server.ops_url("/metrics")).header("accept", accept)).await;
+        assert!(answer.header("content-type").starts_with(content_type), "{accept}");
+        let text = answer.body.as_str().unwrap();
+        assert!(text.contains(&format!("# TYPE {counter} counter\nusher_releases_total 0\n")));
+        assert!(text.contains("# TYPE usher_build_info gauge\nusher_build_info{version="));
+        assert!(!text.contains(" info\n"), "{text}");
+        assert_eq!(text.ends_with("# EOF\n"), accept.contains("openmetrics"));
+    }
 }

@@ -13,6 +13,7 @@ from typing import Any
 
 from prometheus_client.openmetrics.parser import text_string_to_metric_families
 
+OPENMETRICS = "application/openmetrics-text"
 READY_WITHIN = 60.0
 ENDS_WITHIN = 10.0
 NODES = ("one", "two", "three")
@@ -93,7 +94,8 @@ class Cluster:
     def metrics(self) -> int:
         """The number of metrics of the first node, read with the strict reference parser."""
         address = next(iter(self._addresses.values()))
-        with DIRECTLY.open(f"http://{address}:4602/metrics", timeout=5) as answer:
+        request = urllib.request.Request(f"http://{address}:4602/metrics", headers={"accept": OPENMETRICS})
+        with DIRECTLY.open(request, timeout=5) as answer:
             return len(list(text_string_to_metric_families(answer.read().decode())))
 
     def agrees(self) -> bool:

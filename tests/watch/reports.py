@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+import shutil
+import subprocess
 from functools import partial
 
 from nodes import ROOT, Nodes, expect, until
@@ -40,10 +42,18 @@ def success_metrics_add_up_all_nodes(nodes: Nodes) -> None:
     until(lambda: nodes.admin("GET", "/cluster/service-levels")["silence_max_seconds"], "a silent session is seen")
 
 
+def promtool_accepts_the_metrics(nodes: Nodes) -> None:
+    if not shutil.which("promtool"):
+        print("no promtool here: skipped")
+        return
+    metrics = nodes.wait_until_healthy()[0].metrics()
+    checked = subprocess.run(["promtool", "check", "metrics"], input=metrics, text=True, capture_output=True)
+    expect(checked.returncode == 0, "promtool finds nothing", checked.stdout + checked.stderr)
+
+
 def the_manual_is_complete(nodes: Nodes) -> None:
     manual, rules = text("docs/monitoring.md"), text("packaging/monitoring/alerts.yml")
-    types = re.findall(r"^# TYPE (\w+) (\w+)", nodes.wait_until_healthy()[0].metrics(), re.MULTILINE)
-    served = {name + {"counter": "_total", "info": "_info"}.get(kind, "") for name, kind in types}
+    served = set(re.findall(r"^# TYPE (\w+) ", nodes.wait_until_healthy()[0].metrics(), re.MULTILINE))
     described = set(re.findall(METRIC, manual))
     # These appear with the first refused connection, and on a site with a grant.
     served |= {"usher_connections_refused_total", "usher_grant_expiry_timestamp_seconds"}

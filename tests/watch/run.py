@@ -28,6 +28,7 @@ def main() -> None:
         run(nodes.form)
         run(reports.one_request_id_on_all_nodes, nodes)
         run(reports.success_metrics_add_up_all_nodes, nodes)
+        run(reports.promtool_accepts_the_metrics, nodes)
         run(reports.the_manual_is_complete, nodes)
         run(bundle.has_no_secrets, nodes)
         run(doctor.on_a_node, nodes)

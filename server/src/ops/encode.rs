@@ -19,6 +19,18 @@ pub(super) fn counter(encoder: &mut DescriptorEncoder, name: &str, help: &str, v
     ConstCounter::new(value).encode(metric)
 }
 
+/// A gauge of 1 for each set of labels. Many collectors reject the type `info` of OpenMetrics.
+pub(super) fn info<const N: usize>(
+    encoder: &mut DescriptorEncoder,
+    name: &str,
+    help: &str,
+    sets: impl IntoIterator<Item = [(&'static str, String); N]>,
+) -> fmt::Result {
+    let mut family = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
+    sets.into_iter()
+        .try_for_each(|labels| family.encode_family(&labels)?.encode_gauge(&1_i64))
+}
+
 pub(super) fn time(encoder: &mut DescriptorEncoder, name: &str, help: &str, at: At) -> fmt::Result {
     seconds(encoder, name, help, Duration::from_millis(at.ms()))
 }

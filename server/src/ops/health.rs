@@ -12,7 +12,7 @@ use prometheus_client::encoding::DescriptorEncoder;
 use prometheus_client::metrics::MetricType;
 use raft::{ClusterStatus, Member, Notice};
 
-use super::encode::{count, counter, gauge, seconds, time, whole};
+use super::encode::{count, counter, gauge, info, seconds, time, whole};
 use super::probes::Probes;
 use crate::tls::ApiTls;
 use crate::{telemetry, x509};
@@ -72,8 +72,8 @@ impl Health {
         let me = self.nodes.iter().find(|node| node.id == self.status.node);
         if let Some((me, cluster)) = me.zip(self.cluster) {
             let [node, name] = labels(me);
-            let mut info = encoder.encode_descriptor("node", "This node", None, MetricType::Info)?;
-            info.encode_info(&[node, name, ("cluster_id", cluster.to_string())])?;
+            let labels = [node, name, ("cluster_id", cluster.to_string())];
+            info(encoder, "node_info", "This node", [labels])?;
         }
         Ok(())
     }
@@ -81,11 +81,11 @@ impl Health {
     fn encode_peers(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
         type Figure = fn(&Member) -> Option<u64>;
         let peers = || self.nodes.iter().filter(|node| node.id != self.status.node);
-        let mut info = encoder.encode_descriptor("peer", "The other nodes", None, MetricType::Info)?;
-        for peer in peers() {
+        let described = peers().map(|peer| {
             let [node, name] = labels(peer);
-            info.encode_info(&[node, name, ("address", plain(&peer.peer_address))])?;
-        }
+            [node, name, ("address", plain(&peer.peer_address))]
+        });
+        info(encoder, "peer_info", "The other nodes", described)?;
         let figures: [(&str, &str, Figure); 2] = [
             ("peer_lag_entries", "Entries that a peer lacks, on the leader", |peer| {
                 peer.lag

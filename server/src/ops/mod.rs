@@ -3,6 +3,7 @@
 
 mod billing;
 mod encode;
+mod exposition;
 mod health;
 mod metrics;
 mod outboxes;
@@ -17,8 +18,7 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{RawQuery, State};
-use axum::http::StatusCode;
-use axum::http::header::CONTENT_TYPE;
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use raft::Cluster;
@@ -112,10 +112,10 @@ async fn readyz(State(looks): State<Looks>, RawQuery(query): RawQuery) -> Respon
     (status, text).into_response()
 }
 
-async fn scrape(State(looks): State<Looks>) -> Response {
+async fn scrape(State(looks): State<Looks>, headers: HeaderMap) -> Response {
     let health = Health::read(&looks.probes, looks.api_tls.as_deref()).await;
     match scrape::text(&looks.metrics, &looks.probes.cluster, looks.backups.report(), health).await {
-        Ok(text) => ([(CONTENT_TYPE, scrape::OPENMETRICS)], text).into_response(),
+        Ok(text) => exposition::response(&headers, text),
         Err(error) => {
             tracing::error!(%error, "cannot encode the metrics");
             StatusCode::INTERNAL_SERVER_ERROR.into_response()

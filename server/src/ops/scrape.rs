@@ -16,15 +16,12 @@ use prometheus_client::registry::{Registry, Unit};
 use raft::{Cluster, ClusterStatus};
 use storage::log::FSYNC_BOUNDS;
 
-use super::encode::{count, counter, gauge, time, whole};
+use super::encode::{count, counter, gauge, info, time, whole};
 use super::health::Health;
 use super::metrics::{Metrics, PREFIX};
 use super::process::{ProcessFigures, ProcessState};
 use crate::api::catalogue::license_status::expires_by;
 use crate::backups::report::Report;
-
-/// The content type of [`text`].
-pub(super) const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
 /// The number of licenses that are counted while the ledger is locked once.
 const LICENSES_PER_LOCK: usize = 1_000;
@@ -336,6 +333,6 @@ impl Facts {
 }
 
 fn encode_build(encoder: &mut DescriptorEncoder) -> fmt::Result {
-    let mut info = encoder.encode_descriptor("build", "The running version", None, MetricType::Info)?;
-    info.encode_info(&[("version", env!("CARGO_PKG_VERSION"))])
+    let labels = [("version", env!("CARGO_PKG_VERSION").to_owned())];
+    info(encoder, "build_info", "The running version", [labels])
 }
