@@ -42,4 +42,5 @@ pub mod telemetry;
 pub mod tls;
 pub mod vendor_root;
 pub mod webhooks;
+pub mod workers;
 pub mod x509;

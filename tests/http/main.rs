@@ -41,3 +41,4 @@ mod support;
 mod temporary;
 mod user_tokens;
 mod users;
+mod workers;

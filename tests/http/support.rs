@@ -9,7 +9,7 @@ use licensing::ledger::Ledger;
 use licensing::row::Row;
 use licensing::time::Span;
 use licensing::version::ClusterVersion;
-use raft::seams::{Clock, Net, Seams, SystemClock, Tcp};
+use raft::seams::{Clock, Entropy, Net, Seams, SystemClock, SystemEntropy, Tcp};
 use raft::{Joiner, Tuning};
 use reqwest::header::HeaderMap;
 use reqwest::{Client, Method, RequestBuilder};
@@ -19,6 +19,7 @@ use storage::disk::Disk;
 use tokio::time::{Instant, sleep};
 use trust::{RootKeyFile, UnixSeconds};
 use usher::api::{ApiLimits, BASE};
+use usher::backups::BackupSettings;
 use usher::founding::{self, Founding};
 use usher::joining::join_in;
 use usher::keys::Keys;
@@ -96,6 +97,8 @@ pub(crate) struct Options {
     pub(crate) tuning: Tuning,
     pub(crate) disk: Arc<dyn Disk>,
     pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) entropy: Arc<dyn Entropy>,
+    pub(crate) backup: Option<BackupSettings>,
     /// The address for peers. Port 0 is for a node that stays alone.
     pub(crate) peer_address: String,
     /// The advertised URL.
@@ -115,6 +118,8 @@ impl Default for Options {
             tuning: Tuning::default(),
             disk: Arc::new(MemoryDisk::new().unwrap()),
             clock: Arc::new(SystemClock),
+            entropy: Arc::new(SystemEntropy),
+            backup: None,
             peer_address: "127.0.0.1:0".to_owned(),
             api_url: "http://127.0.0.1:4600",
             cluster_version: ClusterVersion::NEWEST,
@@ -171,6 +176,7 @@ impl TestServer {
     pub(crate) async fn with(options: Options) -> Self {
         let seams = Seams {
             clock: options.clock,
+            entropy: options.entropy,
             ..Seams::system(options.disk)
         };
         let advertised = match options.peer_address.as_str() {
@@ -192,6 +198,7 @@ impl TestServer {
             serve_limits: options.serve_limits,
             proxies: options.proxies,
             drain: options.drain,
+            backup: options.backup,
             ..on_loopback(options.peer_address)
         };
         let server = Server::start(config, &keys, seams.clone()).await.unwrap();
@@ -391,6 +398,7 @@ pub(crate) fn on_loopback(peer_listen: String) -> ServerConfig {
         serve_limits: ServeLimits::default(),
         proxies: TrustedProxies::default(),
         webhook_networks: usher::networks::Networks::default(),
+        webhook_proxy: None,
         drain: Duration::ZERO,
         backup: None,
         finish_upgrade_after: None,

@@ -2,6 +2,8 @@
 
 import contextlib
 import json
+import select
+import socket
 import ssl
 import threading
 from collections.abc import Callable
@@ -68,3 +70,29 @@ class Receiver:
 
     def wait(self, kind: str, nth: int = 0) -> Request:
         return until(lambda: self.of(kind)[nth:], kind)[0]
+
+
+class Proxy:
+    """An HTTP proxy whose tunnels all lead to one port on loopback. `asked` has the hosts that they were meant for."""
+
+    def __init__(self, port: int) -> None:
+        self.asked: list[str] = []
+        asked = self.asked
+
+        class Handler(BaseHTTPRequestHandler):
+            def do_CONNECT(self) -> None:
+                asked.append(self.path)
+                self.send_response_only(200)
+                self.end_headers()
+                with socket.create_connection(("127.0.0.1", port)) as far, contextlib.suppress(OSError):
+                    other = {far: self.connection, self.connection: far}
+                    while data := (end := select.select(list(other), [], [])[0][0]).recv(65536):
+                        other[end].sendall(data)
+
+        self._server = Server(("127.0.0.1", 0), Handler)
+        self.url = f"http://127.0.0.1:{self._server.server_port}"
+        threading.Thread(target=self._server.serve_forever, args=(0.05,)).start()
+
+    def close(self) -> None:
+        self._server.shutdown()
+        self._server.server_close()

@@ -19,10 +19,10 @@ from stand_in import Json
 USERNAME, SMTP_PASSWORD = "usher", "the relay's password"
 
 
-def tls_server() -> tuple[ssl.SSLContext, str]:
+def tls_server(*names: str) -> tuple[ssl.SSLContext, str]:
     """A context for a server on loopback, and its new authority as PEM."""
     authority, context = trustme.CA(), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    authority.issue_cert("127.0.0.1", "localhost").configure_cert(context)
+    authority.issue_cert("127.0.0.1", "localhost", *names).configure_cert(context)
     return context, authority.cert_pem.bytes().decode()
 
 

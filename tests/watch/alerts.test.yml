@@ -272,6 +272,26 @@ tests:
         eval_time: 60m
         exp_samples: [{labels: '{alertname="UsherBackupOld",job="bad"}', value: 1}]
 
+  - name: backups keep failing, but not for five minutes
+    interval: 1m
+    input_series:
+      - {series: 'usher_backup_failing{job="bad"}', values: 1x20}
+      - {series: 'usher_backup_failing{job="good"}', values: 0x14 1x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="UsherBackupFails",job="bad"}', value: 1}]
+
+  - name: a worker has panicked
+    interval: 1m
+    input_series:
+      - {series: 'usher_worker_failing{job="bad",worker="mail"}', values: 0 1x4}
+      - {series: 'usher_worker_failing{job="good",worker="mail"}', values: 0x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="UsherWorkerFails",job="bad"}', value: 1}]
+
   - name: one node has no backup settings
     interval: 1m
     input_series:

@@ -133,7 +133,7 @@ def alerts(nodes: Nodes, key: str) -> None:
     quiet()
     leader, second, third = nodes.wait_until_healthy()
     with nodes.backups_denied():
-        fires("backups denied", "UsherBackupOld")
+        fires("backups denied", "UsherBackupOld", "UsherBackupFails")
     leader.run("usher backup create")
     quiet()
     second.resize_disk("200m")

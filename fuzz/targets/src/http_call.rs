@@ -251,6 +251,7 @@ async fn start() -> (Server, Router, String) {
         serve_limits: ServeLimits::default(),
         proxies: TrustedProxies::default(),
         webhook_networks: usher::networks::Networks::default(),
+        webhook_proxy: None,
         drain: std::time::Duration::ZERO,
         backup: None,
         finish_upgrade_after: None,

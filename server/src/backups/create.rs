@@ -12,8 +12,10 @@ use super::report::{BackupStep, Backups};
 use super::time::timestamp;
 use crate::keys::Keys;
 use crate::signer::Signer;
+use crate::workers::Workers;
 
 /// The parts of a node that a backup needs.
+#[derive(Clone)]
 pub(crate) struct Source {
     pub(crate) cluster: Cluster,
     pub(crate) keys: Keys,
@@ -21,6 +23,7 @@ pub(crate) struct Source {
     pub(crate) signer: Arc<Signer>,
     pub(crate) entropy: Arc<dyn Entropy>,
     pub(crate) backups: Backups,
+    pub(crate) workers: Workers,
 }
 
 impl Source {

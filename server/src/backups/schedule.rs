@@ -11,12 +11,16 @@ use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
+use tokio::task::JoinError;
 use tokio::time::{Instant, timeout};
 
 use super::create::Source;
 use super::report::Good;
 use super::settings::BackupSettings;
 use super::time::cluster_time;
+
+/// The name under which panics are reported.
+pub(crate) const WORKER: &str = "backups";
 
 /// How often to check whether a backup is due.
 const TICK: Duration = Duration::from_millis(500);
@@ -32,7 +36,8 @@ const RETRY_MAX: Duration = Duration::from_secs(300);
 const AHEAD_MAX: Span = Span::from_secs(60);
 
 /// Makes backups on a separate thread until this future is dropped.
-pub(crate) async fn run(source: Source, settings: BackupSettings) {
+pub(crate) async fn run((source, settings): (Source, BackupSettings)) {
+    let backups = source.backups.clone();
     let (_running, dropped) = oneshot::channel::<()>();
     let schedule = Schedule {
         source,
@@ -48,8 +53,11 @@ pub(crate) async fn run(source: Source, settings: BackupSettings) {
             () = schedule.run() => {}
         }
     };
-    if let Err(error) = tokio::task::spawn_blocking(|| Handle::current().block_on(work())).await {
-        tracing::error!(%error, "this node makes no more backups; restart it");
+    let ended = tokio::task::spawn_blocking(|| Handle::current().block_on(work())).await;
+    if let Err(Ok(panic)) = ended.map_err(JoinError::try_into_panic) {
+        // The next look at the destination clears this.
+        backups.update(|report| report.no_access = Some("its worker restarts after an internal error".to_owned()));
+        std::panic::resume_unwind(panic);
     }
 }
 
@@ -65,7 +73,7 @@ struct Schedule {
 
 impl Schedule {
     async fn run(mut self) {
-        let backups = self.source.backups.clone();
+        let (backups, workers) = (self.source.backups.clone(), self.source.workers.clone());
         let (mut look_at, mut retry_at, mut pause) = (Instant::now(), Instant::now(), RETRY_FIRST);
         let mut looked = self.now();
         loop {
@@ -73,7 +81,10 @@ impl Schedule {
             let has_caught_up = self.now().since(looked) > AHEAD_MAX;
             let request = timeout(TICK, backups.requested()).await.ok().flatten();
             if request.is_some() || (self.is_due() && Instant::now() >= retry_at) {
-                let failure = self.attempt(request.is_some()).await.err().map(|error| words(&error));
+                // A panic is a failed attempt like any other: it answers the request, and delays the next one.
+                let attempt = workers.catch(WORKER, self.attempt(request.is_some())).await;
+                let attempt = attempt.unwrap_or_else(|panicked| Err(panicked.into()));
+                let failure = attempt.err().map(|error| format!("{error:#}"));
                 if let Some(why) = &failure {
                     tracing::error!(why, "the backup failed");
                     (retry_at, pause) = (Instant::now() + pause, (pause * 2).min(RETRY_MAX));
@@ -89,8 +100,10 @@ impl Schedule {
                 });
             } else if Instant::now() >= look_at || has_caught_up {
                 looked = self.now();
-                if let Err(error) = self.look().await {
-                    tracing::warn!(%error, "cannot use backup.destination");
+                match workers.catch(WORKER, self.look()).await {
+                    Ok(Ok(_)) => {}
+                    Ok(Err(error)) => tracing::warn!(%error, "cannot use backup.destination"),
+                    Err(panicked) => backups.update(|report| report.no_access = Some(panicked.to_string())),
                 }
                 look_at = Instant::now() + LOOK_EVERY.min(Duration::from_millis(self.settings.interval.ms()));
             }
@@ -202,14 +215,5 @@ impl Schedule {
         });
         self.source.backups.update(|report| report.last_good = good);
         self.last_good = backup.map(|(_, receipt)| receipt);
-    }
-}
-
-/// The errors of `backup` already contain their causes.
-fn words(error: &anyhow::Error) -> String {
-    if error.is::<backup::Error>() {
-        error.to_string()
-    } else {
-        format!("{error:#}")
     }
 }

@@ -12,6 +12,7 @@ use super::queue;
 use super::stripe::event::Event;
 use super::sync::Billing;
 use crate::documents::{CommitError, Transaction};
+use crate::workers::Workers;
 
 /// The pause after each answer. It slows a sender down, so that a burst leaves the node to seat calls.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -33,7 +34,12 @@ pub(crate) struct Intake(Mutex<Option<Vec<Arrival>>>);
 
 impl Intake {
     /// Queues the job for an event. Returns false if the event was stored before.
-    pub(crate) async fn store(self: &Arc<Self>, billing: &Billing, event: Event) -> Result<bool, CommitError> {
+    pub(crate) async fn store(
+        self: &Arc<Self>,
+        billing: &Billing,
+        workers: &Workers,
+        event: Event,
+    ) -> Result<bool, CommitError> {
         let (is_new, answer) = oneshot::channel();
         match &mut *self.lock() {
             Some(waiting) if waiting.len() >= WAITING_MAX => return Err(ProposeError::Overloaded.into()),
@@ -41,7 +47,8 @@ impl Intake {
             idle @ None => {
                 *idle = Some(vec![Arrival { event, is_new }]);
                 // A separate task, so that the others are stored even if the first sender disconnects.
-                tokio::spawn(Arc::clone(self).drain(billing.clone()));
+                let (intake, billing, workers) = (Arc::clone(self), billing.clone(), workers.clone());
+                tokio::spawn(async move { workers.supervise("stripe-events", || intake.drain(&billing)).await });
             }
         }
         answer.await.map_err(|_| ProposeError::OutcomeUnknown)?
@@ -58,9 +65,9 @@ impl Intake {
         Some(waiting.drain(..waiting.len().min(GROUP_EVENTS_MAX)).collect())
     }
 
-    async fn drain(self: Arc<Self>, billing: Billing) {
+    async fn drain(&self, billing: &Billing) {
         while let Some(group) = self.next_group() {
-            let are_new = commit(&billing, &group).await;
+            let are_new = commit(billing, &group).await;
             for (index, arrival) in group.into_iter().enumerate() {
                 let answer = are_new.as_ref().map(|are_new| are_new[index]).map_err(Clone::clone);
                 if arrival.is_new.send(answer).is_ok() {

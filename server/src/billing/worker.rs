@@ -44,7 +44,7 @@ const EVENTS_OVERLAP_SECONDS: u64 = 600;
 /// Longer than a signature is valid, and than the time between two readings of events.
 const SEEN_KEPT: Span = Span::from_secs(2 * 3_600);
 
-pub(crate) async fn run(billing: Billing, metrics: Arc<Metrics>) {
+pub(crate) async fn run((billing, metrics): (Billing, Arc<Metrics>)) {
     let worker = Worker { billing, metrics };
     let mut next_round = None;
     loop {

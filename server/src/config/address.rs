@@ -217,6 +217,29 @@ impl Value for ApiUrl {
     }
 }
 
+/// The URL of an HTTP proxy.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProxyUrl(ApiUrl);
+
+impl fmt::Display for ProxyUrl {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl Value for ProxyUrl {
+    const EXAMPLE: &'static str = "http://proxy.example:3128";
+
+    fn allowed() -> String {
+        "http:// or https://, a host and an optional port, without a user or a password".to_owned()
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        let url = ApiUrl::read(text).filter(|url| ApiUrl::split(url.as_str()).1.is_empty());
+        url.map(Self)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

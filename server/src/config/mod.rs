@@ -14,7 +14,7 @@ mod sources;
 mod template;
 mod values;
 
-pub use address::{Address, ApiUrl, Host};
+pub use address::{Address, ApiUrl, Host, ProxyUrl};
 pub use error::{ConfigError, ConfigErrors};
 pub use given::Origin;
 pub use settings::{

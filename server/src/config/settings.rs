@@ -6,7 +6,7 @@ use std::time::Duration;
 use backup::{Location, PublicKey};
 use raft::Tuning;
 
-use super::address::{Address, ApiUrl, Host, bare};
+use super::address::{Address, ApiUrl, Host, ProxyUrl, bare};
 use super::error::ConfigError;
 use super::given::Given;
 use super::values::{
@@ -245,6 +245,8 @@ settings! {
         /// Internal addresses and networks that webhooks may call, also over plain HTTP, such as `10.1.0.0/16`. Public
         /// addresses are always allowed over HTTPS.
         allowed_networks: Maybe<Networks> = "",
+        /// An HTTP proxy for calls to public addresses. It resolves names itself, so it must refuse internal addresses.
+        proxy: Maybe<ProxyUrl> = "",
     }
     /// Selling with Stripe. Nothing is called until an owner enters a key with `usher billing set`.
     stripe: Stripe {

@@ -16,6 +16,7 @@ use super::billing::BillingMetrics;
 use super::encode::{count, whole};
 use super::outboxes::Outboxes;
 use super::service_levels::ServiceLevels;
+use crate::workers::Workers;
 
 /// The prefix of every metric.
 pub(super) const PREFIX: &str = "usher";
@@ -47,6 +48,7 @@ pub struct Metrics {
     connections_max: Gauge,
     leader_changes: Counter,
     service_levels: ServiceLevels,
+    workers: Workers,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
@@ -104,6 +106,7 @@ impl Metrics {
             connections_refused: Family::default(),
             connections_max: Gauge::default(),
             leader_changes: Counter::default(),
+            workers: Workers::default(),
         };
         metrics.register();
         // Prometheus misses the first event of a counter that did not exist before it.
@@ -154,6 +157,11 @@ impl Metrics {
         registry.register("connections_max", help, self.connections_max.clone());
         let help = "Elections of a leader that this node has seen, after the first";
         registry.register("raft_leader_changes", help, self.leader_changes.clone());
+        registry.register_collector(Box::new(self.workers.clone()));
+    }
+
+    pub(crate) const fn workers(&self) -> &Workers {
+        &self.workers
     }
 
     pub(crate) const fn service_levels(&self) -> &ServiceLevels {

@@ -12,6 +12,7 @@ pub mod process;
 mod scrape;
 pub(crate) mod sealed;
 pub(crate) mod service_levels;
+mod workers;
 
 use std::fmt::Write as _;
 use std::sync::Arc;

@@ -27,6 +27,7 @@ struct Known {
 }
 
 /// Updates this node's row in the ledger from the configuration, and the certificate from the ledger.
+#[derive(Clone)]
 pub(super) struct Announcer {
     pub(super) cluster: Cluster,
     pub(super) set: Addresses,
@@ -166,7 +167,7 @@ mod tests {
         let (keys, _) = make_keys(&founding(), &*seams.entropy, now).unwrap();
         let mut server = Server::start(config(set), &keys, seams.clone()).await.unwrap();
         found(server.node(), &founding(), &keys, &*seams.entropy).await.unwrap();
-        timeout(SOON, server.announcing.join_next()).await.unwrap();
+        timeout(SOON, server.background.one_ended()).await.unwrap();
         server
     }
 

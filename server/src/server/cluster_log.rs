@@ -28,7 +28,7 @@ struct Seen {
 }
 
 /// Watches the cluster while the server runs.
-pub(super) async fn run(cluster: Cluster, metrics: Arc<Metrics>) {
+pub(super) async fn run((cluster, metrics): (Cluster, Arc<Metrics>)) {
     let mut seen = Seen::default();
     loop {
         sleep(LOOK_EVERY).await;

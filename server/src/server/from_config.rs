@@ -55,6 +55,7 @@ impl ServerConfig {
             serve_limits: serve_limits(config),
             proxies: config.api.trusted_proxies.get().cloned().unwrap_or_default(),
             webhook_networks: config.webhooks.allowed_networks.get().cloned().unwrap_or_default(),
+            webhook_proxy: config.webhooks.proxy.get().map(ToString::to_string),
             drain: Duration::from_secs(config.api.drain_seconds.get()),
             backup: backup_settings(&config.backup),
             finish_upgrade_after: (config.upgrade.finish == FinishMode::Automatic)

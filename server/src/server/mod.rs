@@ -1,10 +1,10 @@
 //! Assembles a server. Start reading at [`Server::start`].
 
 mod announce;
+mod background;
 mod clock_watch;
 mod cluster_log;
 mod from_config;
-mod outboxes;
 mod renewal;
 mod sealed;
 mod session_watch;
@@ -39,7 +39,9 @@ use crate::outbox::Worker;
 use crate::sealing::SealProblem;
 use crate::signer::{Signer, is_of_site};
 use crate::tls::ApiTls;
+use crate::workers::Workers;
 use announce::Announcer;
+use background::Background;
 use renewal::Renewal;
 
 /// The maximum number of connections to the ops listener.
@@ -104,6 +106,8 @@ pub struct ServerConfig {
     pub proxies: TrustedProxies,
     /// The internal networks that webhooks may call.
     pub webhook_networks: Networks,
+    /// The URL of the proxy for webhooks to other addresses.
+    pub webhook_proxy: Option<String>,
     /// How long the API accepts new connections during shutdown, while the node is already marked as not ready.
     pub drain: Duration,
     /// Where and how often the node makes backups; `None` if it makes none.
@@ -151,6 +155,7 @@ impl ServerConfig {
             serve_limits: ServeLimits::default(),
             proxies: TrustedProxies::default(),
             webhook_networks: Networks::default(),
+            webhook_proxy: None,
             drain: Duration::ZERO,
             backup: None,
             finish_upgrade_after: None,
@@ -173,8 +178,7 @@ pub struct Server {
     drain: Duration,
     stop: watch::Sender<bool>,
     listeners: JoinSet<Result<()>>,
-    /// Background tasks that end with the server: announcing this node's addresses, watching clocks and upgrades, backups.
-    announcing: JoinSet<()>,
+    background: Background,
 }
 
 impl Server {
@@ -202,7 +206,7 @@ impl Server {
         cluster.has_passed(signer.certified_from());
         remind_of_renewal(&signer, At::from_ms(seams.clock.unix_ms()));
 
-        let mut announcing = JoinSet::new();
+        let mut background = Background::new(metrics.workers().clone());
         if let Some(set) = config.advertise {
             let announcer = Announcer {
                 cluster: cluster.clone(),
@@ -211,19 +215,19 @@ impl Server {
             };
             // The certificate must contain the host name in the ledger from the first connection on.
             announcer.certify();
-            announcing.spawn(announcer.run());
+            background.start("addresses", &announcer, Announcer::run);
         }
 
-        announcing.spawn(clock_watch::run(cluster.clone()));
+        background.start("clocks", &cluster, clock_watch::run);
 
         // Mails and webhooks use the real network.
         if !matches!(config.api_transport, ApiTransport::Simulated) {
             let worker = Worker::new(&cluster, &secrets.lookup, &seams, &metrics);
-            outboxes::start(&mut announcing, worker, config.webhook_networks);
+            background.start_outboxes(worker, config.webhook_networks, config.webhook_proxy);
         }
 
         if let Some(wait) = config.finish_upgrade_after {
-            announcing.spawn(upgrade_watch::run(cluster.clone(), wait));
+            background.start("upgrade", &(cluster.clone(), wait), upgrade_watch::run);
         }
 
         let backups = config.backup.as_ref().map(Backups::new).unwrap_or_default();
@@ -234,8 +238,9 @@ impl Server {
                 signer: Arc::clone(&signer),
                 entropy: Arc::clone(&seams.entropy),
                 backups: backups.clone(),
+                workers: metrics.workers().clone(),
             };
-            announcing.spawn(schedule::run(source, settings));
+            background.start(schedule::WORKER, &(source, settings), schedule::run);
         }
 
         let (stop, stopped) = watch::channel(false);
@@ -259,7 +264,8 @@ impl Server {
         });
         let mut listeners = JoinSet::new();
         if api.billing().stripe_url.is_some() {
-            announcing.spawn(billing::worker::run(api.billing().clone(), Arc::clone(&metrics)));
+            let parts = (api.billing().clone(), Arc::clone(&metrics));
+            background.start("billing", &parts, billing::worker::run);
         }
         let worker = Worker::new(&cluster, &secrets.lookup, &seams, &metrics);
         announcing.spawn(tally::run(Arc::clone(api.tally()), worker));
@@ -280,8 +286,9 @@ impl Server {
             let listener = listen(&seams, "the ops listener", &address).await?;
             ops_address = Some(listener.local_addr()?);
             metrics.set_connections_max(config.serve_limits.connections_max);
-            announcing.spawn(cluster_log::run(cluster.clone(), Arc::clone(&metrics)));
-            announcing.spawn(session_watch::run(cluster.clone(), Arc::clone(&metrics)));
+            let parts = (cluster.clone(), Arc::clone(&metrics));
+            background.start("cluster-log", &parts, cluster_log::run);
+            background.start("session-metrics", &parts, session_watch::run);
             let looks = Ops {
                 cluster,
                 seams: seams.clone(),
@@ -312,13 +319,18 @@ impl Server {
             drain: config.drain,
             stop,
             listeners,
-            announcing,
+            background,
         })
     }
 
     /// The node.
     pub fn node(&self) -> &Node {
         &self.node
+    }
+
+    /// The supervisor of this node's background work.
+    pub fn workers(&self) -> &Workers {
+        &self.background.workers
     }
 
     /// The listen address of the API.
@@ -338,6 +350,7 @@ impl Server {
             signer: Arc::clone(&self.signer),
             secrets: self.secrets.clone(),
             api_tls: self.api_tls.clone(),
+            workers: self.workers().clone(),
             data,
             file,
         }
@@ -365,7 +378,7 @@ impl Server {
             tracing::warn!(why, "could not transfer leadership");
         }
         self.stop.send_replace(true);
-        self.announcing.shutdown().await;
+        self.background.shutdown().await;
         while self.listeners.join_next().await.is_some() {}
         self.node.shutdown().await;
     }

@@ -17,6 +17,7 @@ use crate::keys::{KeyFile, Keys, Secrets, read_chain};
 use crate::signer::{Signer, is_of_site};
 use crate::sites::expiry;
 use crate::tls::ApiTls;
+use crate::workers::Workers;
 
 /// How often to look for new certificates, and how often while the cluster has none.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
@@ -28,6 +29,7 @@ pub struct Renewal {
     pub(super) signer: Arc<Signer>,
     pub(super) secrets: Secrets,
     pub(super) api_tls: Option<Arc<ApiTls>>,
+    pub(super) workers: Workers,
     pub(super) data: Option<PathBuf>,
     pub(super) file: Option<PathBuf>,
 }
@@ -63,28 +65,8 @@ impl Renewal {
     pub async fn run(self, hang_up: &mut Signal) -> Infallible {
         let (mut reported, mut warned) = (Vec::new(), None);
         loop {
-            self.follow_grant(&mut warned);
-            let mut results = vec![self.reload_api()];
-            if let Some(data) = &self.data {
-                results.push(self.install_file(data).context("cannot use signing.certificate_file"));
-                results.push(
-                    self.copy_granted(data)
-                        .context("cannot store the certificates of the grant"),
-                );
-                results.push(self.reload_keys(data));
-                for chain in about::chains(&self.cluster)
-                    .await
-                    .into_iter()
-                    .filter(|chain| !is_of_site(chain))
-                {
-                    let installed = self.install_newer(data, chain, Origin::Peer);
-                    results.push(installed.context("cannot use the certificate of another node"));
-                }
-            }
-            let errors: Vec<String> = results
-                .into_iter()
-                .filter_map(|result| Some(format!("{:#}", result.err()?)))
-                .collect();
+            let looked = self.workers.catch("certificates", self.look(&mut warned)).await;
+            let errors = looked.unwrap_or_default();
             for error in errors.iter().filter(|error| !reported.contains(*error)) {
                 tracing::error!("{error}");
             }
@@ -96,6 +78,32 @@ impl Renewal {
             reported = errors;
             let _ = timeout(pause, hang_up.recv()).await;
         }
+    }
+
+    /// Takes the new certificates into use, and returns the errors.
+    async fn look(&self, warned: &mut Option<String>) -> Vec<String> {
+        self.follow_grant(warned);
+        let mut results = vec![self.reload_api()];
+        if let Some(data) = &self.data {
+            results.push(self.install_file(data).context("cannot use signing.certificate_file"));
+            results.push(
+                self.copy_granted(data)
+                    .context("cannot store the certificates of the grant"),
+            );
+            results.push(self.reload_keys(data));
+            for chain in about::chains(&self.cluster)
+                .await
+                .into_iter()
+                .filter(|chain| !is_of_site(chain))
+            {
+                let installed = self.install_newer(data, chain, Origin::Peer);
+                results.push(installed.context("cannot use the certificate of another node"));
+            }
+        }
+        results
+            .into_iter()
+            .filter_map(|result| Some(format!("{:#}", result.err()?)))
+            .collect()
     }
 
     /// Also logs each warning about the end of the grant once.

@@ -18,7 +18,7 @@ const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(30);
 
 /// Reads all live sessions again and again while the server runs.
-pub(super) async fn run(cluster: Cluster, metrics: Arc<Metrics>) {
+pub(super) async fn run((cluster, metrics): (Cluster, Arc<Metrics>)) {
     loop {
         let begun = Instant::now();
         let (silence, delay) = longest(&cluster).await;

@@ -19,7 +19,7 @@ const ASK_EVERY: Duration = Duration::from_secs(1);
 const DECISION_VALID: Span = Span::from_secs(5);
 
 /// Runs until the cluster uses the newest version that this node supports. `wait` is this node's own waiting time.
-pub(super) async fn run(cluster: Cluster, wait: Span) {
+pub(super) async fn run((cluster, wait): (Cluster, Span)) {
     let version = ClusterVersion::NEWEST;
     sleep(Duration::from_millis(wait.ms())).await;
     while cluster.ledger(Ledger::cluster_version) < version {

@@ -1,4 +1,4 @@
-//! One signed call of an endpoint: without proxies or redirects, and limited in time and size.
+//! One signed call of an endpoint: without redirects, through no proxy but the configured one, and limited in time and size.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use anyhow::{Error, Result};
 use licensing::time::Span;
 use reqwest::header::{CONTENT_TYPE, RETRY_AFTER};
 use reqwest::redirect::Policy;
-use reqwest::{Client, Response};
+use reqwest::{Client, ClientBuilder, Proxy, Response};
 use tokio::sync::OnceCell;
 
 use super::delivery::{Attempt, Delivery};
@@ -25,14 +25,18 @@ const ANSWER_BYTES_MAX: usize = 1_024;
 /// The HTTP clients. They are built at the first call, because most servers have no endpoint.
 pub(super) struct Clients {
     allowed: Networks,
+    proxy: Option<String>,
+    proxied: OnceCell<Client>,
     https: OnceCell<Client>,
     http: OnceCell<Client>,
 }
 
 impl Clients {
-    pub(super) fn new(allowed: Networks) -> Self {
+    pub(super) fn new(allowed: Networks, proxy: Option<String>) -> Self {
         Self {
             allowed,
+            proxy,
+            proxied: OnceCell::new(),
             https: OnceCell::new(),
             http: OnceCell::new(),
         }
@@ -64,8 +68,17 @@ impl Clients {
             is_https: url.scheme() == "https",
         };
         guard.check_literal(&url).map_err(Error::msg)?;
-        let client = if guard.is_https { &self.https } else { &self.http };
-        let client = client.get_or_try_init(|| build(guard)).await?;
+        let client = match &self.proxy {
+            Some(proxy) if guard.is_for_proxy(&url).await.map_err(Error::msg)? => {
+                let builder = Client::builder().proxy(Proxy::all(proxy)?);
+                self.proxied.get_or_try_init(|| build(builder)).await?
+            }
+            _ => {
+                let client = if guard.is_https { &self.https } else { &self.http };
+                let builder = || Client::builder().no_proxy().dns_resolver(guard);
+                client.get_or_try_init(|| build(builder())).await?
+            }
+        };
         let timestamp = worker.seams.clock.unix_ms() / 1_000;
         let content = format!("{}.{timestamp}.{}", delivery.event_id, delivery.payload);
         let request = client
@@ -81,12 +94,10 @@ impl Clients {
     }
 }
 
-async fn build(guard: Guard) -> Result<Client> {
-    let builder = Client::builder()
+async fn build(builder: ClientBuilder) -> Result<Client> {
+    let builder = builder
         .user_agent(concat!("usher/", env!("CARGO_PKG_VERSION")))
-        .no_proxy()
         .redirect(Policy::none())
-        .dns_resolver(guard)
         .timeout(WITHIN);
     // The system's certificates are read from disk.
     Ok(tokio::task::spawn_blocking(|| builder.build()).await??)

@@ -4,9 +4,11 @@
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::LazyLock;
+use std::time::Duration;
 
 use reqwest::Url;
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
+use tokio::time::timeout;
 
 use crate::networks::Networks;
 
@@ -18,6 +20,9 @@ static RESERVED: LazyLock<Networks> = LazyLock::new(|| {
         .parse()
         .expect("the list is valid")
 });
+
+/// Behind a proxy, the name server may not answer for public names.
+const RESOLVES_WITHIN: Duration = Duration::from_secs(3);
 
 /// Parses the URL of an endpoint.
 pub(crate) fn parse(text: &str) -> Result<Url, &'static str> {
@@ -42,8 +47,22 @@ pub(super) struct Guard {
 impl Guard {
     /// Checks a URL with an IP address, for which no resolver is asked.
     pub(super) fn check_literal(&self, url: &Url) -> Result<(), String> {
-        let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
-        host.parse().map_or(Ok(()), |address| self.check(address))
+        host(url).parse().map_or(Ok(()), |address| self.check(address))
+    }
+
+    /// Whether a call goes through the proxy. Allowed networks are called directly, and other internal addresses not at
+    /// all. A name that only the proxy can resolve is left to the proxy's rules.
+    pub(super) async fn is_for_proxy(&self, url: &Url) -> Result<bool, String> {
+        if !self.is_https {
+            return Ok(false);
+        }
+        let found = timeout(RESOLVES_WITHIN, tokio::net::lookup_host((host(url), 0))).await;
+        let found: Vec<IpAddr> = found.into_iter().flatten().flatten().map(|it| it.ip()).collect();
+        if found.iter().any(|address| self.allowed.contains(unwrapped(*address))) {
+            return Ok(false);
+        }
+        found.into_iter().try_for_each(|address| self.check(address))?;
+        Ok(true)
     }
 
     fn check(&self, address: IpAddr) -> Result<(), String> {
@@ -72,6 +91,10 @@ impl Resolve for Guard {
             Ok(Box::new(allowed.into_iter()) as Addrs)
         })
     }
+}
+
+fn host(url: &Url) -> &str {
+    url.host_str().unwrap_or_default().trim_matches(['[', ']'])
 }
 
 /// The IPv4 address that a mapped or NAT64 address leads to; otherwise the address itself.

@@ -38,10 +38,10 @@ struct Sender {
 }
 
 /// Runs as long as the server.
-pub(crate) async fn run(worker: Worker, allowed: Networks) {
+pub(crate) async fn run((worker, allowed, proxy): (Worker, Networks, Option<String>)) {
     let mut sender = Sender {
         worker,
-        clients: Arc::new(Clients::new(allowed)),
+        clients: Arc::new(Clients::new(allowed, proxy)),
         schedule: Schedule::new(),
         feed: Feed::default(),
         tasks: JoinSet::new(),
@@ -84,24 +84,23 @@ impl Sender {
         }
         for (endpoint, ids) in due {
             let start = || {
-                self.tasks.spawn(deliver_all(
-                    self.worker.clone(),
-                    Arc::clone(&self.clients),
-                    endpoint,
-                    ids,
-                ))
+                let (worker, clients) = (self.worker.clone(), Arc::clone(&self.clients));
+                self.tasks.spawn(async move {
+                    let deliver = || deliver_all(&worker, &clients, endpoint, &ids);
+                    worker.metrics.workers().supervise("webhooks", deliver).await;
+                })
             };
             self.running.entry(endpoint).or_insert_with(start);
         }
     }
 }
 
-async fn deliver_all(worker: Worker, clients: Arc<Clients>, endpoint: DocumentId, ids: Vec<DocumentId>) {
+async fn deliver_all(worker: &Worker, clients: &Clients, endpoint: DocumentId, ids: &[DocumentId]) {
     for ids in ids.chunks(CALLS_MAX) {
         if !worker.is_current().await {
             return;
         }
-        let results = deliver(&worker, &clients, endpoint, ids).await;
+        let results = deliver(worker, clients, endpoint, ids).await;
         if let Err(error) = worker.commit(results).await {
             tracing::warn!(%endpoint, %error, "could not record webhook deliveries; they will be repeated");
             return;

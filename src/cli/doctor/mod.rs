@@ -14,6 +14,7 @@ mod permissions;
 mod process;
 mod sealing;
 mod server;
+mod workers;
 
 use clap::Args;
 use serde_json::json;
@@ -85,6 +86,7 @@ pub(super) async fn examine(machine: &Machine, peers: &[Address]) -> Report {
     report.add("api-certificate", [certificates::api(machine)]);
     report.add("chain", certificates::chain(machine));
     report.add("sealing", sealing::check(machine));
+    report.add("workers", workers::check(machine));
     report.add("backup", [backups::check(machine).await]);
     report
 }

@@ -105,7 +105,7 @@ async fn run(config: &Config) -> Answered {
         log_start(&server, config, &keys, &data);
         starting.finish();
         systemd::status(&format!("node {} of {}", keys.identity.node, keys.identity.cluster));
-        let cluster = server.node().cluster().clone();
+        let (cluster, workers) = (server.node().cluster().clone(), server.workers().clone());
         let certificate = config.signing.certificate_file.get().map(usher::config::Path::as_path);
         tokio::select! {
             ended = serve(&mut server, &mut signals, Some(&data), certificate) => {
@@ -113,7 +113,7 @@ async fn run(config: &Config) -> Answered {
                 return stop(server, signals).await;
             }
             Err(error) = own_node::write_files(&data, &keys, &cluster, &keeper), if is_automatic => return Err(error.into()),
-            never = keeper.maintain(&keys, &cluster) => match never {},
+            never = workers.supervise("sealing", || keeper.maintain(&keys, &cluster)) => match never {},
             () = cluster.abandoned() => {}
         }
         tracing::warn!("the first node lost its data before the cluster had formed; this node begins again");

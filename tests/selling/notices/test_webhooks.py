@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from standardwebhooks import WebhookVerificationError
 
-from receiver import ALLOW_LOOPBACK, Receiver
+from receiver import ALLOW_LOOPBACK, Proxy, Receiver
 from relay import tls_server
 from servers import WITHIN, OneNode, one_node, until
 from stand_in import Json
@@ -174,6 +174,24 @@ def test_certificates_are_checked_and_redirects_are_not_followed(
         receiver.answer, receiver.headers = lambda _: 307, {"location": trusted.url}
         paths = [create(node, url)[0] for url in (f"https://localhost:{trusted.port}", untrusted.url, receiver.url)]
         assert [attempt["status"] for attempt in ping(node, *paths)] == [200, None, 307]
+
+
+def test_public_receivers_are_called_through_the_proxy_and_internal_ones_never(
+    binary: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    context, authority = tls_server("crm.example")
+    (tmp_path / "ca.pem").write_text(authority)
+    monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "ca.pem"))
+    with contextlib.closing(Receiver(context)) as receiver, contextlib.closing(Proxy(receiver.port)) as proxy:
+        with one_node(binary, tmp_path, f"webhooks.proxy={proxy.url}") as node:
+            urls = ["https://crm.example/", "https://other.example/", "http://crm.example/"]
+            internal = [receiver.url, f"https://localhost:{receiver.port}/"]
+            attempts = ping(node, *(create(node, url)[0] for url in urls + internal))
+        assert [attempt["status"] for attempt in attempts] == [200, None, None, None, None]
+        assert all("not public" in attempt["detail"] for attempt in attempts[3:])
+        with one_node(binary, tmp_path, f"webhooks.proxy={proxy.url}", ALLOW_LOOPBACK) as node:
+            assert ping(node, create(node, f"{receiver.url}direct")[0])[0]["status"] == 200
+        assert set(proxy.asked) == {"crm.example:443", "other.example:443"}
 
 
 def test_the_examples_of_the_manual(node: OneNode, receiver: Receiver, binary: Path) -> None:

@@ -232,6 +232,24 @@ groups:
           summary: "{{ $labels.job }} has no good backup from the last two intervals."
           runbook: docs/runbook.md#no-recent-backup
 
+      - alert: UsherBackupFails
+        expr: usher_backup_failing == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot make backups."
+          runbook: docs/runbook.md#no-recent-backup
+
+      - alert: UsherWorkerFails
+        expr: usher_worker_failing == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The worker {{ $labels.worker }} of {{ $labels.instance }} has hit an internal error."
+          runbook: docs/runbook.md#a-worker-fails
+
       - alert: UsherBackupNotConfigured
         expr: min by (job) (usher_backup_configured) == 0
         for: 1h

@@ -69,7 +69,7 @@ impl Api {
                 Used::Token(id) => (Vec::new(), vec![id]),
             };
             let cluster = self.cluster().clone();
-            tokio::spawn(async move {
+            self.metrics().workers().spawn_once("last-use", async move {
                 let note = Proposal::by_system(Command::NoteUse { logins, tokens });
                 if let Err(error) = cluster.propose(note).await {
                     tracing::debug!(%error, "could not record the last use of a login or token");

@@ -120,7 +120,12 @@ async fn store(api: &Api, event: Event) -> Result<&'static str, Refusal> {
     if event.object().is_none() {
         return Ok("ignored");
     }
-    match api.0.stripe_events.store(api.billing(), event).await {
+    match api
+        .0
+        .stripe_events
+        .store(api.billing(), api.metrics().workers(), event)
+        .await
+    {
         Ok(true) => Ok("accepted"),
         // After any status but 2xx, Stripe would send it again for three days.
         Ok(false) => Ok("duplicate"),

@@ -10,6 +10,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use crate::api::ApiConfig;
 use crate::backups::report::Report;
 use crate::ops::service_levels::LastHour;
+use crate::workers::WorkerReport;
 
 /// The data that the API adds to a node's status report.
 #[derive(Serialize, Deserialize)]
@@ -37,6 +38,9 @@ pub(super) struct About {
     /// Why the keys of an unsealed node are not stored as configured.
     #[serde(deserialize_with = "if_sent")]
     pub(super) seal_problem: Option<String>,
+    /// Its workers that have panicked recently.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) failing_workers: Option<Vec<WorkerReport>>,
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "serde calls it")]
@@ -65,6 +69,8 @@ pub(crate) fn publish(config: &ApiConfig) {
     let (metrics, seal_problem) = (config.metrics.clone(), config.seal_problem.clone());
     let finishes_at = config.finish_upgrade_after.map(|wait| clock.boot_ms() + wait.ms());
     config.cluster.tell_about(move || {
+        let mut workers = metrics.workers().reports();
+        workers.retain(|worker| worker.failure.is_some());
         let about = About {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             certified_until_ms: signer.certified_until().ms(),
@@ -75,6 +81,7 @@ pub(crate) fn publish(config: &ApiConfig) {
             last_hour: Some(metrics.service_levels().last_hour()),
             sealed: None,
             seal_problem: seal_problem.current(),
+            failing_workers: Some(workers),
         };
         about.to_bytes()
     });
@@ -93,6 +100,7 @@ pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl F
             last_hour: None,
             sealed: Some(why()),
             seal_problem: None,
+            failing_workers: None,
         };
         about.to_bytes()
     });
@@ -134,4 +142,36 @@ pub(crate) async fn unsealed(cluster: &Cluster) -> Vec<NodeId> {
     nodes
         .filter_map(|node| node.about?.sealed.is_none().then_some(NodeId::new(node.id)))
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The members that release 0.2.0 sends and reads.
+    type Released = (
+        String,
+        u64,
+        SupportedVersion,
+        Option<Span>,
+        Option<Report>,
+        Option<Vec<String>>,
+        Option<LastHour>,
+        Option<String>,
+    );
+
+    #[test]
+    fn this_release_and_the_previous_one_read_each_other() {
+        let (version, sealed) = ("0.2.0".to_owned(), Some("why".to_owned()));
+        let released: Released = (version, 7, SupportedVersion::OURS, None, None, None, None, sealed);
+        let mut about: About = postcard::from_bytes(&postcard::to_stdvec(&released).unwrap()).unwrap();
+        assert_eq!((&about.sealed, &about.failing_workers), (&released.7, &None));
+        about.failing_workers = Some(vec![WorkerReport {
+            name: "mail".to_owned(),
+            panics: 1,
+            failure: Some("a bug".to_owned()),
+        }]);
+        let read: Released = postcard::from_bytes(&about.to_bytes()).unwrap();
+        assert_eq!((read.1, read.7), (7, released.7));
+    }
 }

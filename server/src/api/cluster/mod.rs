@@ -10,6 +10,7 @@ pub(crate) mod nodes;
 pub(crate) mod root_keys;
 pub(crate) mod service_levels;
 pub(crate) mod upgrade;
+mod workers;
 
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;

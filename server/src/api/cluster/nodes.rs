@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::about::{self, About};
-use super::clock;
+use super::{clock, workers};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::http::code::Code;
@@ -168,6 +168,7 @@ pub(crate) async fn get_cluster(State(api): State<Api>, _: Caller, _: NoQuery) -
 
 pub(super) async fn view(api: &Api) -> ClusterView {
     let status = api.cluster().status_by_leader().await;
+    let failing_workers = workers::notices(api.cluster(), &status).await;
     let missing = api.cluster().audit_missing();
     let read = |ledger: &Ledger| {
         let present = ledger.nodes().filter(|node| node.removed_at.is_none());
@@ -202,7 +203,7 @@ pub(super) async fn view(api: &Api) -> ClusterView {
         at: Timestamp(status.at),
         system_time: status.system_time.map(Timestamp),
         clock_notice: clock::notice(&status),
-        notices: notices(api),
+        notices: [notices(api), failing_workers].concat(),
         certified_until: Timestamp(api.signer().certified_until()),
         site: api.cluster().ledger(|ledger| ledger.site().is_some()),
         audit,

@@ -88,7 +88,8 @@ impl Api {
         let hours = state.read_to.max(first)..closed_to;
         let api = self.clone();
         tokio::spawn(async move {
-            let read = api.read_hours(hours.clone()).await;
+            let read = || api.read_hours(hours.clone());
+            let read = api.metrics().workers().supervise("past-usage", read).await;
             let mut state = api.0.past_hours.state();
             state.reading = None;
             match read {

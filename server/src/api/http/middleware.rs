@@ -165,11 +165,7 @@ fn log_problem(id: &str, method: &Method, route: &str, error: &ApiError) {
 /// request.
 pub(crate) fn panicked(metrics: &Metrics, panic: &(dyn Any + Send)) -> Response {
     metrics.panic();
-    let text = panic
-        .downcast_ref::<&str>()
-        .copied()
-        .or_else(|| panic.downcast_ref::<String>().map(String::as_str));
-    ApiError::internal(format!("a handler panicked: {}", text.unwrap_or("no message"))).into_response()
+    ApiError::internal(format!("a handler panicked: {}", crate::workers::message(panic))).into_response()
 }
 
 /// The fallback for paths outside the API: a file or page of the console, or 404.

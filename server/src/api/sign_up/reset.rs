@@ -90,7 +90,8 @@ pub(super) async fn start_password_reset(
         return Err(ApiError::new(Code::Forbidden, detail));
     }
     // The duration and the errors of the commit would show that the address has an account.
-    tokio::spawn(queue_link(api, request.value));
+    let queue = queue_link(api.clone(), request.value);
+    api.metrics().workers().spawn_once("password-reset", queue);
     Ok((StatusCode::ACCEPTED, Answer(LinkRequested {})))
 }
 
