@@ -7951,7 +7951,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
         };
     };
     get_node: {
@@ -8747,7 +8747,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED-RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NO_LICENSES_YET-NODE_SEALED"];
+            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-NO_LICENSES_YET"];
         };
     };
     import_table: {
