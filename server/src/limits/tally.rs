@@ -267,7 +267,7 @@ async fn delete_before(worker: &Worker, day: u32) -> Result<(), CommitError> {
 }
 
 /// Stores this node's counts while the server runs.
-pub(crate) async fn run(tally: Arc<Tally>, worker: Worker) {
+pub(crate) async fn run((tally, worker): (Arc<Tally>, Worker)) {
     loop {
         // Nodes that write the same document at the same moment must not do so again.
         tokio::time::sleep(STORE_EVERY + Duration::from_millis(worker.random() % 500)).await;

@@ -268,7 +268,7 @@ impl Server {
             background.start("billing", &parts, billing::worker::run);
         }
         let worker = Worker::new(&cluster, &secrets.lookup, &seams, &metrics);
-        announcing.spawn(tally::run(Arc::clone(api.tally()), worker));
+        background.start("limit-counts", &(Arc::clone(api.tally()), worker), tally::run);
         let room = config.api_limits.customers.sessions_stored_max;
         metrics.set_customer_limits(&Limit::ALL.map(Limit::name), room);
         let api = serve(
