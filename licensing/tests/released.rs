@@ -1,9 +1,9 @@
-//! The log of a released build gives the same results with this build.
+//! The logs of released builds give the same results with this build.
 //!
-//! `released/53e2513.record` has every command and every refusal of release 53e2513 with its results. Nodes of both builds
-//! can be in one cluster until its version rises to 2, and a node stops when its ledger differs from the others'. So until
-//! then this build must decide as the release did, the texts of refusals included: they are hashed into the audit. A rule
-//! that changes asks [`Ledger::cluster_version`] first. See `released/README.md`.
+//! `released/COMMIT.record` has every command and every refusal of a release with its results. Nodes of both builds can be
+//! in one cluster until its version rises, and a node stops when its ledger differs from the others'. So until then this
+//! build must decide as the release did, the texts of refusals included: they are hashed into the audit. A rule that
+//! changes asks [`Ledger::has_reached`] first. See `released/README.md`.
 
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
@@ -16,33 +16,50 @@ use std::path::Path;
 
 use format::{Log, Results};
 use licensing::audit::AuditLeaf;
-use licensing::command::{Command, Entry};
+use licensing::command::Entry;
 use licensing::ledger::{Changes, Ledger};
-use licensing::outcome::{Applied, Outcome};
+use licensing::outcome::Applied;
+use licensing::version::ClusterVersion;
 
-const RELEASE: &str = "53e2513";
+/// A release's commit and its cluster version.
+type Release = (&'static str, ClusterVersion);
 
-fn logs() -> Vec<Log> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/released/{RELEASE}.record"));
-    postcard::from_bytes(&fs::read(path).unwrap()).unwrap()
+const RELEASES: [Release; 2] = [("53e2513", ClusterVersion::V1), ("12de488", ClusterVersion::V2)];
+
+fn logs() -> impl Iterator<Item = (Release, Log)> {
+    RELEASES.into_iter().flat_map(|release| {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/released/{}.record", release.0));
+        let logs: Vec<Log> = postcard::from_bytes(&fs::read(path).unwrap()).unwrap();
+        logs.into_iter().map(move |log| (release, log))
+    })
+}
+
+#[test]
+fn every_version_before_the_newest_has_a_record() {
+    assert!(
+        RELEASES
+            .map(|(_, version)| version.get())
+            .into_iter()
+            .eq(1..ClusterVersion::NEWEST.get())
+    );
 }
 
 #[test]
 fn the_log_of_a_release_gives_the_same_results() {
-    for log in logs() {
-        replay(&log, |ledger| ledger);
+    for (release, log) in logs() {
+        replay(release, &log, |ledger| ledger);
     }
 }
 
 #[test]
 fn the_log_of_a_release_gives_the_same_results_with_a_restart_after_each_entry() {
-    for log in logs() {
-        replay(&log, |ledger| Ledger::from_rows(ledger.rows()).unwrap());
+    for (release, log) in logs() {
+        replay(release, &log, |ledger| Ledger::from_rows(ledger.rows()).unwrap());
     }
 }
 
 /// Applies a log and compares the results of each entry. `restart` is done to the ledger after each.
-fn replay(log: &Log, restart: impl Fn(Ledger) -> Ledger) {
+fn replay((commit, version): Release, log: &Log, restart: impl Fn(Ledger) -> Ledger) {
     let mut ledger = Ledger::new();
     for (index, step) in log.steps.iter().enumerate() {
         let entry: Entry = postcard::from_bytes(&step.entry).unwrap();
@@ -52,27 +69,20 @@ fn replay(log: &Log, restart: impl Fn(Ledger) -> Ledger) {
             "entries keep their bytes"
         );
         let (mut results, answers, changes) = Results::of(&mut ledger, &entry);
-        if raises_the_version(&entry, &answers) {
-            // Other rules hold from here on, and no release has such a cluster.
+        if ledger.cluster_version() > version {
+            // Other rules hold from here on, and the release has no such cluster.
             results.ledger = step.results.ledger;
         }
         assert!(
             results == step.results,
-            "entry {index} of the log \"{}\" has other results than with release {RELEASE}.\n{}\n\
+            "entry {index} of the log \"{}\" has other results than with release {commit}.\n{}\n\
              In a cluster with both builds this stops the nodes of one of them. If the change is wanted, keep the old rule \
-             while `cluster_version` is 1.",
+             until `has_reached(ClusterVersion::NEWEST)`.",
             log.name,
             difference(&step.results, &results, &entry, &answers, &changes)
         );
         ledger = restart(ledger);
     }
-}
-
-fn raises_the_version(entry: &Entry, answers: &[Applied]) -> bool {
-    let mut answered = entry.proposals.iter().zip(answers);
-    answered.any(|(proposal, applied)| {
-        matches!(proposal.command, Command::RaiseClusterVersion { .. }) && applied.outcome == Outcome::Done
-    })
 }
 
 /// What differs, with the commands and what they come to now.

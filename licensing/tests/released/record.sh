@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# Creates the record of a released build of `licensing` again: record.sh [COMMIT]. With COVERAGE=1, cargo-tarpaulin
-# measures instead which lines of the rules the record covers.
+# Records what the `licensing` crate of a release does: record.sh COMMIT. With COVERAGE=1, cargo-tarpaulin measures
+# instead which lines of the rules the record covers.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 
-commit=$(git rev-parse --short=7 "${1:-53e2513}")
+commit=$(git rev-parse --short=7 "${1:?usage: record.sh COMMIT}")
 target=${CARGO_TARGET_DIR:-$PWD/target}
-source=$target/released/$commit
+source=$target/released/$commit/recorder
 record=$PWD/licensing/tests/released/$commit.record
 
 mkdir -p "$source"
 git archive "$commit" | tar --extract --directory "$source"
-rm -rf "$source/licensing/tests/released"
+rm -rf "$source/licensing/tests/released" "$source/licensing/tests/random"
 mkdir -p "$source/licensing/tests/released"
 cp -r licensing/tests/released/recorder "$source/licensing/tests/released/"
+cp -r licensing/tests/random "$source/licensing/tests/"
 cat >> "$source/licensing/Cargo.toml" <<'TOML'
 
 [[example]]
@@ -22,10 +23,9 @@ path = "tests/released/recorder/main.rs"
 TOML
 
 cd "$source"
-export CARGO_TARGET_DIR=$target/released/target
+export CARGO_TARGET_DIR=$target/released/target CARGO_PROFILE_DEV_OPT_LEVEL=0
 if [ -n "${COVERAGE:-}" ]; then
     exec cargo tarpaulin --engine llvm --package licensing --example recorder --command build --skip-clean --out stdout \
         --include-files 'licensing/src/*' -- "$target/released/coverage.record"
 fi
-cargo clippy --quiet --locked --package licensing --example recorder -- --deny warnings
 cargo run --quiet --locked --package licensing --example recorder "$record"

@@ -11,12 +11,13 @@ use licensing::time::{At, Span};
 
 use crate::catalogue::customer;
 use crate::format::Log;
-use crate::log::{Recording, START};
+use crate::log::{Recording, START, VERSION};
+use crate::random::cluster::raise;
 use crate::values::{DAY, YEAR_10000, email, id, text, url};
 
 /// A ledger whose first command does not found it is never founded.
 pub(crate) fn record_not_founded() -> Log {
-    let mut log = Recording::start("not founded");
+    let mut log = Recording::at_first_version("not founded");
     log.refuse(found(NewNode {
         name: "".into(),
         ..node(1)
@@ -26,8 +27,9 @@ pub(crate) fn record_not_founded() -> Log {
 }
 
 pub(crate) fn record() -> Log {
-    let mut log = Recording::start("cluster");
+    let mut log = Recording::at_first_version("cluster");
     log.accept(found(node(1)));
+    log.accept(raise(VERSION));
     log.refuse(found(node(1)));
     join_tokens(&mut log);
     let second = admissions(&mut log);
@@ -50,21 +52,23 @@ pub(crate) fn record() -> Log {
 
 /// The cluster's version rises with the last command of all: other rules hold after it.
 pub(crate) fn record_upgrade() -> Log {
-    let mut log = Recording::start("upgrade");
+    let mut log = Recording::at_first_version("upgrade");
     log.accept(found(node(1)));
-    log.refuse(Command::RaiseClusterVersion { version: 1 });
-    log.accept(Command::RaiseClusterVersion { version: 2 });
+    log.refuse(raise(1));
+    log.accept(raise(VERSION));
+    log.refuse(raise(VERSION));
+    log.accept(raise(VERSION + 1));
     log.finish()
 }
 
-fn found(node: NewNode) -> Command {
+pub(crate) fn found(node: NewNode) -> Command {
     Command::FoundCluster {
         cluster: ClusterId::from_bytes(id(1)),
         node,
     }
 }
 
-fn node(number: u16) -> NewNode {
+pub(crate) fn node(number: u16) -> NewNode {
     NewNode {
         name: format!("node-{number}").into(),
         peer_address: "10.0.0.1:7443".into(),

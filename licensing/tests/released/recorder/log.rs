@@ -7,7 +7,11 @@ use licensing::outcome::{Applied, Outcome, Rejection};
 use licensing::time::{At, Span};
 
 use crate::format::{Log, Results, Step};
+use crate::random::cluster::raise;
 use crate::values::id;
+
+/// The cluster version of the release.
+pub(crate) const VERSION: u32 = 2;
 
 pub(crate) const START: At = At::from_ms(1_795_341_600_000);
 
@@ -23,7 +27,14 @@ pub(crate) struct Recording {
 }
 
 impl Recording {
+    /// A ledger at the release's version.
     pub(crate) fn start(name: &'static str) -> Self {
+        let mut log = Self::at_first_version(name);
+        log.accept(raise(VERSION));
+        log
+    }
+
+    pub(crate) fn at_first_version(name: &'static str) -> Self {
         Self {
             name,
             ledger: Ledger::new(),

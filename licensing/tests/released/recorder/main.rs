@@ -15,6 +15,7 @@ mod providers;
 #[path = "../../random/mod.rs"]
 mod random;
 mod seats;
+mod second;
 mod sessions;
 mod summary;
 mod values;
@@ -31,6 +32,8 @@ fn main() {
     ];
     logs.extend(seats::record());
     logs.extend(sessions::record());
+    logs.extend(second::record());
+    logs.push(second::record_not_founded());
     logs.push(crowd::record());
     logs.extend(chance::record());
     logs.push(cluster::record_upgrade());
