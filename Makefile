@@ -17,7 +17,10 @@ endif
 TARGET := $(or $(CARGO_TARGET_DIR),$(CURDIR)/target)
 USHER := $(TARGET)/debug/usher
 CHAOS := $(TARGET)/debug/chaos
-RELEASED := $(TARGET)/released/53e2513/usher
+# The commits of all releases, oldest first.
+RELEASES := 53e2513 12de488
+FIRST_RELEASE := $(TARGET)/released/$(firstword $(RELEASES))/usher
+LAST_RELEASE := $(TARGET)/released/$(lastword $(RELEASES))/usher
 # The binary of `build` for the profile `dev`; only other profiles need a separate build.
 SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,cargo run --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
 
@@ -232,22 +235,22 @@ bench-audit: $(VENV)/.installed ## Measure the verification of an audit export: 
 sites: build $(VENV)/.installed ## Test a vendor and its sites in separate networks: grants, renewals, copies
 	cd tests/sites && USHER=$(USHER) ../../$(VENV)/bin/pytest
 
-compat: build $(VENV)/.installed ## Check that this build keeps the surface and the data of release 53e2513
-	$(PYTHON) tests/compat/surface.py compare tests/compat/surface-53e2513.json $(USHER)
-	USHER=$(USHER) $(PYTHON) -m pytest --quiet -p no:cacheprovider tests/compat
-	$(PYTHON) tests/compat/store.py check $(USHER) tests/compat/*.tgz
+compat: build $(VENV)/.installed ## Check that this build keeps the surface and the data of every release
+	for release in $(RELEASES); do $(PYTHON) tests/compat/surface.py compare tests/compat/surface-$$release.json $(USHER); done
+	USHER=$(USHER) scripts/without-network.sh $(PYTHON) -m pytest --quiet -p no:cacheprovider tests/compat
+	scripts/without-network.sh $(PYTHON) tests/compat/store.py check $(USHER) tests/compat/*.tgz
 
-upgrade: build $(VENV)/.installed ## Upgrade a cluster from release 53e2513 to this build under load, and back: QUICK=1 for one way
-	released=$$(bash tests/upgrade/build-release.sh 53e2513) && \
-		$(PYTHON) tests/upgrade/run.py "$$released" $(USHER) $(if $(QUICK),--quick)
+upgrade: build $(VENV)/.installed ## Upgrade a cluster from each release to this build under load, and back: QUICK=1 for one way
+	for release in $(RELEASES); do released=$$(bash tests/upgrade/build-release.sh $$release); \
+		$(PYTHON) tests/upgrade/run.py "$$released" $(USHER) $(if $(QUICK),--quick); done
 
 # Status 3: the clone does not have the commit.
 released:
-	@bash tests/upgrade/build-release.sh 53e2513 || [ $$? = 3 ]
+	@for release in $(RELEASES); do bash tests/upgrade/build-release.sh $$release || [ $$? = 3 ]; done
 
 upgrade-quick: build $(VENV)/.installed
-	@if [ -x $(RELEASED) ]; then $(PYTHON) tests/upgrade/run.py $(RELEASED) $(USHER) --quick; \
-	else echo "upgrade: this clone does not have commit 53e2513: skipped"; fi
+	@if [ -x $(LAST_RELEASE) ]; then $(PYTHON) tests/upgrade/run.py $(LAST_RELEASE) $(USHER) --quick; \
+	else echo "upgrade: this clone does not have commit $(lastword $(RELEASES)): skipped"; fi
 
 .PHONY: drill buckets bench-backup
 drill: build $(VENV)/.installed ## Delete the data of three nodes under load, and restore it from a scheduled backup
@@ -262,7 +265,7 @@ buckets: build $(VENV)/.installed $(VENV)/kubernetes/s3.installed ## Test backup
 .PHONY: sealing
 sealing: build $(VENV)/.installed ## Test sealed keys on real nodes with a stand-in for Cloud KMS, without a network
 	cd tests/sealing && ../../$(VENV)/bin/mypy
-	@if unshare -rn ip link set lo up 2> /dev/null; then USHER=$(USHER) RELEASED=$(RELEASED) \
+	@if unshare -rn ip link set lo up 2> /dev/null; then USHER=$(USHER) RELEASED=$(FIRST_RELEASE) \
 		unshare -rn sh -c 'ip link set lo up && exec $(PYTHON) -m pytest tests/sealing'; \
 	else echo "sealing: these tests need ip and network namespaces: skipped"; fi
 

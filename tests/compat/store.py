@@ -6,7 +6,9 @@ store.py check USHER ARCHIVE    opens a copy of a sample and compares
 
 from __future__ import annotations
 
+import contextlib
 import json
+import socket
 import subprocess
 import sys
 import tarfile
@@ -14,7 +16,7 @@ import tempfile
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import IO, Any
@@ -38,11 +40,12 @@ LISTS = (
     "branding",
 )
 
-# Members that change as time passes or as the node is used.
+# Members that change as time passes, as the node is used, or with its address.
 VOLATILE = {
     *("beat_at", "last_beat_at", "last_heartbeat_at", "last_seen_at", "last_used_at", "used_at", "server_time"),
     *("expires_at", "expires_in_seconds", "grace_until", "seconds_left", "invited_until", "drops_from"),
     *("ended", "ended_at", "end", "state", "version", "seats", "in_use", "ghosts", "live_sessions", "logins"),
+    "links_to",
 }
 
 # The commands whose `reason` an operator gave. Other reasons are sentences that the server writes when it is asked.
@@ -51,15 +54,78 @@ REASON_GIVEN = ("suspend_license", "revoke_license", "revoke_session")
 Facts = dict[str, Any]
 
 
-class Node:
-    """`usher server --dev` on free ports of this machine."""
+class Api:
+    """A client of a node's API."""
 
-    def __init__(self, usher: str, data: Path) -> None:
-        listeners = ("--api-listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0")
-        command = [usher, "server", "--dev", "-o", "json", "--data", str(data), "--seats", "3", *listeners]
-        self._process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
-        self.told = first_document(self._process.stdout or sys.stdin)
-        self.token: str = self.told["admin_token"]
+    def __init__(self, url: str, token: str) -> None:
+        self.url, self.token = url, token
+
+    def call(self, method: str, path: str, body: Facts | None = None, token: str = "") -> tuple[int, Any]:
+        """The status and the answer of a call."""
+        request = urllib.request.Request(
+            f"{self.url}/api/v1{path}",
+            method=method,
+            headers={"content-type": "application/json", **({"authorization": f"Bearer {token}"} if token else {})},
+            data=None if body is None else json.dumps(body).encode(),
+        )
+        try:
+            with DIRECTLY.open(request, timeout=20) as answer:
+                return answer.status, json.loads(answer.read() or b"null")
+        except urllib.error.HTTPError as refused:
+            return refused.code, json.loads(refused.read() or b"null")
+
+    def admin(self, method: str, path: str, body: Facts | None = None) -> Any:
+        """The answer of a call that has to succeed."""
+        status, answer = self.call(method, path, body, self.token)
+        if status >= 300:
+            sys.exit(f"{method} {path}: {status} {answer}")
+        return answer
+
+    def lists(self, names: Iterable[str] = LISTS) -> Facts:
+        """Everything that the API lists."""
+        return {name: self._list(name) for name in names}
+
+    def _list(self, name: str) -> Any:
+        page = self.admin("GET", f"/{name}")
+        if "items" not in page:
+            return page
+        items = page["items"]
+        while page.get("next_cursor"):
+            separator = "&" if "?" in name else "?"
+            page = self.admin("GET", f"/{name}{separator}cursor={page['next_cursor']}")
+            items += page["items"]
+        return items
+
+    def audit(self) -> list[Facts]:
+        return list(self.admin("GET", "/audit?limit=200")["items"])
+
+
+class Node(Api):
+    """`usher server` on free ports of this machine: with `--dev`, unless its admin token is given."""
+
+    def __init__(self, usher: str, data: Path, token: str | None = None, *settings: str) -> None:
+        address = free_address()
+        options = ("--dev", "-o", "json", "--seats", "3") if token is None else ("--set", "api.tls=off")
+        listeners = ("--api-listen", address, "--ops-listen", "127.0.0.1:0", "--peer-listen", free_address())
+        # A sample may be connected to Stripe.
+        chosen = settings or ("stripe.api_url=http://127.0.0.1:9",)
+        command = [usher, "server", "--data", str(data), *(f"--set={setting}" for setting in chosen)]
+        self._process = subprocess.Popen(
+            [*command, *options, *listeners], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
+        )
+        self.told = first_document(self._process.stdout or sys.stdin) if token is None else {}
+        super().__init__(f"http://{address}", token or self.told["admin_token"])
+        self._wait_until_ready()
+
+    def _wait_until_ready(self) -> None:
+        deadline = time.monotonic() + READY_WITHIN
+        while time.monotonic() < deadline and self._process.poll() is None:
+            with contextlib.suppress(OSError):
+                if self.call("GET", "/products", token=self.token)[0] == 200:
+                    return
+            time.sleep(0.1)
+        self.kill()
+        sys.exit("the node did not start")
 
     def __enter__(self) -> Node:
         return self
@@ -89,44 +155,15 @@ class Node:
         self._process.kill()
         self._process.wait(STOPS_WITHIN)
 
-    def call(self, method: str, path: str, body: Facts | None = None, token: str = "") -> tuple[int, Any]:
-        """The status and the answer of a call."""
-        request = urllib.request.Request(
-            f"{self.told['url']}/api/v1{path}",
-            method=method,
-            headers={"content-type": "application/json", **({"authorization": f"Bearer {token}"} if token else {})},
-            data=None if body is None else json.dumps(body).encode(),
-        )
-        try:
-            with DIRECTLY.open(request, timeout=20) as answer:
-                return answer.status, json.loads(answer.read() or b"null")
-        except urllib.error.HTTPError as refused:
-            return refused.code, json.loads(refused.read() or b"null")
 
-    def admin(self, method: str, path: str, body: Facts | None = None) -> Any:
-        """The answer of a call that has to succeed."""
-        status, answer = self.call(method, path, body, self.token)
-        if status >= 300:
-            sys.exit(f"{method} {path}: {status} {answer}")
-        return answer
+def free_address() -> str:
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        return f"127.0.0.1:{free.getsockname()[1]}"
 
-    def lists(self) -> Facts:
-        """Everything that the API lists."""
-        return {name: self._list(name) for name in LISTS}
 
-    def _list(self, name: str) -> Any:
-        page = self.admin("GET", f"/{name}")
-        if "items" not in page:
-            return page
-        items = page["items"]
-        while page.get("next_cursor"):
-            separator = "&" if "?" in name else "?"
-            page = self.admin("GET", f"/{name}{separator}cursor={page['next_cursor']}")
-            items += page["items"]
-        return items
-
-    def audit(self) -> list[Facts]:
-        return list(self.admin("GET", "/audit?limit=200")["items"])
+def on_loopback() -> tuple[str, ...]:
+    """The settings for a command that creates a data directory."""
+    return ("--set", "api.tls=off", "--api-listen", free_address(), "--peer-listen", free_address())
 
 
 def first_document(stream: IO[str]) -> Any:
@@ -219,8 +256,10 @@ def check(usher: str, archive: Path) -> list[str]:
             sample.extractall(folder)
         expected = json.loads((Path(folder) / "expected.json").read_text(encoding="utf-8"))
         (Path(folder) / "data").chmod(0o700)
-        with Node(usher, Path(folder) / "data") as node:
+        with Node(usher, Path(folder) / "data", expected.get("token")) as node:
             found = list(changed(node, expected))
+            if "secrets" not in expected:
+                return found
             node.wait_for_clock()
             return [*found, *unusable(node, expected["secrets"])]
 
@@ -241,7 +280,7 @@ def unusable(node: Node, secrets: Facts) -> Iterator[str]:
 
 
 def changed(node: Node, expected: Facts) -> Iterator[str]:
-    yield from differences(expected["lists"], node.lists())
+    yield from differences(expected["lists"], node.lists(expected["lists"]))
     yield from differences(as_stored(expected["audit"]), as_stored(node.audit()), "audit")
 
 

@@ -83,10 +83,11 @@ def test_three_nodes_serve_a_grant_report_their_usage_and_renew_without_a_route(
     site.refuses("grant install 1.grant", "serial 2 is installed")
 
 
-def test_the_released_sdk_accepts_the_tokens_of_a_site(world: World) -> None:
-    archive = subprocess.run(["git", "-C", REPOSITORY, "archive", "53e2513", "sdk/python"], capture_output=True)
+@pytest.mark.parametrize("release", ["53e2513", "12de488"])
+def test_the_released_sdk_accepts_the_tokens_of_a_site(world: World, release: str) -> None:
+    archive = subprocess.run(["git", "-C", REPOSITORY, "archive", release, "sdk/python"], capture_output=True)
     if archive.returncode != 0:
-        pytest.skip("this clone does not have commit 53e2513")
+        pytest.skip(f"this clone does not have commit {release}")
     subprocess.run(["tar", "--extract"], input=archive.stdout, check=True)
     site = granted_offline(world)
     site.usher("grant install site.grant")
