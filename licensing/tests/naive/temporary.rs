@@ -23,6 +23,9 @@ impl Model {
             }),
             Command::ReplaceKey(replace) => {
                 let outcome = self.change(replace.license, |license| {
+                    if license.key == replace.key {
+                        return Err("the license has this key already; give it another");
+                    }
                     license.previous_key = match replace.old {
                         OldKey::WorksUntil(until) => Some((license.key, until)),
                         OldKey::EndsWithSessions => None,
