@@ -18,6 +18,7 @@ use super::delivery::queue_for;
 use super::endpoint::Endpoint;
 use super::event::EventType;
 use super::payload::{Occurrence, Subject};
+use super::plan_change::changed_licenses;
 use crate::documents::{self, Document, ONLY, Stored, Transaction};
 use crate::outbox::{Worker, read};
 
@@ -131,13 +132,25 @@ impl Feed {
 /// Reads records until about a chunk of events is found, and returns the index of the next one.
 async fn read_audit(worker: &Worker, range: Range<u64>, found: &mut Vec<Found>) -> Result<u64> {
     let (mut next, mut seen) = (range.start, BTreeSet::new());
-    while next < range.end && found.len() < usize::from(CHUNK) {
+    while next < range.end {
         let end = range.end.min(next + u64::from(CHUNK));
         for record in worker.cluster.history().audit(next..end, CHUNK.into()).await? {
             let (leaf, _) = AuditLeaf::decode(&record.leaf)?.into_parts();
-            let all = Occurrence::of(&leaf).into_iter().chain(near_end(&leaf));
+            let by_plan = changed_licenses(worker, &leaf)
+                .await
+                .into_iter()
+                .map(|license| Occurrence {
+                    kind: EventType::LicenseUpdated,
+                    subject: Subject::License(license),
+                    number: leaf.seq.get(),
+                });
+            let all = Occurrence::of(&leaf).into_iter().chain(near_end(&leaf)).chain(by_plan);
             let new = all.filter(|occurrence| seen.insert(*occurrence));
             found.extend(new.map(|occurrence| (occurrence, leaf.at, Some(leaf.index))));
+            // One change of a plan can concern every license.
+            if found.len() >= usize::from(CHUNK) {
+                return Ok(leaf.index + 1);
+            }
         }
         next = end;
     }

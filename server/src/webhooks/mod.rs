@@ -10,6 +10,7 @@ pub(crate) mod endpoint;
 mod event;
 mod feed;
 mod payload;
+mod plan_change;
 pub(crate) mod sender;
 
 pub use delivery::queue;

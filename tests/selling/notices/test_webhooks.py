@@ -202,3 +202,20 @@ def test_the_examples_of_the_manual(node: OneNode, receiver: Receiver, binary: P
     example: Json = {"secret": secret, "request": receiver.wait("ping")}
     exec(blocks("webhooks.md", "python"), example)
     assert example["event"]["type"] == "ping"
+
+
+def test_extra_seats_and_changes_of_the_plan_are_in_events(node: OneNode, receiver: Receiver) -> None:
+    follows, own = new_license(node), new_license(node, seats=7)
+    _, secret = create(node, receiver.url, "license.updated")
+    seats = follows["seats"]["limit"]
+    node.must("POST", f"/licenses/{follows['id']}/extra-seats", {"seats": 10, "until": later(days=1)})
+    assert receiver.wait("license.updated").verified(secret)["data"]["seats"] == seats + 10
+
+    def seats_sent(license: Json) -> list[int]:
+        sent = (each.verified(secret)["data"] for each in receiver.of("license.updated"))
+        return [data["seats"] for data in sent if data["id"] == license["id"]]
+
+    for change in [{"name": "Renamed"}, {"grace_seconds": 60}, {"seats": seats + 1}, {"entitlements": {"new": True}}]:
+        node.must("PATCH", "/plans/coditect:pro", change)
+    until(lambda: len(seats_sent(follows)) >= 3 and seats_sent(own))
+    assert (seats_sent(follows), seats_sent(own)) == ([seats + 10, seats + 11, seats + 11], [7])
