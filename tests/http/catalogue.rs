@@ -449,3 +449,27 @@ async fn an_unknown_object_returns_404_in_every_notation() {
         server.get(&path).await.problem(404, code);
     }
 }
+
+#[tokio::test]
+async fn a_reserved_entitlement_that_would_do_nothing_is_refused() {
+    let server = TestServer::start().await;
+    let path = format!("/plans/{}", server.sell(json!({})).await.plan);
+    for wrong in [
+        json!({"usher.borow_days": 14}),
+        json!({"Usher.borrow_days": 14}),
+        json!({"usher.borrow_days": "14"}),
+        json!({"usher.borrow_days": true}),
+        json!({"usher.borrow_days": -1}),
+    ] {
+        let problem = server
+            .patch(&path, json!({"entitlements": wrong}))
+            .await
+            .problem(400, "INVALID_REQUEST");
+        assert!(
+            problem["errors"][0].to_string().contains("usher.borrow_days"),
+            "{problem}"
+        );
+    }
+    let right = json!({"entitlements": {"usher.borrow_days": 14, "usher_mode": true}});
+    server.patch(&path, right).await.expect(200);
+}

@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use licensing::catalogue::{Entitlement, Entitlements};
+use licensing::loan::DAYS_ENTITLEMENT;
 use serde::de::{Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::openapi::schema::{AdditionalProperties, OneOfBuilder};
@@ -12,6 +13,9 @@ use utoipa::openapi::{KnownFormat, ObjectBuilder, RefOr, Schema, SchemaFormat, T
 use utoipa::{PartialSchema, ToSchema};
 
 use crate::api::http::text::NO_CONTROL;
+
+/// The start of the names that usher itself reads.
+const RESERVED: &str = "usher.";
 
 /// The entitlements of a plan or license, by name.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -99,6 +103,7 @@ impl<'de> Deserialize<'de> for EntitlementsBody {
                         return Err(A::Error::custom(problem));
                     }
                     let ReadValue(value) = members.next_value()?;
+                    check_reserved(&name, &value).map_err(A::Error::custom)?;
                     if read.insert(name.into(), value).is_some() {
                         return Err(A::Error::custom("this entitlement is given twice; send it once"));
                     }
@@ -114,6 +119,23 @@ impl<'de> Deserialize<'de> for EntitlementsBody {
         deserializer
             .deserialize_map(MapVisitor)
             .map(|read| Self(Arc::new(read)))
+    }
+}
+
+/// Rejects a name of usher's own that it does not know, and a value that would have no effect.
+fn check_reserved(name: &str, value: &Entitlement) -> Result<(), String> {
+    let is_reserved = name
+        .get(..RESERVED.len())
+        .is_some_and(|start| start.eq_ignore_ascii_case(RESERVED));
+    match value {
+        _ if !is_reserved => Ok(()),
+        _ if name != DAYS_ENTITLEMENT => Err(format!(
+            "names that start with `{RESERVED}` are reserved, and the only one is {DAYS_ENTITLEMENT}; correct or remove {name}"
+        )),
+        Entitlement::Number(0..) => Ok(()),
+        _ => Err(format!(
+            "{DAYS_ENTITLEMENT} must be a whole number of days without quotes, such as 14"
+        )),
     }
 }
 
@@ -138,7 +160,8 @@ impl PartialSchema for EntitlementsBody {
         ObjectBuilder::new()
             .schema_type(Type::Object)
             .description(Some(
-                "The entitlements of a plan or license, by name. To disable one, leave it out.",
+                "The entitlements of a plan or license, by name. To disable one, leave it out. Names that start \
+                 with `usher.` are reserved.",
             ))
             .max_properties(Some(Entitlement::COUNT_MAX))
             .property_names(Some(name))
