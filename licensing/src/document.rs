@@ -1,5 +1,7 @@
 //! Documents: replicated state that no decision about seats depends on, such as offers, subscriptions and outboxes.
 //!
+//! The one exception is the [mark of a license at a site](crate::site::AT_SITE).
+//!
 //! The ledger does not read their bodies. It only guarantees that a write happens completely or not at all, and only if
 //! nothing that it is based on has changed. A former leader's worker can therefore never overwrite newer work.
 

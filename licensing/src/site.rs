@@ -9,6 +9,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::catalogue::PlanTerms;
+use crate::document::Collection;
 use crate::id::{LicenseId, PlanId, ProductId};
 use crate::time::At;
 
@@ -17,6 +18,10 @@ pub const POOLS_MAX: usize = 256;
 
 /// The reason with which licenses are suspended and sessions are ended.
 pub const NOT_GRANTED: &str = "not covered by the vendor's grant";
+
+/// At a vendor, a document of this collection marks the license with its id as granted to a site. The ledger looks only at
+/// whether it exists.
+pub const AT_SITE: Collection = Collection::named("site_licenses");
 
 /// The installed grant. There is at most one row, and it is never removed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

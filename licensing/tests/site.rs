@@ -5,11 +5,13 @@
 mod random;
 
 use licensing::catalogue::{Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
-use licensing::command::{Command, Proposal};
+use licensing::command::{Command, DocumentWrite, Proposal, WriteDocuments};
+use licensing::document::DocumentKey;
+use licensing::id::DocumentId;
 use licensing::invariant::check_ledger;
 use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::site::InstallGrant;
+use licensing::outcome::{Kind, Outcome, Rejection};
+use licensing::site::{AT_SITE, InstallGrant};
 use licensing::time::{At, Span};
 use proptest::prelude::*;
 use random::licenses::{CATALOGUE, DOCUMENTS, GRANTS, LOANS, TEMPORARY};
@@ -245,4 +247,31 @@ fn a_pool_keeps_an_earlier_end_that_the_site_chose() {
         world.command(grant(serial, [(0, seats(4))], DAY));
         assert_eq!(world.ledger.license(license).unwrap().expires_at, expires_at);
     }
+}
+
+#[test]
+fn from_version_3_a_license_is_served_by_the_vendor_or_by_a_site_but_never_both() {
+    let mut world = World::new([seats(2), seats(2)]);
+    world.command(random::cluster::raise(3));
+    let mark = || {
+        let key = DocumentKey {
+            collection: AT_SITE,
+            id: DocumentId::from_bytes(*license_id(0).as_bytes()),
+        };
+        let (if_revision, body) = (None, Some("{}".into()));
+        Command::WriteDocuments(Box::new(WriteDocuments {
+            writes: vec![DocumentWrite { key, if_revision, body }],
+            ..WriteDocuments::default()
+        }))
+    };
+    assert_eq!(world.acquire(0, 0), None);
+    assert!(
+        matches!(world.command(mark()), Outcome::Rejected(_)),
+        "a seat is in use"
+    );
+    world.event(Event::Ticks { count: 10, ms: 2_000 });
+    assert!(matches!(world.command(mark()), Outcome::Rejected(_)), "a ghost may run");
+    world.event(Event::Ticks { count: 2, ms: 400_000 });
+    assert_eq!(world.command(mark()), Outcome::Done);
+    assert_eq!(world.acquire(0, 0), Some(Rejection::NotFound { kind: Kind::License }));
 }

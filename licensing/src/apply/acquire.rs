@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use crate::apply::deadlines::Until;
-use crate::apply::not_found;
 use crate::apply::usable::check_usable;
 use crate::apply::validate;
 use crate::audit::AuditEvent;
@@ -12,7 +11,7 @@ use crate::command::{Acquire, AcquireByUser, Actor, Asked, Command};
 use crate::id::{HolderKey, SessionNo};
 use crate::identity::SessionUser;
 use crate::ledger::{Ledger, SessionState};
-use crate::outcome::{Grant, Kind, Outcome, Rejection};
+use crate::outcome::{Grant, Outcome, Rejection};
 use crate::session::{ClientInfo, EndCause, Session};
 use crate::state::{Counted, Terms};
 
@@ -42,9 +41,7 @@ impl Ledger {
 
     /// Rejects an acquire with an unknown license or an invalid text.
     pub(super) fn check_asked(&self, asked: Asked<'_>) -> Result<(), Rejection> {
-        if !self.catalogue.licenses.contains(asked.ask.license) {
-            return Err(not_found(Kind::License));
-        }
+        self.check_served_here(asked.ask.license)?;
         validate::client(asked.ask.client.as_deref())?;
         validate::optional(asked.user, |by_user| validate::user(&by_user.user))?;
         if asked.by_address.is_some() {

@@ -20,6 +20,7 @@ impl Ledger {
         {
             return Err(Rejection::DocumentChanged);
         }
+        self.check_handovers(command)?;
         // The license comes first, because nothing after it can be rejected.
         if let Some(change) = command.license.clone() {
             let command = self.command_for(change)?;

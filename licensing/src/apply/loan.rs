@@ -5,14 +5,14 @@ use std::sync::Arc;
 use crate::apply::acquire::{Claim, grant};
 use crate::apply::deadlines::Until;
 use crate::apply::usable::check_usable;
-use crate::apply::{not_allowed, not_found, validate};
+use crate::apply::{not_allowed, validate};
 use crate::audit::AuditEvent;
 use crate::catalogue::HolderPolicy;
 use crate::command::{Acquire, Actor, Command};
 use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::ledger::{Ledger, SessionState};
 use crate::loan::{Borrow, Loan, days_max};
-use crate::outcome::{Grant, Kind, Outcome, Rejection};
+use crate::outcome::{Grant, Outcome, Rejection};
 use crate::session::{EndCause, Session};
 use crate::state::Terms;
 use crate::time::{At, Span};
@@ -23,7 +23,7 @@ const LOANS_PER_SEAT_MAX: usize = 8;
 impl Ledger {
     /// Lends a seat, or returns the loan that the same request of the machine got before.
     pub(super) fn borrow_seat(&mut self, actor: Actor, borrow: &Borrow) -> Result<Outcome, Rejection> {
-        self.license(borrow.license).ok_or(not_found(Kind::License))?;
+        self.check_served_here(borrow.license)?;
         validate::client(borrow.client.as_deref())?;
         self.settle(borrow.license);
         let terms = self.catalogue.known_terms(borrow.license);

@@ -10,6 +10,7 @@ pub(crate) mod deadlines;
 mod document;
 mod epoch;
 mod expiry;
+mod handover;
 mod heartbeat;
 mod identity;
 mod license;

@@ -16,7 +16,7 @@ pub use assigned::{named_seats_are_assigned, never_overassigned, unassigned_at_o
 pub use broken::Broken;
 pub use kept::kept_as_said;
 pub use loans::{loans_hold_a_seat, loans_outlast_their_tokens};
-pub use site::within_grant;
+pub use site::{served_in_one_place, within_grant};
 pub use step::{
     Before, Step, an_owner_stays, audit_complete, clock_monotone, honest_denial, never_expired_early, never_oversold,
     released_once, token_ends_first,
@@ -47,6 +47,7 @@ pub fn check_ledger(ledger: &Ledger) -> Verdict {
 pub fn check_step(step: Step<'_>) -> Verdict {
     clock_monotone(step)?;
     never_oversold(step)?;
+    served_in_one_place(step.after, &step.before.used_at_sites)?;
     loans_hold_a_seat(step)?;
     never_overassigned(step)?;
     named_seats_are_assigned(step)?;

@@ -1,10 +1,14 @@
-//! The invariant of sites.
+//! The invariants of sites.
+
+use std::collections::BTreeMap;
 
 use crate::catalogue::{License, LicenseStatus};
 use crate::id::LicenseId;
 use crate::invariant::broken::{Verdict, require};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
+use crate::site::AT_SITE;
+use crate::version::ClusterVersion;
 
 /// WithinGrant: at a site, every license that is active or holds a seat is a pool of an allotment, with its plan and
 /// entitlements and no later end. The pools together neither have nor use more seats than the allotment.
@@ -38,6 +42,26 @@ pub fn within_grant(ledger: &Ledger) -> Verdict {
         })?;
     }
     Ok(())
+}
+
+/// ServedInOnePlace: from version 3, no step leaves a license that is granted to a site with more seats or ghosts on the
+/// vendor's cluster than it had there as such a license before.
+pub fn served_in_one_place(ledger: &Ledger, before: &BTreeMap<LicenseId, u32>) -> Verdict {
+    for (license, used) in used_at_sites(ledger) {
+        let holds = !ledger.has_reached(ClusterVersion::V3) || used <= before.get(&license).copied().unwrap_or(0);
+        require("ServedInOnePlace", holds, || {
+            format!("{license} is at a site, and {used} machines use it here")
+        })?;
+    }
+    Ok(())
+}
+
+/// The seats in use and ghosts of the licenses that are granted to sites.
+pub(super) fn used_at_sites(ledger: &Ledger) -> BTreeMap<LicenseId, u32> {
+    let marked = ledger.documents(AT_SITE, None);
+    let licenses = marked.map(|mark| LicenseId::from_bytes(*mark.key.id.as_bytes()));
+    let used = |license| Some((license, ledger.seats(license).map(|seats| seats.in_use + seats.ghosts)?));
+    licenses.filter_map(used).collect()
 }
 
 /// Whether a refusal is true for all pools of an allotment together.

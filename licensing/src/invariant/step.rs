@@ -7,7 +7,7 @@ use crate::catalogue::{HolderPolicy, LicenseStatus};
 use crate::command::{Asked, Command, Proposal};
 use crate::id::{HolderKey, LicenseId, RequestId, Seq, SessionNo};
 use crate::invariant::broken::{Verdict, require};
-use crate::invariant::site::{catalogue_changes, is_true_of_allotment};
+use crate::invariant::site::{catalogue_changes, is_true_of_allotment, used_at_sites};
 use crate::invariant::temporary::{ended_by_themselves, seats_now};
 use crate::ledger::{Ledger, Seats};
 use crate::outcome::{Applied, Kind, Outcome, Rejection};
@@ -34,6 +34,7 @@ pub struct Before {
     pub(super) retention: Retention,
     links: usize,
     catalogue_changes: usize,
+    pub(super) used_at_sites: BTreeMap<LicenseId, u32>,
     pub(super) extra_seats: Vec<ExtraSeats>,
     pub(super) previous_keys: Vec<PreviousKey>,
 }
@@ -70,6 +71,7 @@ impl Before {
             retention: ledger.retention(),
             links: ledger.identities.links.iter().count(),
             catalogue_changes: catalogue_changes(ledger),
+            used_at_sites: used_at_sites(ledger),
             extra_seats: ledger.catalogue.temporary.seats.iter().copied().collect(),
             previous_keys: ledger.catalogue.temporary.keys.iter().cloned().collect(),
         }

@@ -1,8 +1,9 @@
 //! What the vendor's cluster stores about its sites. Each site has at least one license, which bounds their number.
 
-use licensing::document::{Collection, DocumentKey};
+use licensing::document::Collection;
 use licensing::id::{ClusterId, DocumentId, LicenseId};
 use licensing::ledger::Ledger;
+use licensing::site::AT_SITE;
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
 
@@ -66,7 +67,7 @@ pub(crate) struct AtSite {
 }
 
 impl Document for AtSite {
-    const COLLECTION: Collection = Collection::named("site_licenses");
+    const COLLECTION: Collection = AT_SITE;
 }
 
 /// The id of a site's record; `None` if the text is not a cluster id.
@@ -80,14 +81,4 @@ pub(crate) const fn mark_id(license: LicenseId) -> DocumentId {
 
 pub(crate) fn mark(ledger: &Ledger, license: LicenseId) -> Option<Stored<AtSite>> {
     documents::get(ledger, mark_id(license))
-}
-
-/// Whether a site hands out this license's seats, so that this cluster must not.
-pub(crate) fn is_at_site(ledger: &Ledger, license: LicenseId) -> bool {
-    ledger
-        .document(DocumentKey {
-            collection: AtSite::COLLECTION,
-            id: mark_id(license),
-        })
-        .is_some()
 }

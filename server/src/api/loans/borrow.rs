@@ -27,7 +27,6 @@ use crate::api::licenses::assignments::Target;
 use crate::api::licenses::view::named;
 use crate::api::seats::check_certificate;
 use crate::keyed_hash::fingerprint_hash;
-use crate::sites::record::is_at_site;
 
 /// A request to borrow a seat.
 #[derive(Deserialize, ToSchema)]
@@ -105,7 +104,7 @@ fn end_of(ledger: &Ledger, license: LicenseId, asked: At) -> At {
 
 /// Rejects a loan of a license at a site, or whose token could not be signed, before a seat is taken.
 fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
-    if api.cluster().ledger(|ledger| is_at_site(ledger, borrow.license)) {
+    if api.cluster().ledger(|ledger| ledger.is_at_site(borrow.license)) {
         return Err(ApiError::new(
             Code::Conflict,
             "This license is used on your organization's own server. Borrow the seat there.",

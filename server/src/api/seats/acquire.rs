@@ -32,7 +32,6 @@ use crate::api::http::seat_text::{ClientText, KeyText, SessionSecret, UserToken}
 use crate::api::http::text::{HardwareId, Instance, RequestName};
 use crate::api::refusals::explanation_url;
 use crate::keyed_hash::{SessionId, fingerprint_hash};
-use crate::sites::record::is_at_site;
 
 /// A request for a seat.
 #[derive(Deserialize, ToSchema)]
@@ -174,7 +173,7 @@ async fn license_by_hash(
             ledger.license_by_key(hash).map(|license| license.id)
         })
         .await?;
-    if found.is_some_and(|license| api.cluster().ledger(|ledger| is_at_site(ledger, license))) {
+    if found.is_some_and(|license| api.cluster().ledger(|ledger| ledger.is_at_site(license))) {
         let detail =
             "This license is used on your organization's own server. Ask your administrator for its URL and a key.";
         return Err(ApiError::new(Code::LicenseNotFound, detail));

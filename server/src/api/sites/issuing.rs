@@ -271,6 +271,13 @@ impl<'a> Case<'a> {
                     "{id} has seats in use on this cluster; revoke its sessions and end its loans first"
                 )));
             }
+            if let Some(end) = ledger.ghosts_of(*id).map(|ghost| ghost.grace_until).max() {
+                return Err(impossible(format!(
+                    "machines that lost contact with this cluster may use {id} until {}; issue the grant after that, or \
+                     grant a new license",
+                    Timestamp(end)
+                )));
+            }
             transaction.put(
                 mark_id(*id),
                 None,
