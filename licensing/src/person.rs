@@ -17,6 +17,10 @@ pub const LOGINS_PER_PERSON_MAX: usize = 20;
 /// The minimum time between two recorded uses of a login or a token.
 pub const USE_NOTED_EVERY: Span = Span::from_secs(60);
 
+/// A hash that no password has. Setting it removes a person's password. Below cluster version 3, it is stored instead.
+pub const NO_PASSWORD: &str =
+    "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+
 /// The maximum length of an e-mail address in characters.
 pub const EMAIL_CHARS_MAX: usize = 254;
 
@@ -83,6 +87,11 @@ pub struct Person {
 }
 
 impl Person {
+    /// Whether they have chosen a password that was not removed.
+    pub fn has_password(&self) -> bool {
+        self.password.as_deref().is_some_and(|hash| hash != NO_PASSWORD)
+    }
+
     /// Whether they are an owner who can sign in.
     pub fn owns(&self) -> bool {
         self.role == Role::Owner && self.disabled_at.is_none() && self.password.is_some()

@@ -213,20 +213,20 @@ impl Signer {
     }
 
     /// Signs a user token for this person, valid for `life`. Returns it with its expiry time.
-    pub fn sign_user(&self, person: PersonId, at: At, life: Span) -> (String, At) {
+    pub fn sign_user(&self, person: PersonId, resets: u32, at: At, life: Span) -> (String, At) {
         let claims = UserClaims {
             cluster: self.cluster(),
             person: person.to_string().parse().expect("ids of people are valid in tokens"),
             issued_at: seconds(at),
             expires_at: seconds(at).after(Seconds::new(life.secs_ceil())),
+            resets: std::num::NonZeroU32::new(resets),
         };
         (sign_user(&self.key, &claims), point(claims.expires_at))
     }
 
-    /// The person in a token from [`sign_user`](Self::sign_user).
-    pub fn verify_user(&self, token: &str, at: At) -> Result<trust::PersonId, UserTokenError> {
-        let verified = verify_user(token, &self.key.public(), &self.cluster(), seconds(at));
-        verified.map(|claims| claims.person)
+    /// The claims of a token from [`sign_user`](Self::sign_user).
+    pub fn verify_user(&self, token: &str, at: At) -> Result<UserClaims, UserTokenError> {
+        verify_user(token, &self.key.public(), &self.cluster(), seconds(at))
     }
 
     /// The cluster's id in tokens.
@@ -460,10 +460,10 @@ mod tests {
     fn a_user_token_is_valid_for_its_cluster_until_it_expires() {
         let (signer, _) = certified(100, None);
         let person = PersonId::from_bytes([7; 16]);
-        let (token, end) = signer.sign_user(person, AT, Span::from_secs(60));
+        let (token, end) = signer.sign_user(person, 0, AT, Span::from_secs(60));
         assert_eq!(end, At::from_ms(AT.ms() - 700).after(Span::from_secs(60)));
         let named = signer.verify_user(&token, AT).unwrap();
-        assert_eq!(named.as_str(), person.to_string());
+        assert_eq!(named.person.as_str(), person.to_string());
         assert_eq!(signer.verify_user(&token, end), Err(UserTokenError::Expired));
         let session = signer
             .sign(&grant(OfflineMode::Lenient, None), Seq::new(7), AT)

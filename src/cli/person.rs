@@ -72,8 +72,12 @@ Example:
     Show(Which),
     /// Change a person
     #[command(after_help = "\
-Example:
-  usher person update ann@example.com --role auditor")]
+Examples:
+  usher person update ann@example.com --role auditor
+  usher person update bob@exmple.com --email bob@example.com --reset-access
+
+A new address replaces an open invitation link. A move to another customer, or between a customer
+and the staff, always resets the person's access.")]
     Update(Update),
     /// Disable a person: sign them out everywhere and reject new sign-ins
     #[command(after_help = "\
@@ -150,6 +154,11 @@ struct Update {
     /// The new customer of a member or member-admin, by id or reference
     #[arg(long)]
     customer: Option<String>,
+
+    /// Remove every way to sign in, revoke the API tokens that they created, and show a new link. Use it if somebody else
+    /// may have used the account
+    #[arg(long)]
+    reset_access: bool,
 }
 
 /// The role of a person.
@@ -262,11 +271,32 @@ impl Noun {
                 set(&mut body, "name", update.name);
                 set(&mut body, "role", update.role.and_then(Role::name));
                 set(&mut body, "customer", update.customer);
+                set(&mut body, "reset_access", update.reset_access.then_some(true));
                 (update.which, body)
             }
         };
-        KIND.show(output, &KIND.update(&client, &person, &change).await?)
+        let item = KIND.update(&client, &person, &change).await?;
+        KIND.show_with(output, &item, &advice(&change, &item))
     }
+}
+
+/// What a change did to the person's access, or did not do.
+fn advice(change: &Value, item: &Value) -> String {
+    let is_used = item["has_password"] == true || item["identity_providers"][0].is_string();
+    let mut advice = String::new();
+    if item["link"].is_string() {
+        advice += if is_used {
+            "\nTheir earlier link no longer works."
+        } else {
+            "\nThis link is now the only way to set up the account. Earlier links, passwords and logins no longer work."
+        };
+        advice += LINK_ONCE;
+    }
+    if is_used && change["email"].is_string() {
+        advice += "\nThe account is in use, and its password, logins and provider accounts still work. If the old address was \
+                   somebody else's, run `usher person update` with --reset-access.\n";
+    }
+    advice
 }
 
 /// Printed below a person with their link.

@@ -144,7 +144,7 @@ impl Fixture {
             "NewPerson" => json!({"email": "a@b.example", "name": "New", "role": "member", "customer": "crm-1"}),
             "PersonChange" => json!({
                 "if_version": 1, "email": "a@b.example", "name": "New", "role": "member", "customer": "crm-1",
-                "disabled": true, "totp": false,
+                "disabled": true, "totp": false, "reset_access": false,
             }),
             "NewIdentityProvider" => json!({
                 "name": "new", "kind": "oidc", "issuer": "https://id.example", "client_id": "usher", "client_secret": "s",

@@ -18,6 +18,7 @@ mod console;
 mod edge;
 mod fairness;
 mod gate;
+mod holders;
 mod idempotency;
 mod identity;
 mod identity_services;

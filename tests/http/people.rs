@@ -22,12 +22,12 @@ pub(crate) struct Person {
 }
 
 /// The secret of a link.
-fn secret_of(link: &Value) -> String {
+pub(crate) fn secret_of(link: &Value) -> String {
     text(link).split_once("/setup#").unwrap().1.to_owned()
 }
 
 /// The cookie in an answer, as the next call sends it.
-fn cookie_of(answer: &Answer) -> String {
+pub(crate) fn cookie_of(answer: &Answer) -> String {
     answer.header("set-cookie").split(';').next().unwrap().to_owned()
 }
 

@@ -153,3 +153,60 @@ async fn a_disabled_member_can_buy_but_gets_no_seat_of_the_former_team() {
     shop.call(&eve, "DELETE", &entry, json!({})).await.expect(204);
     acquire(&former).await.expect(200);
 }
+
+#[tokio::test]
+async fn a_team_keeps_its_last_admin_unless_staff_remove_them() {
+    let shop = Shop::open("google").await;
+    // Bob is an admin too, but has never signed in.
+    let (eve, path) = (shop.stranger().await, "/people/eve@gmail.com");
+    for (method, body) in [
+        ("DELETE", json!({})),
+        ("PATCH", json!({"role": "member"})),
+        ("PATCH", json!({"disabled": true})),
+    ] {
+        let problem = shop.call(&eve, method, path, body).await.problem(409, "CONFLICT");
+        assert!(text(&problem["detail"]).contains("must keep one admin"), "{problem}");
+    }
+    login_of(&shop.sign_in(BOB, JOIN).await, JOIN);
+    shop.call(&eve, "DELETE", path, json!({})).await.expect(204);
+    Answer::of(shop.server.request("DELETE", &format!("/people/{BOB}")))
+        .await
+        .expect(204);
+}
+
+#[tokio::test]
+async fn one_account_creates_at_most_three_customers() {
+    let shop = Shop::open("google").await;
+    for _ in 0..3 {
+        login_of(&shop.sign_in(BOB, ORDER).await, ORDER);
+        Answer::of(shop.server.request("DELETE", &format!("/people/{BOB}")))
+            .await
+            .expect(204);
+    }
+    assert_eq!(error_of(&shop.sign_in(BOB, ORDER).await), "too_many_customers");
+    login_of(&shop.sign_in("eve@gmail.com", ORDER).await, ORDER);
+}
+
+#[tokio::test]
+async fn a_team_that_signed_up_has_at_most_fifty_people_more_than_seats() {
+    let shop = Shop::open("google").await;
+    let eve = login_of(&shop.sign_in("eve@gmail.com", ORDER).await, ORDER);
+    let team = shop.server.get("/people/eve@gmail.com").await.expect(200)["customer"].clone();
+    let member =
+        |number| json!({"email": format!("{number}@example.com"), "name": "M", "role": "member", "customer": team});
+    // Staff have no limit.
+    for number in 0..50 {
+        shop.server.post("/people", member(number)).await.expect(201);
+    }
+    let problem = shop
+        .call(&eve, "POST", "/people", member(50))
+        .await
+        .problem(409, "CONFLICT");
+    assert!(text(&problem["detail"]).contains("maximum of 50 people"), "{problem}");
+    let license = json!({"plan": shop.plan, "customer": team, "seats": 2});
+    shop.server.post("/licenses", license).await.expect(201);
+    shop.call(&eve, "POST", "/people", member(50)).await.expect(201);
+    shop.call(&eve, "POST", "/people", member(51))
+        .await
+        .problem(409, "CONFLICT");
+}

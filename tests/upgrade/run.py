@@ -24,6 +24,7 @@ from pathlib import Path
 
 from applications import Applications
 from cluster import OTHER_PORTS, READY_WITHIN, Cluster, Failed, Node, expect, try_command, until
+from moves import Moved
 from refusals import Refusals
 from seats import Seats
 
@@ -128,15 +129,15 @@ class Upgrade:
         cluster.let_lead(cluster.nodes[1])
         held = cluster.must("GET", "/cluster/upgrade")
         expect(held["held_by"] == [node.name] and held["finishes_at"] is None, f"the upgrade is held back: {held}")
-        restarted = time.monotonic()
+        target, restarted = held["target_version"], time.monotonic()
         cluster.run(node, usher, "upgrade.wait_seconds=2")
         until(lambda: cluster.must("GET", "/cluster/upgrade")["finished"], "the upgrade to finish", READY_WITHIN)
         expect(time.monotonic() - restarted >= 2, "the leader waits for the node that started last")
-        until(lambda: cluster.seen_by(node).get("cluster_version") == 2, f"{node.name} to follow", READY_WITHIN)
+        until(lambda: cluster.seen_by(node).get("cluster_version") == target, f"{node.name} to follow", READY_WITHIN)
         node.stop()
         before = files(node.data)
         refused = try_command(released, "server", "--config", node.config)
-        if refused.returncode == 0 or "format 2" not in refused.stderr + refused.stdout:
+        if refused.returncode == 0 or f"format {target}" not in refused.stderr + refused.stdout:
             raise Failed(f"the release does not name the newer format: {refused.returncode}\n{refused.stderr}")
         after = files(node.data)
         changed = sorted(name for name in before | after if before.get(name) != after.get(name))
@@ -172,10 +173,16 @@ def upgrade(released: Path, usher: Path, quick: bool) -> None:
             steps.compare_digests(second)
         cluster.let_lead(first)
         steps.run_on_all(usher, new, leader_first=False)
+        moved = Moved(cluster)
+        steps.report(
+            "a corrected address and a move end the old link, login and password before the upgrade is finished"
+        )
         if not quick:
             steps.return_with_copied_history(released, old)
+            moved.check()
             steps.run_on_all(usher, new, leader_first=False)
         steps.finish(usher, released)
+        moved.accept()
         print(f"no seat was lost; {sum(seats.passing.passed.values())} seats were acquired and released")
 
 

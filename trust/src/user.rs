@@ -4,6 +4,8 @@
 //! reads it, with its own key, so there is no chain. A token contains no permissions; the verifier looks them up when
 //! it is used.
 
+use std::num::NonZeroU32;
+
 use serde::Serialize;
 
 use crate::chain::CLOCK_TOLERANCE;
@@ -29,6 +31,9 @@ pub struct UserClaims {
     /// `exp`: the end of its life.
     #[serde(rename = "exp")]
     pub expires_at: UnixSeconds,
+    /// `resets`: how often the person's access had been reset; missing if never. The next reset ends the token.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub resets: Option<NonZeroU32>,
 }
 
 /// Why a user token is rejected.
@@ -93,6 +98,9 @@ impl UserClaims {
             expires_at: claims
                 .require("exp", UnixSeconds::EXPECTED, Json::whole)
                 .map(UnixSeconds::new)?,
+            resets: claims.optional("resets", "a positive whole number", |json| {
+                json.whole().and_then(NonZeroU32::new)
+            })?,
         })
     }
 }
@@ -119,6 +127,7 @@ mod tests {
             person: "per_1".parse().unwrap(),
             issued_at: NOW,
             expires_at: NOW.after(Seconds::new(60)),
+            resets: None,
         }
     }
 

@@ -25,6 +25,7 @@ fn signed() -> String {
             person: "per_0g8d4r7kq2v05n1x3t6w9y".parse().expect("it is a person's id"),
             issued_at: NOW,
             expires_at: NOW.after(CLOCK_TOLERANCE),
+            resets: None,
         },
     )
 }

@@ -10,7 +10,8 @@ use crate::command::{AcceptInvitation, CreatePerson, NewInvitation, UpdatePerson
 use crate::id::{LoginId, PersonId};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
-use crate::person::{Invitation, Person, Role, Totp};
+use crate::person::{Invitation, NO_PASSWORD, Person, Role, Totp};
+use crate::version::ClusterVersion;
 
 impl Ledger {
     pub(super) fn create_person(&mut self, create: &CreatePerson) -> Result<Outcome, Rejection> {
@@ -154,9 +155,14 @@ impl Ledger {
         keep: Option<LoginId>,
     ) -> Result<Outcome, Rejection> {
         validate::password(password)?;
-        let mut person = self.person_at(id, Some(if_version))?.clone();
-        person.password = Some(Arc::clone(password));
-        self.people.end_logins(id, keep);
+        let before = self.person_at(id, Some(if_version))?;
+        let is_removed = **password == *NO_PASSWORD && self.has_reached(ClusterVersion::V3);
+        let person = Person {
+            password: (!is_removed).then(|| Arc::clone(password)),
+            ..before.clone()
+        };
+        self.check_owner_stays(before, Some(&person))?;
+        self.people.end_logins(id, keep.filter(|_| !is_removed));
         self.people.end_invitation(id);
         Ok(self.put_next(person))
     }

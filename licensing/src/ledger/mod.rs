@@ -9,6 +9,7 @@ mod footprint;
 mod load;
 mod loans;
 mod lookup;
+mod people;
 
 pub use crate::apply::preview::Preview;
 pub use crate::seats::Seats;

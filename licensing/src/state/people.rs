@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::id::{LoginId, PersonId, SecretHash};
+use crate::id::{CustomerId, LoginId, PersonId, SecretHash};
 use crate::person::{Invitation, Login, Person};
 use crate::row::Table;
 use crate::state::load_error::LoadError;
@@ -23,6 +23,7 @@ pub(crate) struct People {
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Index {
     by_email: BTreeMap<Arc<str>, PersonId>,
+    of_customer: BTreeSet<(CustomerId, PersonId)>,
     login_by_secret: BTreeMap<SecretHash, LoginId>,
     logins_of: BTreeSet<(PersonId, LoginId)>,
     invitation_of: BTreeMap<PersonId, SecretHash>,
@@ -35,6 +36,15 @@ struct Index {
 impl Index {
     fn add_person(&mut self, person: &Person) {
         self.by_email.insert(Arc::clone(&person.email), person.id);
+        self.of_customer
+            .extend(person.role.customer().map(|customer| (customer, person.id)));
+    }
+
+    fn remove_person(&mut self, person: &Person) {
+        self.by_email.remove(&person.email);
+        if let Some(customer) = person.role.customer() {
+            self.of_customer.remove(&(customer, person.id));
+        }
     }
 
     fn add_login(&mut self, login: &Login) {
@@ -56,6 +66,13 @@ impl People {
         self.rows.get(*self.index.by_email.get(email)?)
     }
 
+    /// A customer's people in id order.
+    pub(crate) fn of(&self, customer: CustomerId) -> impl Iterator<Item = &Person> {
+        let end = |byte| (customer, PersonId::from_bytes([byte; PersonId::BYTES]));
+        let found = self.index.of_customer.range(end(0)..=end(u8::MAX));
+        found.filter_map(|(_, person)| self.rows.get(*person))
+    }
+
     pub(crate) fn login_by_secret(&self, secret: &SecretHash) -> Option<&Login> {
         self.logins.get(*self.index.login_by_secret.get(secret)?)
     }
@@ -75,7 +92,7 @@ impl People {
     /// Adds a person or replaces the one with the same id.
     pub(crate) fn put(&mut self, person: Person) {
         if let Some(before) = self.rows.get(person.id) {
-            self.index.by_email.remove(&before.email);
+            self.index.remove_person(before);
         }
         self.index.add_person(&person);
         self.rows.put(person);
@@ -86,7 +103,7 @@ impl People {
         self.end_logins(id, None);
         self.end_invitation(id);
         if let Some(person) = self.rows.remove(id) {
-            self.index.by_email.remove(&person.email);
+            self.index.remove_person(&person);
         }
     }
 

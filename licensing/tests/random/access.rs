@@ -9,7 +9,7 @@ use licensing::command::{
 };
 use licensing::id::{ApiTokenId, CustomerId, LoginId, PersonId, ProviderId, SecretHash, SubjectHash};
 use licensing::identity::{ProviderKind, ProviderTerms};
-use licensing::person::Role;
+use licensing::person::{NO_PASSWORD, Role};
 
 use super::dice::{Dice, Maker};
 
@@ -60,7 +60,7 @@ pub(crate) const PEOPLE: &[Maker] = &[
         Command::SetPassword {
             person,
             if_version,
-            password: PASSWORD.into(),
+            password: if dice.one_in(3) { NO_PASSWORD } else { PASSWORD }.into(),
             keep: dice.maybe(login),
         }
     }),

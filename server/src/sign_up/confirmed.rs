@@ -32,6 +32,13 @@ impl Confirmed {
         Self::of(ledger, person).is_some_and(|confirmed| *confirmed.value.email == *email)
     }
 
+    /// Adds the end of a person's confirmation to a transaction.
+    pub(crate) fn forget(ledger: &Ledger, transaction: &mut Transaction, person: PersonId) {
+        if let Some(stored) = Self::of(ledger, person) {
+            transaction.delete(&stored);
+        }
+    }
+
     /// The transaction that confirms an address.
     pub(crate) fn record(ledger: &Ledger, person: PersonId, email: Arc<str>) -> Transaction {
         let revision = Self::of(ledger, person).map(|stored| stored.revision);

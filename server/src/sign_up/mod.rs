@@ -4,11 +4,12 @@
 //! Only an identity provider or a link that was sent by mail alone proves that.
 //!
 //! Reading order: `confirmed`, `registered`, `link` (what a request sends), `account` (the steps after it), `reset`,
-//! `prune`.
+//! `provider_limit`, `prune`.
 
 pub(crate) mod account;
 pub(crate) mod confirmed;
 pub(crate) mod link;
+pub(crate) mod provider_limit;
 pub(crate) mod prune;
 pub(crate) mod registered;
 pub(crate) mod reset;

@@ -1,4 +1,4 @@
-//! Deletes expired links, and what sign-ups stored about people and customers that do not exist.
+//! Deletes expired links, and documents about people and customers that do not exist.
 
 use std::time::Duration;
 
@@ -6,8 +6,10 @@ use licensing::id::{CustomerId, PersonId};
 
 use super::confirmed::Confirmed;
 use super::link::{LIFE, Link};
+use super::provider_limit::SignUps;
 use super::registered::Registered;
 use crate::documents::{CommitError, Document, Stored, Transaction};
+use crate::identity::resets::Resets;
 use crate::outbox::{Worker, rows};
 
 const PAUSE: Duration = Duration::from_secs(1_000);
@@ -26,6 +28,12 @@ pub(crate) async fn run(worker: Worker) {
 async fn prune(worker: &Worker) -> Result<(), CommitError> {
     let now = worker.now();
     delete::<Link>(worker, |link| link.value.expires_at <= now).await?;
+    delete::<SignUps>(worker, |stored| stored.value.recent(now).next().is_none()).await?;
+    delete::<Resets>(worker, |resets| {
+        let person = PersonId::from_bytes(*resets.id.as_bytes());
+        worker.cluster.ledger(|ledger| ledger.person(person).is_none())
+    })
+    .await?;
     // A sign-up writes these before it creates the customer and the person.
     delete::<Registered>(worker, |mark| {
         let customer = CustomerId::from_bytes(*mark.id.as_bytes());

@@ -29,10 +29,15 @@ impl Registered {
     }
 }
 
+/// Whether a customer has signed up themselves.
+pub(crate) fn is_registered(ledger: &Ledger, customer: CustomerId) -> bool {
+    documents::exists::<Registered>(ledger, DocumentId::from_bytes(*customer.as_bytes()))
+}
+
 /// Whether a stranger may have added the address to their team. Its owner must still be able to sign up.
 pub(crate) fn is_replaceable(ledger: &Ledger, person: &Person) -> bool {
-    let is_marked = |id: CustomerId| documents::exists::<Registered>(ledger, DocumentId::from_bytes(*id.as_bytes()));
-    person.role.customer().is_some_and(is_marked) && confirmed_email(ledger, person.id).is_none()
+    person.role.customer().is_some_and(|team| is_registered(ledger, team))
+        && confirmed_email(ledger, person.id).is_none()
 }
 
 /// The command that frees the address of a [replaceable](is_replaceable) person. A disabled one stays in the team with a

@@ -16,7 +16,7 @@ const LIFE: Span = Span::from_secs(3_600);
 
 /// A mailbox must not give access to the vendor's console, nor add a password that bypasses an identity provider.
 fn may_reset(person: &Person) -> bool {
-    person.role.customer().is_some() && person.password.is_some() && person.disabled_at.is_none()
+    person.role.customer().is_some() && person.has_password() && person.disabled_at.is_none()
 }
 
 /// The link and its mail. The transaction is empty if the address gets none.

@@ -1785,7 +1785,10 @@ export interface paths {
         delete: operations["remove_person"];
         options?: never;
         head?: never;
-        /** Change a person. The last owner who can sign in cannot be demoted or disabled. */
+        /**
+         * Change a person. The last owner who can sign in cannot be demoted or disabled. A new address replaces an open link, and
+         *     a move to another customer, or between a customer and the staff, resets the person's access.
+         */
         patch: operations["change_person"];
         trace?: never;
     };
@@ -2926,6 +2929,16 @@ export interface components {
             /** Format: int32 */
             seats?: number | null;
         };
+        /** @description A changed person. */
+        ChangedPerson: components["schemas"]["Person"] & {
+            /**
+             * @description A new link for choosing a password, after a reset of the access or if a new address ended an open link. Send it only
+             *     to this person. It cannot be shown again, except when this same call is repeated.
+             */
+            link?: string | null;
+            /** @description Whether the new link is also sent to the person by mail. */
+            mailed?: boolean | null;
+        };
         /** @description Information from the client. It is not verified. */
         Client: {
             app?: string | null;
@@ -3188,7 +3201,7 @@ export interface components {
             /** @description The licenses that expire first. */
             next: components["schemas"]["License"][];
         };
-        /** @description The entitlements of a plan or license, by name. To disable one, leave it out. */
+        /** @description The entitlements of a plan or license, by name. To disable one, leave it out. Names that start with `usher.` are reserved. */
         Entitlements: {
             [key: string]: true | number | string;
         };
@@ -3955,7 +3968,7 @@ export interface components {
         MadeUserToken: {
             /** @description The e-mail address of the token's person. */
             email: string;
-            /** @description When the token expires. It becomes invalid earlier if the person is disabled or removed. */
+            /** @description When the token expires. It becomes invalid earlier if the person is disabled or removed, or their access is reset. */
             expires_at: components["schemas"]["Timestamp"];
             /** @description The token. Applications send it as `jwt_token`. It is not stored. */
             token: string;
@@ -5385,6 +5398,12 @@ export interface components {
              */
             if_version?: number | null;
             name?: components["schemas"]["Name"] | null;
+            /**
+             * @description `true` removes the person's logins, links, password, second factor, provider accounts and user tokens, revokes the
+             *     API tokens that they created, and returns a new link. Use it if somebody else may have used the account. A move to
+             *     another customer, or between a customer and the staff, always does this.
+             */
+            reset_access?: boolean;
             role?: components["schemas"]["RoleName"] | null;
             /** @description `false` removes a lost second factor. Only the person can set up a new one, so `true` is rejected. */
             totp?: boolean;
@@ -11628,7 +11647,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Person"];
+                    "application/json": components["schemas"]["ChangedPerson"];
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];

@@ -147,6 +147,7 @@ const PAST: { [name: string]: string } = {
   resend_mail: 'Mail queued again',
   request_email_confirmation: 'Confirmation link requested',
   confirm_email: 'E-mail address confirmed',
+  reset_access: 'Access reset',
   create_webhook: 'Webhook endpoint created',
   update_webhook: 'Webhook endpoint changed',
   remove_webhook: 'Webhook endpoint removed',

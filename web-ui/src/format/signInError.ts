@@ -14,6 +14,7 @@ const REASONS = new Map<string, string>(
       'Your e-mail address is linked to another account of this provider. Use that account, or ask an owner to unlink it.',
     refused: 'This account is disabled. Ask an owner.',
     too_many: 'Too many failed sign-ins from your network. Try again in a minute.',
+    too_many_customers: 'This account has signed up too often. Ask the vendor to invite you.',
     try_again: 'The server could not sign you in. Try again.',
   }),
 );

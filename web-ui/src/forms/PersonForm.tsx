@@ -1,7 +1,7 @@
 // Edits a person.
-import { TextInput } from '@mantine/core';
+import { Checkbox, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
-import { api, body } from '../api/client';
+import { api, body, type Schemas } from '../api/client';
 import type { Person } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { type Role, useAccount } from '../auth/login';
@@ -18,11 +18,27 @@ interface Values {
   name: string;
   role: Role;
   customer: string;
+  resetAccess: boolean;
 }
 
-const toValues = ({ email, name, role, customer }: Person): Values => ({ email, name, role, customer: customer ?? '' });
+const RESET =
+  'Removes their password, two-factor, provider accounts and logins, and revokes the tokens that they created. You get a new link for them.';
 
-export function PersonForm({ person, onClose }: { person: Person; onClose: () => void }) {
+const toValues = ({ email, name, role, customer }: Person): Values => ({
+  email,
+  name,
+  role,
+  customer: customer ?? '',
+  resetAccess: false,
+});
+
+export function PersonForm(props: {
+  person: Person;
+  onClose: () => void;
+  /** Shows the new link, if the change made one. */
+  onLink: (person: Schemas['PersonWithLink']) => void;
+}) {
+  const { person, onClose, onLink } = props;
   const own = useAccount()?.customer;
   const form = useForm<Values>({
     initialValues: toValues(person),
@@ -40,19 +56,32 @@ export function PersonForm({ person, onClose }: { person: Person; onClose: () =>
   });
   useDraft(form);
   const save = useSave({
-    send: ({ email, name, role, customer }: Values, header) => {
+    send: ({ email, name, role, customer, resetAccess }: Values, header) => {
       // Team admins cannot move a person to another customer.
       const moved = isMemberRole(role) && !own && customer !== base.customer ? customer : undefined;
       return api.PATCH('/api/v1/people/{id}', {
         params: { path: { id: base.id }, header },
-        body: { email: email.trim(), name: name.trim(), role, customer: moved, if_version: base.version },
+        body: {
+          email: email.trim(),
+          name: name.trim(),
+          role,
+          customer: moved,
+          reset_access: resetAccess,
+          if_version: base.version,
+        },
       });
     },
     successMessage: ({ name }) => `${name} was saved.`,
-    onDone: onClose,
+    onDone: ({ link, mailed = false, ...saved }) => {
+      onClose();
+      if (link) onLink({ ...saved, link, mailed });
+    },
   });
   const error = useFieldErrors(form, save.error, { email: {}, name: {}, role: {}, customer: {} });
-  const { role, customer } = form.values;
+  const { email, role, customer, resetAccess } = form.values;
+  const isMove = (isMemberRole(role) ? customer : '') !== (base.customer ?? '');
+  const isUsed = base.has_password || base.identity_providers.length > 0;
+  const isReaddressed = isUsed && email.trim() !== base.email;
   return (
     <FormDialog
       title={`Edit ${person.name}`}
@@ -84,6 +113,13 @@ export function PersonForm({ person, onClose }: { person: Person; onClose: () =>
           onChange={(customer) => form.setFieldValue('customer', customer)}
         />
       )}
+      <Checkbox
+        label="Reset access"
+        description={`${isMove ? 'A move always does this. ' : ''}${isReaddressed && !isMove ? 'Choose this if the old address was somebody else’s. ' : ''}${RESET}`}
+        checked={isMove || resetAccess}
+        disabled={isMove}
+        onChange={(event) => form.setFieldValue('resetAccess', event.currentTarget.checked)}
+      />
     </FormDialog>
   );
 }

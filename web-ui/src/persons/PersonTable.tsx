@@ -76,7 +76,7 @@ export function PersonTable(props: {
         columns={columns}
         empty={props.empty}
       />
-      {person && ask === 'edit' && <PersonForm person={person} onClose={close} />}
+      {person && ask === 'edit' && <PersonForm person={person} onClose={close} onLink={setLink} />}
       {person && ask !== 'edit' && (
         <PersonActionDialog person={person} ask={ask as Question} onClose={close} onLink={setLink} />
       )}

@@ -49,6 +49,39 @@ export default {
     await page.getByRole('main').getByText('Robert').waitFor();
   },
 
+  async a_corrected_address_and_a_reset_each_show_a_new_link({ page, demo, another }) {
+    const { link: mistyped } = await demo.call('POST', '/people', {
+      email: 'joan@exmple.com',
+      name: 'Joan',
+      role: 'support',
+    });
+    await signIn(page, demo.url, demo.token, '/people');
+    const dialog = page.getByRole('dialog');
+    const edit = async (change) => {
+      await page.getByRole('button', { name: 'More about Joan' }).click();
+      await page.getByRole('menuitem', { name: 'Edit' }).click();
+      await change();
+      await clean(page);
+      await dialog.getByRole('button', { name: 'Save' }).click();
+      const link = await page.getByTestId('secret').textContent();
+      await page.getByRole('button', { name: 'I have saved it' }).click();
+      return link;
+    };
+    const corrected = await edit(() => dialog.getByLabel('E-mail').fill('joan@example.com'));
+    const stranger = await another();
+    await stranger.goto(mistyped);
+    await stranger.getByRole('alert').getByText('INVITATION_INVALID', { exact: true }).waitFor();
+
+    const theirs = await another();
+    await theirs.goto(corrected);
+    await choosePassword(theirs);
+    await theirs.getByRole('heading', { name: 'Overview' }).waitFor();
+    await page.reload();
+    assert.match(await edit(() => dialog.getByLabel('Reset access').check()), /\/setup#/);
+    await theirs.reload();
+    await theirs.getByRole('heading', { name: /^Sign in to/ }).waitFor();
+  },
+
   async people_are_invited_edited_signed_out_and_removed({ page, demo, another }) {
     await signIn(page, demo.url, demo.token, '/people');
     const dialog = page.getByRole('dialog');

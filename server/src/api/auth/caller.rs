@@ -158,6 +158,14 @@ impl Caller {
         }
     }
 
+    /// Rejects a caller who has lost access since the call began. The body of a call can arrive long after its headers.
+    pub(crate) fn check_still_in(&self, api: &Api) -> Result<(), ApiError> {
+        let is_in = api.cluster().ledger(|ledger| self.is_still_in(ledger));
+        is_in
+            .then_some(())
+            .ok_or_else(|| unauthenticated("Your access has changed. Sign in again, or use another token."))
+    }
+
     /// Whether the caller may see this customer's data.
     pub(crate) fn sees(&self, customer: CustomerId) -> bool {
         self.customer().is_none_or(|own| own == customer)
@@ -210,22 +218,14 @@ impl Caller {
         content: &[u8],
         command: Command,
     ) -> Result<Result<Outcome, Rejection>, ApiError> {
+        self.check_still_in(api)?;
         let proposal = Proposal {
             actor: self.who.actor(),
             request: Some(self.request(api, content)),
             not_after: Some(api.valid_until()),
             command,
         };
-        let applied = api.propose(proposal).await?;
-        if let Outcome::Rejected(rejection) = applied.outcome {
-            return Ok(Err(rejection));
-        }
-        // The change is committed, so an error must not claim that nothing was changed.
-        api.cluster()
-            .barrier()
-            .await
-            .map_err(|_| ProposeError::OutcomeUnknown)?;
-        Ok(Ok(applied.outcome))
+        settle(api, proposal).await
     }
 
     /// A proposal for one of many changes of a call. Such a call must find out itself what a repetition has left to do.
@@ -239,9 +239,29 @@ impl Caller {
     }
 
     fn request(&self, api: &Api, content: &[u8]) -> Request {
-        let said = [self.path.as_bytes(), b"\0", content].concat();
-        api.lookup().request(&self.scope, &self.name, &said)
+        self.request_of_step(api, "", content)
     }
+
+    /// The request for one of the call's [steps](super::steps).
+    pub(super) fn request_of_step(&self, api: &Api, step: &str, content: &[u8]) -> Request {
+        let said = [self.path.as_bytes(), b"\0", content].concat();
+        let scope = [&self.scope, step.as_bytes()].concat();
+        api.lookup().request(&scope, &self.name, &said)
+    }
+}
+
+/// Proposes a change and waits until this node has applied it.
+pub(super) async fn settle(api: &Api, proposal: Proposal) -> Result<Result<Outcome, Rejection>, ApiError> {
+    let applied = api.propose(proposal).await?;
+    if let Outcome::Rejected(rejection) = applied.outcome {
+        return Ok(Err(rejection));
+    }
+    // The change is committed, so an error must not claim that nothing was changed.
+    api.cluster()
+        .barrier()
+        .await
+        .map_err(|_| ProposeError::OutcomeUnknown)?;
+    Ok(Ok(applied.outcome))
 }
 
 /// Authenticates the caller and checks the permission. Includes everything that was acknowledged before the call, so
@@ -302,7 +322,8 @@ async fn bearer(parts: &Parts, api: &Api, call: &Rule) -> Result<(ApiTokenId, Sc
     }
 }
 
-fn has_ended(token: &ApiToken, ledger: &Ledger) -> bool {
+/// Whether an API token was revoked or has expired.
+pub(crate) fn has_ended(token: &ApiToken, ledger: &Ledger) -> bool {
     token.revoked_at.is_some() || token.expires_at.is_some_and(|end| end <= ledger.at())
 }
 

@@ -10,3 +10,4 @@ pub(crate) mod rate_limit;
 pub(crate) mod role;
 pub(crate) mod same_site;
 pub(crate) mod shares;
+pub(crate) mod steps;

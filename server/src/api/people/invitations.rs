@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use zeroize::Zeroizing;
 
-use super::invitation_mail;
 use super::person::{customer, named, role};
 use super::person_view::{Person, view};
+use super::{invitation_mail, team};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::auth::role::RoleName;
@@ -66,14 +66,18 @@ pub(crate) async fn create_person(
     let customer = customer(&api, &caller, new.customer.as_ref())?;
     let id = PersonId::from_bytes(caller.derive(&api, "id"));
     let link = Link::new(&api, &caller, id, 1);
-    let command = Command::CreatePerson(CreatePerson {
+    let create = CreatePerson {
         id,
         email: new.email.into(),
         name: new.name.into(),
         role: role(&caller, new.role, customer)?,
         invitation: link.invitation(&api),
-    });
-    caller.change(&api, &request.bytes, command).await?;
+    };
+    team::check_room(&api, &caller, id)?;
+    team::check_address(&api, &caller, id, &create.email)?;
+    caller
+        .change(&api, &request.bytes, Command::CreatePerson(create))
+        .await?;
     Ok(link.answer(&api, &caller, id).await?.created(&format!("/people/{id}")))
 }
 
@@ -91,37 +95,42 @@ pub(crate) async fn invite_person(
     request: MaybeJson<Nothing>,
 ) -> Result<Shown<PersonWithLink>, ApiError> {
     let person = named(&api, &caller, &text).await?;
-    let next = person.version.saturating_add(1);
-    let command = Command::CreateInvitation {
-        person: Some(person.id),
-        if_version: Some(person.version),
-        invitation: Link::new(&api, &caller, person.id, next).invitation(&api),
-    };
-    match caller.change(&api, &request.bytes, command).await? {
-        // A repeated call gets the outcome of the first one, even if the person has changed since.
-        Outcome::Changed { version } => {
-            Link::new(&api, &caller, person.id, version)
-                .answer(&api, &caller, person.id)
-                .await
-        }
-        other => Err(ApiError::internal(format!(
-            "unexpected outcome of an invitation: {other:?}"
-        ))),
+    let command = Link::command(&api, &caller, person.id, person.version);
+    // A repeated call gets the outcome of the first one, even if the person has changed since.
+    let version = version_after(&caller.change(&api, &request.bytes, command).await?)?;
+    let link = Link::new(&api, &caller, person.id, version);
+    link.answer(&api, &caller, person.id).await
+}
+
+/// The person's version after a command that changed them.
+pub(super) fn version_after(outcome: &Outcome) -> Result<u32, ApiError> {
+    match outcome {
+        Outcome::Changed { version } => Ok(*version),
+        other => Err(ApiError::internal(format!("unexpected outcome of a change: {other:?}"))),
     }
 }
 
 /// The link that a call creates. Repeating the call gives the same link.
-struct Link {
+pub(super) struct Link {
     secret: Zeroizing<String>,
 }
 
 impl Link {
     /// The link that is set with the person's version `version`. Versions only increase, so a link is never issued
     /// twice.
-    fn new(api: &Api, caller: &Caller, person: PersonId, version: u32) -> Self {
+    pub(super) fn new(api: &Api, caller: &Caller, person: PersonId, version: u32) -> Self {
         let of = [&person.as_bytes()[..], &version.to_be_bytes()].concat();
         Self {
             secret: invitation_text(&caller.derive_of(api, "invitation", &of)),
+        }
+    }
+
+    /// The command that gives a person at this version a new link.
+    pub(super) fn command(api: &Api, caller: &Caller, person: PersonId, version: u32) -> Command {
+        Command::CreateInvitation {
+            person: Some(person),
+            if_version: Some(version),
+            invitation: Self::new(api, caller, person, version.saturating_add(1)).invitation(api),
         }
     }
 
@@ -132,17 +141,22 @@ impl Link {
         }
     }
 
-    async fn answer(&self, api: &Api, caller: &Caller, person: PersonId) -> Result<Shown<PersonWithLink>, ApiError> {
+    /// Mails the link. Returns its URL and whether the mail will be sent; `None` if the link was used or replaced.
+    pub(super) async fn send(&self, api: &Api, caller: &Caller, person: PersonId) -> Option<(String, bool)> {
         let hash = api.lookup().invitation(&self.secret);
-        if api.cluster().ledger(|ledger| ledger.invitation(&hash).is_none()) {
+        api.cluster().ledger(|ledger| ledger.invitation(&hash).map(drop))?;
+        let mailed = invitation_mail::queue(api, caller, person, &self.secret).await;
+        Some((setup_link(&api.own_url(), &self.secret).to_string(), mailed))
+    }
+
+    async fn answer(&self, api: &Api, caller: &Caller, person: PersonId) -> Result<Shown<PersonWithLink>, ApiError> {
+        let Some((link, mailed)) = self.send(api, caller, person).await else {
             let detail = "The link from this call was used or replaced and is no longer valid. Send a new \
                           Idempotency-Key to create another.";
             return Err(ApiError::new(Code::Conflict, detail));
-        }
-        let mailed = invitation_mail::queue(api, caller, person, &self.secret).await;
+        };
         let person = view(api, person)?;
         let version = person.version;
-        let link = setup_link(&api.own_url(), &self.secret).to_string();
         Ok(Shown::at_version(PersonWithLink { link, mailed, person }, version))
     }
 }

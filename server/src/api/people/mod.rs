@@ -2,6 +2,7 @@
 
 pub(crate) mod api_tokens;
 mod browser;
+mod change;
 pub(crate) mod identity_providers;
 mod invitation_mail;
 mod invitations;
@@ -13,9 +14,11 @@ pub(crate) mod person_list;
 mod person_view;
 mod provider_check;
 mod provider_sign_up;
+mod reset;
 pub(crate) mod setup;
 pub(crate) mod sign_in;
 mod sign_in_error;
+mod team;
 pub(crate) mod user_tokens;
 
 use utoipa_axum::router::OpenApiRouter;
@@ -31,7 +34,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(person_list::list_people, invitations::create_person))
         .routes(routes!(
             person::get_person,
-            person::change_person,
+            change::change_person,
             person::remove_person
         ))
         .routes(routes!(invitations::invite_person))

@@ -1,51 +1,27 @@
-//! Finds, changes and removes one person: one of the vendor's staff, or a member of a customer.
+//! Finds and removes one person: one of the vendor's staff, or a member of a customer.
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::{Command, UpdatePerson};
+use licensing::command::Command;
 use licensing::id::{CustomerId, PersonId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use licensing::person::{Person as Row, Role};
 use pasted::name;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::person_view::{Person, view};
+use super::team;
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::auth::role::RoleName;
 use crate::api::catalogue::customers::customer_id;
-use crate::api::http::email_text::Email;
-use crate::api::http::extract::{InPath, Json, MaybeJson};
+use crate::api::http::extract::{InPath, MaybeJson};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::{SeenVersion, Shown, given};
-use crate::api::http::text::{Handle, Name};
+use crate::api::http::resource::Shown;
+use crate::api::http::text::Handle;
 use crate::email;
-
-/// Changes to a person. Missing members are not changed.
-#[derive(Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct PersonChange {
-    /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
-    if_version: Option<u32>,
-    email: Option<Email>,
-    name: Option<Name>,
-    role: Option<RoleName>,
-    /// The id or reference of a member's customer.
-    customer: Option<Handle>,
-    /// `true` ends all logins and links of the person and prevents new ones. `false` allows the person to sign in
-    /// again.
-    #[serde(default, deserialize_with = "given")]
-    #[schema(value_type = bool, required = false)]
-    disabled: Option<bool>,
-    /// `false` removes a lost second factor. Only the person can set up a new one, so `true` is rejected.
-    #[serde(default, deserialize_with = "given")]
-    #[schema(value_type = bool, required = false)]
-    totp: Option<bool>,
-}
 
 /// Finds a person by id or e-mail address. Includes everything that was acknowledged before the call.
 pub(super) async fn named(api: &Api, caller: &Caller, text: &str) -> Result<Row, ApiError> {
@@ -103,66 +79,10 @@ pub(crate) async fn get_person(
     shown(&api, person.id)
 }
 
-/// Change a person. The last owner who can sign in cannot be demoted or disabled.
-#[utoipa::path(
-    patch, path = "/people/{id}", tag = "people", request_body = PersonChange, security(("api_token" = [])),
-    params(("id" = String, Path, description = "The person's id or e-mail address.")),
-    responses((status = 200, description = "The updated person.", body = Person)),
-)]
-pub(crate) async fn change_person(
-    State(api): State<Api>,
-    caller: Caller,
-    seen: SeenVersion,
-    InPath(text): InPath,
-    request: Json<PersonChange>,
-) -> Result<Shown<Person>, ApiError> {
-    let person = named(&api, &caller, &text).await?;
-    let change = request.value;
-    if change.totp == Some(true) {
-        return Err(ApiError::field(
-            "totp",
-            "only the person themselves can set up a second factor",
-        ));
-    }
-    let given = seen.or(change.if_version);
-    let command = Command::UpdatePerson(UpdatePerson {
-        id: person.id,
-        if_version: given.or_else(|| as_seen(&caller, &person)),
-        email: change.email.map(Into::into),
-        name: change.name.map(Into::into),
-        role: new_role(&api, &caller, &person, change.role, change.customer.as_ref())?,
-        disabled: change.disabled,
-        forget_totp: change.totp == Some(false),
-    });
-    caller.change(&api, &request.bytes, command).await?;
-    shown(&api, person.id)
-}
-
 /// For callers who belong to a customer, the change only applies to the version that was checked. Otherwise, the person
 /// could have moved to another customer in the meantime.
-fn as_seen(caller: &Caller, person: &Row) -> Option<u32> {
+pub(super) fn as_seen(caller: &Caller, person: &Row) -> Option<u32> {
     caller.customer().map(|_| person.version)
-}
-
-fn new_role(
-    api: &Api,
-    caller: &Caller,
-    person: &Row,
-    name: Option<RoleName>,
-    text: Option<&Handle>,
-) -> Result<Option<Role>, ApiError> {
-    if name.is_none() && text.is_none() {
-        return Ok(None);
-    }
-    let name = name.unwrap_or_else(|| person.role.into());
-    let is_member = matches!(name, RoleName::Member | RoleName::MemberAdmin);
-    let named = text
-        .map(|text| customer(api, caller, Some(text)))
-        .transpose()?
-        .flatten();
-    // A member keeps their customer unless the request names another one.
-    let customer = named.or(person.role.customer().filter(|_| is_member));
-    role(caller, name, customer).map(Some)
 }
 
 /// Delete a person. They can no longer sign in. The audit log keeps their actions under their id.
@@ -178,6 +98,7 @@ pub(crate) async fn remove_person(
     request: MaybeJson<Nothing>,
 ) -> Result<StatusCode, ApiError> {
     let person = named(&api, &caller, &text).await?;
+    team::check_admin_stays(&api, &caller, &person)?;
     let command = Command::RemovePerson {
         id: person.id,
         if_version: as_seen(&caller, &person),

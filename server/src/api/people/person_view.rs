@@ -62,7 +62,7 @@ impl Person {
                 .and_then(|id| ledger.customer(id))
                 .map(|customer| customer.name.to_string()),
             disabled: person.disabled_at.is_some(),
-            has_password: person.password.is_some(),
+            has_password: person.has_password(),
             totp: person.totp.is_some(),
             identity_providers: ledger.identities_of(person.id).map(|link| Id(link.provider)).collect(),
             invited_until: ledger.invited_until(person.id).map(Timestamp),

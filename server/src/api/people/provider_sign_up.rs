@@ -15,7 +15,8 @@ use raft::ProposeError;
 use super::sign_in_error::Failed;
 use crate::api::Api;
 use crate::billing::is_open;
-use crate::documents::{CommitError, Transaction};
+use crate::documents::CommitError;
+use crate::sign_up::provider_limit::SignUps;
 use crate::sign_up::registered::{Registered, free_address, is_replaceable};
 
 const JOINS_TEAM: &str = "/?join_team";
@@ -73,8 +74,10 @@ async fn leave(api: &Api, member: &Person, newcomer: PersonId) -> Result<(), Fai
     Ok(())
 }
 
-pub(super) async fn mark_as_registered(api: &Api, customer: CustomerId) -> Result<(), Failed> {
-    let mut transaction = Transaction::default();
+/// Marks the customer that an account is about to create, unless it has created too many.
+pub(super) async fn mark_as_registered(api: &Api, account: SubjectHash, customer: CustomerId) -> Result<(), Failed> {
+    let counted = api.cluster().ledger(|ledger| SignUps::count(ledger, account));
+    let mut transaction = counted.ok_or(Failed::TooManyCustomers)?;
     Registered::mark(&mut transaction, customer, api.cluster().ledger(Ledger::at));
     match api.worker().commit(transaction).await {
         // Self-registration also works during an upgrade.

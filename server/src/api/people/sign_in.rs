@@ -338,7 +338,7 @@ async fn begin_login(
     let actor = if person != newcomer {
         Actor::Person(person)
     } else if provider.terms.self_registration && email.is_some() {
-        mark_as_registered(api, customer).await?;
+        mark_as_registered(api, subject, customer).await?;
         Actor::Person(newcomer)
     } else {
         claimed_actor(api, account)

@@ -23,6 +23,8 @@ pub(super) enum Failed {
     /// The account is not allowed to sign in.
     Refused,
     TooMany,
+    /// The account has created as many customers as it may.
+    TooManyCustomers,
     /// The cluster is temporarily unavailable.
     TryAgain,
 }
@@ -53,6 +55,7 @@ impl Failed {
             Self::AddressInTeam => "address_in_team",
             Self::Refused => "refused",
             Self::TooMany => "too_many",
+            Self::TooManyCustomers => "too_many_customers",
             Self::TryAgain => "try_again",
         }
     }

@@ -29,6 +29,7 @@ use crate::api::http::resource::Shown;
 use crate::api::http::secret_text::{LoginCode, Verifier};
 use crate::api::http::text::Challenge;
 use crate::api::http::time::Timestamp;
+use crate::identity::resets::Resets;
 use crate::identity::seal::Seal;
 
 /// The default lifetime of a user token.
@@ -56,7 +57,7 @@ pub(crate) struct MadeUserToken {
     token: String,
     /// The e-mail address of the token's person.
     email: String,
-    /// When the token expires. It becomes invalid earlier if the person is disabled or removed.
+    /// When the token expires. It becomes invalid earlier if the person is disabled or removed, or their access is reset.
     expires_at: Timestamp,
 }
 
@@ -85,7 +86,7 @@ pub(crate) struct RedeemedCode {
     verifier: Verifier,
 }
 
-/// The encrypted content of a code.
+/// The encrypted content of a code. The person's [`Resets`] follow it, except in codes of release 0.2.0.
 #[derive(Serialize, Deserialize)]
 struct Sealed {
     person: [u8; PersonId::BYTES],
@@ -118,11 +119,11 @@ pub(crate) async fn create_user_token(
             ));
         }
     };
-    let person = find(&api, own.person)?;
+    let (person, resets) = (find(&api, own.person)?, resets_of(&api, &own)?);
     let expires_at = api.cluster().ledger(Ledger::at).after(life);
     let allow = allowed(person.id, UserTokenStep::Made, expires_at, &visitor);
     let at = record(&api, allow).await?.map_err(ApiError::from)?;
-    Ok(Shown::plain(made(&api, &person, at, life)))
+    Ok(Shown::plain(made(&api, &person, resets, at, life)))
 }
 
 /// Create a login code, with which a program on your machine can get a user token.
@@ -141,7 +142,7 @@ pub(crate) async fn create_login_code(
         person: *own.person.as_bytes(),
         expires_at_ms: expires_at.ms(),
     };
-    let plain = postcard::to_stdvec(&sealed).map_err(ApiError::internal)?;
+    let plain = postcard::to_stdvec(&(sealed, resets_of(&api, &own)?)).map_err(ApiError::internal)?;
     let allow = allowed(own.person, UserTokenStep::CodeGiven, expires_at, &visitor);
     record(&api, allow).await?.map_err(ApiError::from)?;
     let code = seal(&api).seal(request.value.challenge.as_bytes(), &plain, api.draw());
@@ -170,8 +171,8 @@ pub(crate) async fn redeem_login_code(
              login` again.",
         )
     };
-    let id = opened(&api, &code, &verifier).ok_or_else(refused)?;
-    let person = api.person_who_may_sign_in(id).await;
+    let (id, resets) = opened(&api, &code, &verifier).ok_or_else(refused)?;
+    let person = api.person_who_may_sign_in(id, resets).await;
     let (attempt, person) = attempt.unless_unanswered(&api, person)?;
     let person = person.ok_or_else(refused)?;
     // The code was valid, so the attempt counts as successful even if a later step fails.
@@ -180,7 +181,14 @@ pub(crate) async fn redeem_login_code(
     let expires_at = api.cluster().ledger(Ledger::at).after(LIFE);
     let allow = allowed(person.id, UserTokenStep::CodeRedeemed, expires_at, &visitor);
     let at = record(&api, allow).await?.map_err(|_| refused())?;
-    Ok(Shown::plain(made(&api, &person, at, LIFE)))
+    Ok(Shown::plain(made(&api, &person, resets, at, LIFE)))
+}
+
+/// The count for a new token or code. A reset ends the login before it raises the count, so a call that began before a reset
+/// cannot get the new one.
+fn resets_of(api: &Api, own: &OwnCall) -> Result<u32, ApiError> {
+    let resets = api.cluster().ledger(|ledger| Resets::of(ledger, own.person));
+    own.call.check_still_in(api).map(|()| resets)
 }
 
 fn allowed(person: PersonId, step: UserTokenStep, expires_at: At, visitor: &Visitor) -> AllowUserToken {
@@ -209,18 +217,23 @@ async fn record(api: &Api, allow: AllowUserToken) -> Result<Result<At, Rejection
     })
 }
 
-/// The person who created a code, if the verifier matches and the code has not expired.
-fn opened(api: &Api, code: &str, verifier: &str) -> Option<PersonId> {
+/// The person who created a code and their resets, if the verifier matches and the code has not expired.
+fn opened(api: &Api, code: &str, verifier: &str) -> Option<(PersonId, u32)> {
     let challenge = URL_SAFE_NO_PAD.encode(Sha256::digest(verifier));
     let code = URL_SAFE_NO_PAD.decode(code).ok()?;
     let plain = seal(api).open(challenge.as_bytes(), &code)?;
-    let sealed: Sealed = postcard::from_bytes(&plain).ok()?;
+    let (sealed, rest): (Sealed, _) = postcard::take_from_bytes(&plain).ok()?;
     let is_good = At::from_ms(sealed.expires_at_ms) > api.cluster().ledger(Ledger::at);
-    is_good.then_some(PersonId::from_bytes(sealed.person))
+    is_good.then(|| {
+        (
+            PersonId::from_bytes(sealed.person),
+            postcard::from_bytes(rest).unwrap_or(0),
+        )
+    })
 }
 
-fn made(api: &Api, person: &Person, at: At, life: Span) -> MadeUserToken {
-    let (token, expires_at) = api.signer().sign_user(person.id, at, life);
+fn made(api: &Api, person: &Person, resets: u32, at: At, life: Span) -> MadeUserToken {
+    let (token, expires_at) = api.signer().sign_user(person.id, resets, at, life);
     MadeUserToken {
         token,
         email: person.email.to_string(),
@@ -229,10 +242,13 @@ fn made(api: &Api, person: &Person, at: At, life: Span) -> MadeUserToken {
 }
 
 impl Api {
-    /// Finds a person who is allowed to sign in. Includes everything that was acknowledged before, on any node.
-    pub(crate) async fn person_who_may_sign_in(&self, id: PersonId) -> Result<Option<Person>, ApiError> {
+    /// Finds a person who is allowed to sign in, and whose access was reset so often. Includes everything that was
+    /// acknowledged before, on any node.
+    pub(crate) async fn person_who_may_sign_in(&self, id: PersonId, resets: u32) -> Result<Option<Person>, ApiError> {
         self.cluster().barrier().await?;
-        let person = self.cluster().ledger(|ledger| ledger.person(id).cloned());
-        Ok(person.filter(|person| person.disabled_at.is_none()))
+        Ok(self.cluster().ledger(|ledger| {
+            let person = ledger.person(id).filter(|person| person.disabled_at.is_none());
+            person.filter(|_| Resets::of(ledger, id) == resets).cloned()
+        }))
     }
 }

@@ -82,18 +82,21 @@ async fn person_of(api: &Api, license: LicenseId, token: &str) -> Result<Authent
         named => named,
     };
     let named = named.map_err(|error| invalid(&error))?;
-    let person = match named.as_str().parse() {
-        Ok(id) => api.person_who_may_sign_in(id).await?,
+    let person = match named.person.as_str().parse() {
+        Ok(id) => {
+            api.person_who_may_sign_in(id, named.resets.map_or(0, Into::into))
+                .await?
+        }
         Err(_) => None,
     };
-    let person = person.ok_or_else(|| invalid(&PERSON_DISABLED))?;
+    let person = person.ok_or_else(|| invalid(&"the person can no longer sign in here, or their access was reset"))?;
     if !api.cluster().ledger(|ledger| may_use(ledger, &person, license)) {
         return Err(invalid(&"it belongs to a member of another customer"));
     }
     Ok(Authenticated {
         user: User {
             issuer: api.signer().cluster().as_str().into(),
-            account: named.as_str().into(),
+            account: named.person.as_str().into(),
             email: Some(person.email),
             person: Some(person.id),
         },

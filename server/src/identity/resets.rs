@@ -1,0 +1,36 @@
+//! How often a person's access was reset. User tokens and login codes are not stored, so they cannot be deleted: each
+//! contains the count from when it was made, and works only while that is the current one.
+
+use licensing::document::Collection;
+use licensing::id::{DocumentId, PersonId};
+use licensing::ledger::Ledger;
+use serde::{Deserialize, Serialize};
+
+use crate::documents::{self, Document, Stored, Transaction};
+
+/// The count. The document has the person's id.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Resets {
+    count: u32,
+}
+
+impl Document for Resets {
+    const COLLECTION: Collection = Collection::named("access_resets");
+}
+
+impl Resets {
+    pub(crate) fn of(ledger: &Ledger, person: PersonId) -> u32 {
+        Self::stored(ledger, person).map_or(0, |stored| stored.value.count)
+    }
+
+    /// Adds a reset to a transaction.
+    pub(crate) fn add(ledger: &Ledger, transaction: &mut Transaction, person: PersonId) {
+        let count = Self::of(ledger, person).saturating_add(1);
+        let read = Self::stored(ledger, person).map(|stored| stored.revision);
+        transaction.put(DocumentId::from_bytes(*person.as_bytes()), read, &Self { count });
+    }
+
+    fn stored(ledger: &Ledger, person: PersonId) -> Option<Stored<Self>> {
+        documents::get(ledger, DocumentId::from_bytes(*person.as_bytes()))
+    }
+}
