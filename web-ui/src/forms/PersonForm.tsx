@@ -72,9 +72,9 @@ export function PersonForm(props: {
       });
     },
     successMessage: ({ name }) => `${name} was saved.`,
-    onDone: ({ link, mailed = false, ...saved }) => {
+    onDone: ({ link, mailed, ...saved }) => {
       onClose();
-      if (link) onLink({ ...saved, link, mailed });
+      if (link) onLink({ ...saved, link, mailed: mailed === true });
     },
   });
   const error = useFieldErrors(form, save.error, { email: {}, name: {}, role: {}, customer: {} });
