@@ -155,8 +155,8 @@ struct Update {
     #[arg(long)]
     customer: Option<String>,
 
-    /// Remove every way to sign in, revoke the API tokens that they created, and show a new link. Use it if somebody else
-    /// may have used the account
+    /// Remove their password, second factor, logins and links to provider accounts, revoke the tokens that they created, and
+    /// show a new link. Use it if somebody else may have used the account
     #[arg(long)]
     reset_access: bool,
 }
@@ -288,7 +288,7 @@ fn advice(change: &Value, item: &Value) -> String {
         advice += if is_used {
             "\nTheir earlier link no longer works."
         } else {
-            "\nThis link is now the only way to set up the account. Earlier links, passwords and logins no longer work."
+            "\nEarlier links, passwords and logins of this account no longer work."
         };
         advice += LINK_ONCE;
     }

@@ -1,5 +1,7 @@
 //! Products, plans, customers and licenses.
 
+use licensing::catalogue::Entitlement;
+use licensing::command::{Command, Proposal, UpdatePlan};
 use serde_json::{Value, json};
 
 use crate::support::{Answer, TestServer, text};
@@ -472,4 +474,22 @@ async fn a_reserved_entitlement_that_would_do_nothing_is_refused() {
     }
     let right = json!({"entitlements": {"usher.borrow_days": 14, "usher_mode": true}});
     server.patch(&path, right).await.expect(200);
+
+    // Release 0.2.0 accepted any name, and applications may read it.
+    let id = path.strip_prefix("/plans/").unwrap().parse().unwrap();
+    let cluster = server.server.node().cluster();
+    let mut terms = cluster.ledger(|ledger| ledger.plan(id).unwrap().terms.clone());
+    terms.entitlements = [("usher.tier".into(), Entitlement::Granted)].into();
+    let stored = UpdatePlan {
+        id,
+        if_version: None,
+        name: None,
+        terms: Some(terms),
+    };
+    let stored = Proposal::by_system(Command::UpdatePlan(stored));
+    cluster.propose(stored).await.unwrap();
+    server
+        .patch(&path, json!({"entitlements": {"usher.tier": true, "gpu": true}}))
+        .await
+        .expect(200);
 }

@@ -365,3 +365,12 @@ async fn a_call_whose_body_arrives_after_a_reset_is_refused() {
         assert_eq!(String::from_utf8_lossy(&status), "HTTP/1.1 401", "{path}");
     }
 }
+
+#[tokio::test]
+async fn an_owner_whose_password_was_removed_does_not_replace_the_last_one() {
+    let mut world = World::new(ClusterVersion::V2).await;
+    world.occupy().await;
+    world.change(json!({"role": "owner"})).await;
+    let refused = Answer::of(world.server.request("DELETE", "/people/boss@vendor.example")).await;
+    assert!(text(&refused.problem(409, "CONFLICT")["detail"]).contains("last owner"));
+}

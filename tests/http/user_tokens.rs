@@ -4,6 +4,9 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use licensing::command::{Command, CreatePerson, NewInvitation, Proposal};
+use licensing::id::SecretHash;
+use licensing::time::Span;
 use raft::seams::Clock;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -374,4 +377,35 @@ async fn a_session_without_a_user_belongs_to_no_member() {
         .call_as(&ann, "POST", &path, reason)
         .await
         .problem(404, "SESSION_NOT_FOUND");
+}
+
+#[tokio::test]
+async fn a_token_does_not_work_for_a_later_person_with_the_same_id() {
+    let world = World::new("user", json!({})).await;
+    let (server, cluster) = (&world.server, world.server.server.node().cluster());
+    let ann = world.member("ann", "crm-1").await;
+    let token = world.user_token(&ann, json!({})).await;
+    let id = ann.id.parse().unwrap();
+    let role = cluster.ledger(|ledger| ledger.person(id).unwrap().role);
+    Answer::of(server.request("DELETE", "/people/ann@example.com"))
+        .await
+        .expect(204);
+    world.pass(Duration::from_secs(2)).await;
+    // What the API proposes for an idempotency key that it has forgotten.
+    let again = CreatePerson {
+        id,
+        email: "cto@example.com".into(),
+        name: "CTO".into(),
+        role,
+        invitation: NewInvitation {
+            secret: SecretHash::from_bytes([1; 32]),
+            expires_at: cluster.ledger(|ledger| ledger.at().after(Span::from_secs(60))),
+        },
+    };
+    cluster
+        .propose(Proposal::by_system(Command::CreatePerson(again)))
+        .await
+        .unwrap();
+    server.get("/people/cto@example.com").await.expect(200);
+    world.refused(&token).await;
 }

@@ -4,6 +4,8 @@
 use licensing::document::Collection;
 use licensing::id::{DocumentId, PersonId};
 use licensing::ledger::Ledger;
+use licensing::person::Person;
+use licensing::time::At;
 use serde::{Deserialize, Serialize};
 
 use crate::documents::{self, Document, Stored, Transaction};
@@ -33,4 +35,11 @@ impl Resets {
     fn stored(ledger: &Ledger, person: PersonId) -> Option<Stored<Self>> {
         documents::get(ledger, DocumentId::from_bytes(*person.as_bytes()))
     }
+}
+
+/// Whether a person was created after a link or token for their id was made, so that it was another person's. A caller who
+/// repeats an idempotency key after it is forgotten gets the same id again.
+pub(crate) fn is_newer_than(ledger: &Ledger, person: &Person, made: At) -> bool {
+    // A date in the future remains after the cluster's clock was set back.
+    made < person.created_at && person.created_at <= ledger.at()
 }

@@ -12,6 +12,7 @@ use utoipa::openapi::schema::{AdditionalProperties, OneOfBuilder};
 use utoipa::openapi::{KnownFormat, ObjectBuilder, RefOr, Schema, SchemaFormat, Type};
 use utoipa::{PartialSchema, ToSchema};
 
+use crate::api::http::problem::ApiError;
 use crate::api::http::text::NO_CONTROL;
 
 /// The start of the names that usher itself reads.
@@ -103,7 +104,6 @@ impl<'de> Deserialize<'de> for EntitlementsBody {
                         return Err(A::Error::custom(problem));
                     }
                     let ReadValue(value) = members.next_value()?;
-                    check_reserved(&name, &value).map_err(A::Error::custom)?;
                     if read.insert(name.into(), value).is_some() {
                         return Err(A::Error::custom("this entitlement is given twice; send it once"));
                     }
@@ -122,8 +122,19 @@ impl<'de> Deserialize<'de> for EntitlementsBody {
     }
 }
 
-/// Rejects a name of usher's own that it does not know, and a value that would have no effect.
-fn check_reserved(name: &str, value: &Entitlement) -> Result<(), String> {
+/// Rejects a reserved name that usher does not know, and a value that would have no effect. Entries that are already
+/// `stored` pass, because applications may read them.
+pub(crate) fn check_reserved(new: &Entitlements, stored: &Entitlements) -> Result<(), String> {
+    let mut changed = new.iter().filter(|(name, value)| stored.get(*name) != Some(value));
+    changed.try_for_each(|(name, value)| check_entry(name, value))
+}
+
+/// The same for a request with the field `entitlements`.
+pub(crate) fn check_field(new: &Entitlements, stored: &Entitlements) -> Result<(), ApiError> {
+    check_reserved(new, stored).map_err(|problem| ApiError::field("entitlements", problem))
+}
+
+fn check_entry(name: &str, value: &Entitlement) -> Result<(), String> {
     let is_reserved = name
         .get(..RESERVED.len())
         .is_some_and(|start| start.eq_ignore_ascii_case(RESERVED));

@@ -2,7 +2,7 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::PlanTerms;
+use licensing::catalogue::{Entitlements, PlanTerms};
 use licensing::command::{Command, CreatePlan, UpdatePlan};
 use licensing::id::PlanId;
 use licensing::ledger::Ledger;
@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::entitlements::EntitlementsBody;
+use super::entitlements::check_field;
 use super::plan_terms::{Holder, OfflineModeName, Terms, TermsChange, request_with_terms};
 use super::products::product_id;
 use crate::api::Api;
@@ -283,6 +284,7 @@ pub(crate) async fn create_plan(
 ) -> Result<Shown<Plan>, ApiError> {
     let id = PlanId::from_bytes(caller.derive(&api, "id"));
     let terms = request.value.terms().make();
+    check_field(&terms.entitlements, &Entitlements::new())?;
     let new = request.value;
     api.cluster().barrier().await?;
     let product = api.cluster().ledger(|ledger| product_id(ledger, &new.product));
@@ -355,6 +357,9 @@ fn update_of(
         .cluster()
         .ledger(|ledger| ledger.plan(id).map(read))
         .ok_or_else(|| not_found(Kind::Plan))?;
+    if let Some(new) = &change.entitlements {
+        check_field(&new.0, &terms.entitlements)?;
+    }
     let changes_terms = *change != TermsChange::default();
     Ok(UpdatePlan {
         id,

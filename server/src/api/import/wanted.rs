@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
+use licensing::catalogue::Entitlements;
 use licensing::id::{CustomerId, LicenseId};
 use licensing::time::At;
 use pasted::{Edge, KEY_CHARS_MIN, LicenseKey, license_time};
@@ -10,7 +11,7 @@ use serde::de::{DeserializeOwned, value};
 use spreadsheet::{Column, Fault, Row, Table};
 
 use super::plans::{Plan, Plans, json_bytes};
-use crate::api::catalogue::entitlements::EntitlementsBody;
+use crate::api::catalogue::entitlements::{EntitlementsBody, check_reserved};
 use crate::api::http::text::{Name, Reference};
 use crate::email;
 
@@ -258,6 +259,7 @@ fn entitlements(row: &Row, plan: &Plan) -> Result<EntitlementsBody, String> {
     let text = row.get("entitlements").unwrap_or("{}");
     let own: EntitlementsBody = serde_json::from_str(text)
         .map_err(|error| format!(r#"expected JSON such as {{"gpu": true, "projects": 20}}: {error}"#))?;
+    check_reserved(&own.0, &Entitlements::new())?;
     let (bytes, room) = (json_bytes(&own), plan.entitlement_bytes_max);
     if bytes > room && !own.0.is_empty() {
         return Err(format!(

@@ -9,7 +9,7 @@ use utoipa::ToSchema;
 use super::view::{License, named, shown};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
-use crate::api::catalogue::entitlements::EntitlementsBody;
+use crate::api::catalogue::entitlements::{EntitlementsBody, check_field};
 use crate::api::catalogue::plans::plan_of_request;
 use crate::api::http::extract::{InPath, Json, MaybeJson};
 use crate::api::http::problem::ApiError;
@@ -61,6 +61,12 @@ pub(crate) async fn change_license(
 ) -> Result<Shown<License>, ApiError> {
     let id = named(&api, &caller, &text).await?;
     let change = request.value;
+    if let Some(new) = &change.entitlements {
+        let stored = api
+            .cluster()
+            .ledger(|ledger| Some(ledger.license(id)?.entitlements.clone()));
+        check_field(&new.0, &stored.unwrap_or_default())?;
+    }
     let find = |plan: &Handle| api.cluster().ledger(|ledger| plan_of_request(ledger, plan));
     let command = Command::UpdateLicense(UpdateLicense {
         id,

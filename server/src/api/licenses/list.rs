@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderName};
-use licensing::catalogue::License as Row;
+use licensing::catalogue::{Entitlements, License as Row};
 use licensing::command::{Command, CreateLicense};
 use licensing::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use licensing::ledger::Ledger;
@@ -17,7 +17,7 @@ use super::view::{License, named, shown, view};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::catalogue::customers::customer_id;
-use crate::api::catalogue::entitlements::EntitlementsBody;
+use crate::api::catalogue::entitlements::{EntitlementsBody, check_field};
 use crate::api::catalogue::license_status::{Status, expires_by};
 use crate::api::catalogue::plans::{plan_id, plan_of_request};
 use crate::api::catalogue::products::product_id;
@@ -321,6 +321,7 @@ pub(crate) async fn create_license(
     if new.reference.is_some() && api.cluster().ledger(|ledger| ledger.license(id).is_some()) {
         return existing(&api, id, &key);
     }
+    check_field(&new.entitlements.0, &Entitlements::new())?;
     let command = Command::CreateLicense(CreateLicense {
         id,
         plan: terms.plan,

@@ -3,6 +3,7 @@
 
 use axum::extract::State;
 use licensing::command::{Command, UpdatePerson};
+use licensing::outcome::{Kind, Rejection};
 use licensing::person::{Person as Row, Role};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -123,9 +124,14 @@ fn update(
     // What such a change must end was decided for this version of the person.
     let is_pinned = role.is_some() || change.email.is_some() || change.reset_access;
     let checked = is_pinned.then_some(person.version).or_else(|| as_seen(caller, person));
+    let expected = seen.or(change.if_version);
+    if expected > Some(person.version) {
+        let (kind, version) = (Kind::Person, person.version);
+        return Err(Rejection::VersionConflict { kind, version }.into());
+    }
     let update = UpdatePerson {
         id: person.id,
-        if_version: seen.or(change.if_version).or(checked),
+        if_version: expected.or(checked),
         email: change.email.map(Into::into),
         name: change.name.map(Into::into),
         role,

@@ -15,6 +15,7 @@ use licensing::person::{NO_PASSWORD, Person};
 use licensing::version::ClusterVersion;
 
 use super::invitations::{Link, version_after};
+use super::team;
 use crate::api::auth::caller::has_ended;
 use crate::api::auth::steps::Steps;
 use crate::api::http::code::Code;
@@ -40,11 +41,12 @@ pub(super) async fn run(steps: &Steps<'_>, person: &Person, update: UpdatePerson
     let (id, role) = (person.id, update.role);
     let was_enabled = steps.has_run(LOCK_ENABLED) || (person.disabled_at.is_none() && !steps.has_run(LOCK_DISABLED));
     let disabled = update.disabled.unwrap_or(!was_enabled);
+    team::check_owner_stays(steps.api, person)?;
     check_admin_token_stays(steps, id)?;
     let lock = Command::UpdatePerson(UpdatePerson {
         role: None,
         disabled: Some(true),
-        forget_totp: true,
+        forget_totp: false,
         ..update
     });
     let first = if was_enabled { LOCK_ENABLED } else { LOCK_DISABLED };
@@ -57,7 +59,8 @@ pub(super) async fn run(steps: &Steps<'_>, person: &Person, update: UpdatePerson
         name: None,
         role,
         disabled: Some(disabled),
-        forget_totp: false,
+        // Not before the password is gone.
+        forget_totp: true,
     });
     let version = version_after(&step(steps, "unlock", unlock).await?)?;
     if disabled {

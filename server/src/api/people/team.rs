@@ -1,4 +1,4 @@
-//! What a customer's own admins may do with their team, and what callers learn about addresses in other teams.
+//! The limits of a team: its size, its last admin or owner, and what callers learn about addresses in other teams.
 
 use licensing::catalogue::LicenseStatus;
 use licensing::id::{CustomerId, PersonId};
@@ -60,7 +60,9 @@ fn people_max(ledger: &Ledger, team: CustomerId) -> usize {
 
 /// Rejects a team's removal, disabling or demotion of its last admin who has signed in. Staff may do that.
 pub(super) fn check_admin_stays(api: &Api, caller: &Caller, leaving: &Person) -> Result<(), ApiError> {
-    let Some(team) = caller.customer() else { return Ok(()) };
+    let Some(team) = caller.customer() else {
+        return check_owner_stays(api, leaving);
+    };
     let administers = |person: &Person| {
         person.role == Role::MemberAdmin(team) && person.disabled_at.is_none() && person.signed_in_at.is_some()
     };
@@ -72,6 +74,23 @@ pub(super) fn check_admin_stays(api: &Api, caller: &Caller, leaving: &Person) ->
     if administers(leaving) && !api.cluster().ledger(has_another) {
         let detail = "A team must keep one admin. Make someone else an admin and wait until they have signed in, or ask the \
                       vendor.";
+        return Err(ApiError::new(Code::Conflict, detail));
+    }
+    Ok(())
+}
+
+/// Rejects the loss of the last owner with a password. The ledger does so too, but it counts an owner whose password was
+/// removed below cluster version 3.
+pub(super) fn check_owner_stays(api: &Api, leaving: &Person) -> Result<(), ApiError> {
+    let signs_in = |person: &Person| person.owns() && person.has_password();
+    let has_another = |ledger: &Ledger| {
+        ledger
+            .people(None)
+            .any(|other| other.id != leaving.id && signs_in(other))
+    };
+    if signs_in(leaving) && !api.cluster().ledger(has_another) {
+        let detail = "The last owner who can sign in cannot be removed, disabled, reset or given another role. Add another \
+                      owner, and wait until they have chosen a password.";
         return Err(ApiError::new(Code::Conflict, detail));
     }
     Ok(())

@@ -16,8 +16,10 @@ use crate::api::http::problem::ApiError;
 use crate::identity::issuer::is_issuer;
 use crate::identity::jwt::{Claims, Expected, Refused, Unverified};
 use crate::identity::providers::NotVerified;
+use crate::identity::resets::is_newer_than;
 use crate::identity::verified_email::verified_email;
 use crate::sign_up::registered::placeholder;
+use crate::signer::point;
 
 /// `Retry-After` when the identity provider does not respond.
 const PROVIDER_COMES_IN: Span = Span::from_secs(10);
@@ -89,6 +91,9 @@ async fn person_of(api: &Api, license: LicenseId, token: &str) -> Result<Authent
         }
         Err(_) => None,
     };
+    // The last moment of the second in which the token was signed.
+    let made = point(named.issued_at).after(Span::from_ms(999));
+    let person = person.filter(|person| !api.cluster().ledger(|ledger| is_newer_than(ledger, person, made)));
     let person = person.ok_or_else(|| invalid(&"the person can no longer sign in here, or their access was reset"))?;
     if !api.cluster().ledger(|ledger| may_use(ledger, &person, license)) {
         return Err(invalid(&"it belongs to a member of another customer"));
