@@ -1,6 +1,7 @@
 //! Issues a grant with the root key, without a cluster. The site's last grant takes the place of the vendor's records.
 
 use anyhow::{Context, Result, bail};
+use licensing::catalogue::Entitlements;
 use licensing::id::{LicenseId, PlanId, ProductId};
 use licensing::site::{GrantedTerms, Named};
 use licensing::time::At;
@@ -15,6 +16,7 @@ use super::issue::{Contents, DEFAULT_LIFE, Issuer};
 use super::lineage::Request;
 use super::terms::NEVER;
 use crate::api::catalogue::entitlements::EntitlementsBody;
+use crate::api::catalogue::entitlements::check_reserved;
 use crate::api::catalogue::plan_terms::{Holder, OfflineModeName, TermsChange, request_with_terms};
 use crate::api::http::resource::Edit;
 use crate::api::http::time::{Timestamp, end};
@@ -132,9 +134,13 @@ impl Order<'_> {
             let id = id_of(&[site, &line.product, if is_only { "" } else { &line.plan }]);
             line.granted(LicenseId::from_bytes(*id.as_bytes()))
         };
+        let licenses: Vec<_> = licenses.iter().map(granted).collect();
+        for license in &licenses {
+            check_reserved(&license.terms.entitlements, &Entitlements::new()).map_err(anyhow::Error::msg)?;
+        }
         Ok(Contents {
             customer,
-            licenses: licenses.iter().map(granted).collect(),
+            licenses,
             until: self.until.unwrap_or(now.after(DEFAULT_LIFE)),
         })
     }
