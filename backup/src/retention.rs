@@ -37,19 +37,24 @@ impl Retention {
             }
         }
         listed.retain(|backup| !backup.is_good || audit_missing.contains_key(&backup.name));
+        let mut unreadable = None;
         // The oldest first: a bucket may still protect the newer ones.
         for old in self.expired(&listed, new).iter().rev() {
             let mut later = audit_missing.range((Excluded(old.name), Unbounded));
             let next_lacks = later.next().map_or(own.audit_missing, |(_, missing)| *missing);
             let may_go = match audit_missing.get(&old.name) {
                 Some(lacks) => *lacks >= next_lacks,
-                None => is_leftover(store, old.name, &own).await?,
+                // A file that cannot be read stays, and must not keep the newer ones from being deleted.
+                None => is_leftover(store, old.name, &own).await.unwrap_or_else(|error| {
+                    unreadable.get_or_insert(error);
+                    false
+                }),
             };
             if may_go {
                 store.remove(old.name).await?;
             }
         }
-        Ok(())
+        unreadable.map_or(Ok(()), Err)
     }
 
     /// The backups that are too old now that `new` is good. `listed` has the newest first. Only earlier backups of the same cluster
