@@ -243,6 +243,16 @@ async fn a_customers_changes_and_sign_ins_are_limited_for_the_busiest_person_fir
     assert_eq!(server.audit_size(), before);
     assert_eq!(server.limited().await, [("changes".to_owned(), 18)]);
 
+    // Limited sign-ins are not wrong passwords, so they lock out nobody at the same address.
+    for _ in 0..12 {
+        server
+            .public("POST", "/logins", &sign_in)
+            .await
+            .problem(429, "RATE_LIMITED");
+    }
+    let as_staff = json!({"email": staff.email, "password": PASSWORD});
+    server.public("POST", "/logins", &as_staff).await.expect(201);
+
     rename(&server, &bob, "Robert").await.expect(200);
     Answer::of(server.with_cookie("GET", "/licenses", &ann.cookie))
         .await

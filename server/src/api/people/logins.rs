@@ -280,6 +280,8 @@ pub(crate) async fn sign_in(
             ));
         }
     };
+    // A team that has reached its limit has not guessed a password.
+    let (attempt, ()) = attempt.unless_unanswered(&api, api.limit_change(person.id))?;
     let (login, cookie) = begin_login(&api, &visitor, &person, totp_step).await?;
     attempt.succeeded(&api);
     let location = HeaderValue::try_from(format!("{BASE}/logins/{login}")).map_err(ApiError::internal)?;
@@ -294,7 +296,6 @@ pub(crate) async fn begin_login(
     person: &Person,
     totp_step: Option<u64>,
 ) -> Result<(LoginId, HeaderValue), ApiError> {
-    api.limit_change(person.id)?;
     let login = LoginId::from_bytes(api.draw());
     let secret: Zeroizing<String> = Zeroizing::new(encode_base32(&api.draw::<20>()));
     let command = Command::SignIn(SignIn {

@@ -114,6 +114,7 @@ pub(super) async fn finish_sign_up(
         return Err(Rejection::InvitationInvalid.into());
     }
     attempt.succeeded(&api);
+    api.limit_change(person.id)?;
     let (_, cookie) = begin_login(&api, &visitor, &person, None).await?;
     Ok((StatusCode::CREATED, [(SET_COOKIE, cookie)], answer(link)).into_response())
 }
