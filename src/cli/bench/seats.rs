@@ -111,6 +111,9 @@ impl Seats {
         {
             remark("The license has too few seats for this many clients. To measure refusals, use `--mix refused`.");
         }
+        if reports.iter().any(|report| report.errors.contains_key("RATE_LIMITED")) {
+            remark("The license has used up its budget of sessions. Give it more seats; see `usher cluster limits`.");
+        }
         Ok(())
     }
 
