@@ -249,7 +249,11 @@ const KIND: Kind = Kind {
         ("audience", |item| cell(item, "/audience")),
         ("trust e-mail", |item| yes(item["trust_email"] == true)),
         ("keys", |item| {
-            Cell::new(if item["keys"].is_object() { "given" } else { "fetched" })
+            Cell::new(if item["keys"].is_object() {
+                "given"
+            } else {
+                "from the issuer"
+            })
         }),
         ("redirect", |item| cell(item, "/redirect_uri")),
         ("created", |item| minute(item, "/created_at")),

@@ -284,13 +284,15 @@ impl Noun {
 fn advice(change: &Value, item: &Value) -> String {
     let is_used = item["has_password"] == true || item["identity_providers"][0].is_string();
     let mut advice = String::new();
-    if item["link"].is_string() {
-        advice += if is_used {
-            "\nTheir earlier link no longer works."
-        } else {
-            "\nEarlier links, passwords and logins of this account no longer work."
-        };
+    let has_link = item["link"].is_string();
+    if change["reset_access"] == true || (has_link && change["email"].is_null()) {
+        advice += "\nThe access is reset. Running applications keep their seats; see `usher session list --all`.\n";
+    }
+    if has_link {
+        advice += "\nEarlier links no longer work.";
         advice += LINK_ONCE;
+    } else if change["disabled"] == false && !is_used && item["invited_until"].is_null() {
+        advice += "\nThey have no password. Create a link for them with `usher person reset-password`.\n";
     }
     if is_used && change["email"].is_string() {
         advice += "\nThe account is in use, and its password, logins and provider accounts still work. If the old address was \

@@ -70,7 +70,7 @@ struct List {
     #[arg(long)]
     command: Option<String>,
 
-    /// Only requests of this actor: the id of a person or a token, `client` or `system`
+    /// Only requests of this actor: a person's e-mail address or id, a token's id, `client` or `system`
     #[arg(long, value_name = "ID")]
     actor: Option<String>,
 
@@ -184,12 +184,19 @@ impl List {
     async fn run(self, client: &Client, output: Output) -> Answered {
         let event = self.event.and_then(|event| event.to_possible_value());
         let event = event.map(|event| event.get_name().to_owned());
+        let actor = match &self.actor {
+            Some(email) if email.contains('@') => {
+                let person = client.call(Call::get(&format!("/people/{}", segment(email)))).await?;
+                Some(text(&person, "/id"))
+            }
+            other => other.clone(),
+        };
         let call = || {
             Call::get(KIND.path)
                 .with("order", Some("desc"))
                 .with("event", event.as_ref())
                 .with("command", self.command.as_ref().map(|name| name.replace('-', "_")))
-                .with("actor", self.actor.as_ref())
+                .with("actor", actor.as_ref())
                 .with("about", self.about.as_ref())
                 .with("from", self.from)
                 .with("to", self.to)
