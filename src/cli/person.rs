@@ -156,7 +156,7 @@ struct Update {
     customer: Option<String>,
 
     /// Remove their password, second factor, logins and links to provider accounts, revoke the tokens that they created, and
-    /// show a new link. Use it if somebody else may have used the account
+    /// show a new link. Use it if another person may have used the account
     #[arg(long)]
     reset_access: bool,
 }
@@ -296,7 +296,7 @@ fn advice(change: &Value, item: &Value) -> String {
     }
     if is_used && change["email"].is_string() {
         advice += "\nThe account is in use, and its password, logins and provider accounts still work. If the old address was \
-                   somebody else's, run `usher person update` with --reset-access.\n";
+                   another person's, run `usher person update` with --reset-access.\n";
     }
     advice
 }

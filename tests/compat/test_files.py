@@ -47,12 +47,16 @@ def offline(expected: store.Facts, machine: str) -> store.Facts:
     return {"root": "data/vendor-root.json", "hardware_id": f"the-{machine}", "state_dir": machine, "clock": clock}
 
 
-def test_a_backup_restores_everything(expected: store.Facts) -> None:
+def test_a_backup_restores_the_catalogue_the_sales_and_the_audit(expected: store.Facts) -> None:
     settings = ("--data", "restored", *store.on_loopback())
     now = time.strftime("%Y-%m-%dT%H:%MZ", time.gmtime())
     usher("backup", "restore", "backups", "--key-file", "backup.key", "--now", now, *settings)
     with store.Node(os.environ["USHER"], Path("restored"), expected["token"]) as node:
-        assert list(store.changed(node, expected)) == []
+        # A restore sets the clock to today, so licenses and subscriptions may have ended, and old mails are deleted.
+        lasting = {name: expected["lists"][name] for name in ("products", "plans", "customers", "people", "offers")}
+        assert list(store.changed(node, {**expected, "lists": lasting})) == []
+        for name, items in node.lists(["licenses?sort=customer", "billing/subscriptions"]).items():
+            assert {item["id"] for item in items} == {item["id"] for item in expected["lists"][name]}
 
 
 def test_an_audit_export_verifies(expected: store.Facts) -> None:

@@ -45,7 +45,7 @@ enum Credential {
 
 #[derive(Debug, Clone, Copy)]
 enum Event {
-    /// Somebody gets a link, and with it every credential that they can.
+    /// A user gets a link, and with it every credential that they can.
     Occupy,
     NewAddress,
     Place(usize),

@@ -72,6 +72,9 @@ EXPECTED = [
     Expected("does not match the kind", "*_identity_provider", "trust_email", "^only for the kind"),
     Expected("not an HTTPS address", "create_identity_provider", "issuer", " is neither an https:// address"),
     Expected("no usable key", "*_identity_provider", "keys", "^not a JSON web key|^no key in it|^more than 64"),
+    Expected("beyond a 64-bit float", "*_identity_provider", "keys.*", "^number out of range"),
+    # A pattern cannot tie the value of an entitlement to its name.
+    Expected("reserved entitlement", "*", "entitlements", "are reserved, and the only one|must be a whole number of"),
     # The rules for a wording depend on the kind of mail.
     Expected("does not match the kind", "*_mail*", "*", "^unknown variable|^empty; write|^this mail cannot be"),
     Expected("not valid for SMTP", "start_sign_up", "email", "^mail cannot be sent to it"),

@@ -115,7 +115,7 @@ export function PersonForm(props: {
       )}
       <Checkbox
         label="Reset access"
-        description={`${isMove ? 'A move always does this. ' : ''}${isReaddressed && !isMove ? 'Choose this if the old address was somebody else’s. ' : ''}${RESET}`}
+        description={`${isMove ? 'A move always does this. ' : ''}${isReaddressed && !isMove ? 'Choose this if the old address was another person’s. ' : ''}${RESET}`}
         checked={isMove || resetAccess}
         disabled={isMove}
         onChange={(event) => form.setFieldValue('resetAccess', event.currentTarget.checked)}

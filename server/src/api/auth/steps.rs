@@ -1,4 +1,4 @@
-//! A call that takes several commands. Each has a request id of its own, so a repeated call gets the stored outcomes of the
+//! A call that takes several commands. Each has its own request id, so a repeated call gets the stored outcomes of the
 //! steps that ran, and continues after them.
 
 use licensing::command::{Command, Proposal, Request};

@@ -45,7 +45,7 @@ pub(crate) struct PersonChange {
     #[schema(value_type = bool, required = false)]
     totp: Option<bool>,
     /// `true` removes the person's logins, links, password, second factor, provider accounts and user tokens, revokes the
-    /// API tokens that they created, and returns a new link. Use it if somebody else may have used the account. A move to
+    /// API tokens that they created, and returns a new link. Use it if another person may have used the account. A move to
     /// another customer, or between a customer and the staff, always does this.
     #[serde(default)]
     reset_access: bool,
