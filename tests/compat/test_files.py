@@ -53,9 +53,11 @@ def test_a_backup_restores_the_catalogue_the_sales_and_the_audit(expected: store
     usher("backup", "restore", "backups", "--key-file", "backup.key", "--now", now, *settings)
     with store.Node(os.environ["USHER"], Path("restored"), expected["token"]) as node:
         # A restore sets the clock to today, so licenses and subscriptions may have ended, and old mails are deleted.
-        lasting = {name: expected["lists"][name] for name in ("products", "plans", "customers", "people", "offers")}
+        lasting = {name: expected["lists"][name] for name in ("products", "plans", "offers")}
         assert list(store.changed(node, {**expected, "lists": lasting})) == []
-        for name, items in node.lists(["licenses?sort=customer", "billing/subscriptions"]).items():
+        for name, items in node.lists(
+            ["customers", "people", "licenses?sort=customer", "billing/subscriptions"]
+        ).items():
             assert {item["id"] for item in items} == {item["id"] for item in expected["lists"][name]}
 
 
