@@ -215,7 +215,8 @@ def test_extra_seats_and_changes_of_the_plan_are_in_events(node: OneNode, receiv
         sent = (each.verified(secret)["data"] for each in receiver.of("license.updated"))
         return [data["seats"] for data in sent if data["id"] == license["id"]]
 
-    for change in [{"name": "Renamed"}, {"grace_seconds": 60}, {"seats": seats + 1}, {"entitlements": {"new": True}}]:
+    changes: list[Json] = [{"name": "Renamed"}, {"grace_seconds": 60}, {"seats": seats + 1}]
+    for change in [*changes, {"entitlements": {"new": True}}]:
         node.must("PATCH", "/plans/coditect:pro", change)
     until(lambda: len(seats_sent(follows)) >= 3 and seats_sent(own))
     assert (seats_sent(follows), seats_sent(own)) == ([seats + 10, seats + 11, seats + 11], [7])
