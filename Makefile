@@ -383,7 +383,7 @@ include packaging/packages.mk
 tools: $(VENV)/.installed
 	@cargo nextest --version > /dev/null 2>&1 || cargo install cargo-nextest --locked
 
-$(VENV)/.installed: sdk/python/pyproject.toml
+$(VENV)/.installed: sdk/python/pyproject.toml sdk/python/src/usher_client/_version.py
 	@test -x $(PYTHON) || python3 -m venv $(VENV) || { apt-get update && apt-get -o DPkg::Lock::Timeout=300 install -y python3-venv && python3 -m venv $(VENV); }
 	$(PYTHON) $(PIP_INSTALL) --editable 'sdk/python[test]'
 	@touch $@
