@@ -15,6 +15,7 @@ mod clock;
 mod compare_ledgers;
 mod digests;
 mod discovery;
+mod entry_cache;
 mod error;
 mod facts;
 mod feed;

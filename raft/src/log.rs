@@ -4,7 +4,6 @@
 //! calls back. A vote is on disk before `save_vote` returns. `committed` is written with a later write. All writes go
 //! through one queue, so the order on disk is the order of openraft's calls.
 
-use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};
@@ -17,11 +16,9 @@ use storage::disk::Disk;
 use storage::log::{LogStats, RaftLog};
 use tokio::sync::oneshot;
 
+use crate::entry_cache::EntryCache;
 use crate::stored::{damaged, decode, encode};
 use crate::types::{LogEntry, LogId, TypeConfig, Vote};
-
-/// How many bytes of the newest entries stay in memory, for replication and `apply`.
-const CACHE_BYTES_MAX: usize = 64 << 20;
 
 /// The maximum number of bytes that one read for replication returns.
 const READ_BYTES_MAX: usize = 256 << 10;
@@ -42,9 +39,7 @@ struct Memory {
     last: Option<LogId>,
     /// The highest index of an entry since the log was opened.
     highest: u64,
-    /// The newest entries without a gap, each with its size.
-    cache: BTreeMap<u64, (LogEntry, usize)>,
-    cache_bytes: usize,
+    cache: EntryCache,
 }
 
 impl Debug for Log {
@@ -96,8 +91,7 @@ impl Log {
                 .unwrap_or_else(|| purged.map_or(0, |id: LogId| id.index() + 1)),
             last,
             highest: last.map_or(0, |id| id.index()),
-            cache: BTreeMap::new(),
-            cache_bytes: 0,
+            cache: EntryCache::default(),
         };
         Ok(Self {
             disk: Arc::new(disk),
@@ -144,7 +138,7 @@ impl Log {
             if range.is_empty() {
                 return Ok(Vec::new());
             }
-            if let Some(entries) = memory.cached(&range, bytes_max) {
+            if let Some(entries) = memory.cache.read(range.clone(), bytes_max) {
                 return Ok(entries);
             }
             range
@@ -155,44 +149,13 @@ impl Log {
 }
 
 impl Memory {
-    /// The entries of `range`, up to `bytes_max` but at least one, if the first of them is in memory.
-    fn cached(&self, range: &std::ops::Range<u64>, bytes_max: usize) -> Option<Vec<LogEntry>> {
-        let first = *self.cache.first_key_value()?.0;
-        if range.start < first {
-            return None;
-        }
-        let mut bytes = 0;
-        let mut entries = Vec::new();
-        for (entry, size) in self.cache.range(range.clone()).map(|(_, cached)| cached) {
-            bytes += size;
-            if bytes > bytes_max && !entries.is_empty() {
-                break;
-            }
-            entries.push(entry.clone());
-        }
-        Some(entries)
-    }
-
     fn keep(&mut self, entry: LogEntry, size: usize) {
         if self.last.is_none() {
             self.first = entry.index();
         }
         self.last = Some(entry.log_id());
         self.highest = self.highest.max(entry.index());
-        self.cache_bytes += size;
-        if let Some((_, old)) = self.cache.insert(entry.index(), (entry, size)) {
-            self.cache_bytes -= old;
-        }
-        while self.cache_bytes > CACHE_BYTES_MAX && self.cache.len() > 1 {
-            let Some((_, (_, size))) = self.cache.pop_first() else {
-                break;
-            };
-            self.cache_bytes -= size;
-        }
-    }
-
-    fn recount(&mut self) {
-        self.cache_bytes = self.cache.values().map(|(_, size)| size).sum();
+        self.cache.push(entry, size);
     }
 }
 
@@ -289,8 +252,7 @@ impl RaftLogStorage<TypeConfig> for Log {
         {
             let mut memory = self.memory();
             let first_gone = last.map_or(0, |id| id.index() + 1);
-            memory.cache.split_off(&first_gone);
-            memory.recount();
+            memory.cache.drop_from(first_gone);
             // An entry beyond the end of the log truncates nothing.
             if memory.last.is_some_and(|id| id.index() >= first_gone) {
                 memory.last = last.or(memory.purged);
@@ -305,8 +267,7 @@ impl RaftLogStorage<TypeConfig> for Log {
         let (done, purged) = oneshot::channel();
         {
             let mut memory = self.memory();
-            memory.cache = memory.cache.split_off(&(upto.index() + 1));
-            memory.recount();
+            memory.cache.drop_before(upto.index() + 1);
             memory.purged = Some(upto);
             memory.first = upto.index() + 1;
             // By index: a snapshot of an older term may cover more than entries of a newer one.

@@ -1,0 +1,146 @@
+//! The newest entries of the log, decoded, for replication and `apply`. Older ones are read from disk.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use licensing::command::Proposal;
+use openraft::EntryPayload;
+use openraft::entry::RaftEntry;
+
+use crate::types::LogEntry;
+
+/// The memory of the cache: about 50,000 acquires and releases, more than a second of the highest load.
+const MEMORY_MAX: usize = 32 << 20;
+
+/// What an entry takes without its commands: its place in the map, and the allocation that it shares.
+const ENTRY_BYTES: usize = 256;
+
+/// Decoded texts and numbers take up to about this many times their encoded size.
+const GROWTH: usize = 3;
+
+/// Entries without a gap.
+#[derive(Default)]
+pub(crate) struct EntryCache {
+    entries: BTreeMap<u64, Cached>,
+    memory: usize,
+}
+
+struct Cached {
+    entry: LogEntry,
+    encoded_bytes: usize,
+}
+
+impl Cached {
+    /// An estimate. The encoded size alone would be far too low: a command of 4 bytes takes a whole [`Proposal`].
+    fn memory(&self) -> usize {
+        let commands = match &self.entry.payload {
+            EntryPayload::Normal(batch) => batch.0.proposals.capacity(),
+            EntryPayload::Blank | EntryPayload::Membership(_) => 0,
+        };
+        ENTRY_BYTES + commands * size_of::<Proposal>() + self.encoded_bytes * GROWTH
+    }
+}
+
+impl EntryCache {
+    pub(crate) fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// The entries of `range`, up to `bytes_max` when encoded but at least one, if the first of them is here.
+    pub(crate) fn read(&self, range: Range<u64>, bytes_max: usize) -> Option<Vec<LogEntry>> {
+        if range.start < *self.entries.first_key_value()?.0 {
+            return None;
+        }
+        let mut bytes = 0;
+        let mut entries = Vec::new();
+        for (_, cached) in self.entries.range(range) {
+            bytes += cached.encoded_bytes;
+            if bytes > bytes_max && !entries.is_empty() {
+                break;
+            }
+            entries.push(cached.entry.clone());
+        }
+        Some(entries)
+    }
+
+    /// Adds the newest entry, which stays however large it is, and drops the oldest ones that no longer fit.
+    pub(crate) fn push(&mut self, entry: LogEntry, encoded_bytes: usize) {
+        let (index, cached) = (entry.index(), Cached { entry, encoded_bytes });
+        self.memory += cached.memory();
+        if let Some(replaced) = self.entries.insert(index, cached) {
+            self.memory -= replaced.memory();
+        }
+        while self.memory > MEMORY_MAX
+            && self.entries.len() > 1
+            && let Some((_, oldest)) = self.entries.pop_first()
+        {
+            self.memory -= oldest.memory();
+        }
+    }
+
+    /// Drops the entries from this index on.
+    pub(crate) fn drop_from(&mut self, index: u64) {
+        self.entries.split_off(&index);
+        self.recount();
+    }
+
+    /// Drops the entries before this index.
+    pub(crate) fn drop_before(&mut self, index: u64) {
+        self.entries = self.entries.split_off(&index);
+        self.recount();
+    }
+
+    fn recount(&mut self) {
+        self.memory = self.entries.values().map(Cached::memory).sum();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use licensing::command::{Command, Entry};
+    use licensing::time::At;
+    use openraft::RaftLogReader;
+    use openraft::storage::RaftLogStorageExt;
+    use storage::MemoryDisk;
+
+    use super::*;
+    use crate::log::Log;
+    use crate::stored::encode;
+    use crate::types::{Batch, LogId};
+
+    const COMMANDS: usize = 1_000;
+
+    /// An entry of commands that are much smaller on disk than in memory.
+    fn ticks(index: u64) -> LogEntry {
+        let entry = Entry::at(At::from_ms(index), vec![Proposal::by_system(Command::Tick); COMMANDS]);
+        LogEntry::new_normal(LogId::new_term_index(1, index), Batch(Arc::new(entry)))
+    }
+
+    /// Twice as many entries as could fit.
+    const fn too_many() -> u64 {
+        (2 * MEMORY_MAX / (COMMANDS * size_of::<Proposal>())) as u64
+    }
+
+    #[test]
+    fn small_commands_do_not_take_more_memory_than_the_cache_may() {
+        let mut cache = EntryCache::default();
+        for entry in (0..too_many()).map(ticks) {
+            let encoded_bytes = encode(&entry).len();
+            cache.push(entry, encoded_bytes);
+        }
+        let held = cache.len() * COMMANDS * size_of::<Proposal>();
+        assert!((MEMORY_MAX / 2..=MEMORY_MAX).contains(&held), "{held} bytes");
+    }
+
+    #[tokio::test]
+    async fn the_log_returns_entries_that_have_left_the_cache() {
+        let disk = Arc::new(MemoryDisk::new().expect("threads can be started"));
+        let mut log = Log::open(disk).await.expect("an empty log can be opened");
+        let appended = log.blocking_append((0..too_many()).map(ticks)).await;
+        appended.expect("there is room");
+        let read = log.try_get_log_entries(..too_many()).await.expect("they are sound");
+        assert!(read.iter().map(RaftEntry::index).eq(0..too_many()));
+    }
+}
