@@ -40,6 +40,24 @@ pub(crate) struct Event {
     pub(crate) what: What,
 }
 
+impl Event {
+    /// The session that this event starts.
+    pub(crate) const fn granted(&self) -> Option<SessionNo> {
+        match self.what {
+            What::Granted(no, _) => Some(no),
+            _ => None,
+        }
+    }
+
+    /// The session that this event ends.
+    pub(crate) const fn ended(&self) -> Option<SessionNo> {
+        match self.what {
+            What::Ended(no) => Some(no),
+            _ => None,
+        }
+    }
+}
+
 /// The kinds of events.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum What {
@@ -94,41 +112,27 @@ impl History {
     }
 }
 
-/// The sessions that held seats before `leaves`. `leaves` are all events since then, and `live` are the sessions that
-/// hold seats after them. The end event of a session contains only its number, so `grant` looks up the rest.
+/// The sessions that held seats before `events`, by number. These are all events since then, and `live` are the sessions
+/// that hold seats after them. The end of a session contains only its number, so `grant` looks up the rest.
 pub(crate) fn open_before(
-    leaves: &[LeafV1],
+    events: &[Event],
     live: impl IntoIterator<Item = Held>,
     grant: impl Fn(SessionNo) -> Option<Held>,
 ) -> Vec<Held> {
-    let granted: BTreeSet<SessionNo> = leaves.iter().filter_map(granted).collect();
+    let granted: BTreeSet<SessionNo> = events.iter().filter_map(Event::granted).collect();
     let before = |no: &SessionNo| !granted.contains(no);
-    let ended = leaves.iter().filter_map(ended).filter(before);
+    let ended = events.iter().filter_map(Event::ended).filter(before);
     let known = ended.map(|no| grant(no).unwrap_or_else(|| unknown(no)));
     let mut open: Vec<Held> = live.into_iter().filter(|held| before(&held.no)).chain(known).collect();
     open.sort_unstable_by_key(|held| held.no);
     open
 }
 
-/// The numbers of sessions that ended in `leaves` and were granted before them.
-pub(crate) fn granted_before(leaves: &[LeafV1]) -> Vec<SessionNo> {
-    let granted: BTreeSet<SessionNo> = leaves.iter().filter_map(granted).collect();
-    let ended = leaves.iter().filter_map(ended);
+/// The numbers of sessions that ended in `events` and were granted before them.
+pub(crate) fn granted_before(events: &[Event]) -> Vec<SessionNo> {
+    let granted: BTreeSet<SessionNo> = events.iter().filter_map(Event::granted).collect();
+    let ended = events.iter().filter_map(Event::ended);
     ended.filter(|no| !granted.contains(no)).collect()
-}
-
-fn granted(leaf: &LeafV1) -> Option<SessionNo> {
-    match leaf.event {
-        AuditEvent::Granted { no, .. } => Some(no),
-        _ => None,
-    }
-}
-
-fn ended(leaf: &LeafV1) -> Option<SessionNo> {
-    match leaf.event {
-        AuditEvent::Ended { no, .. } => Some(no),
-        _ => None,
-    }
 }
 
 /// A session whose holder is no longer known. It counts as a separate holder.

@@ -241,10 +241,11 @@ impl Life {
                 events.extend(History::event(&leaf));
             }
         }
-        let since: Vec<LeafV1> = self
+        let since: Vec<Event> = self
             .about(&[Topic::Seats(LICENSE)])
             .into_iter()
             .filter(|leaf| leaf.at >= period.from)
+            .filter_map(|leaf| History::event(&leaf))
             .collect();
         let live = self.ledger.sessions_of(LICENSE, None).map(|session| Held {
             no: session.no,

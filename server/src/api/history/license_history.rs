@@ -4,18 +4,18 @@
 //! whose session ended after `t`, minus those whose session was granted after `t`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafV1, Topic};
+use licensing::audit::{AuditEvent, LeafV1, Topic};
 use licensing::command::Command;
 use licensing::id::{LicenseId, PlanId, Seq, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use licensing::time::{At, Hour, Span};
-use storage::checkpoint::{Order, StateFile};
+use storage::checkpoint::StateFile;
 
-use super::period_records::{Bounds, PeriodRecords};
+use super::period_records::{Bounds, PeriodRecords, too_many};
+use super::scan::{decode, scan};
 use crate::analytics::history::{Event, Held, History, Limits, Period, What, granted_before, open_before};
 use crate::api::Api;
 use crate::api::http::problem::ApiError;
@@ -37,9 +37,6 @@ const BOUNDS: Bounds = Bounds {
     within: RECORDS_MAX,
     later: 10 * RECORDS_MAX,
 };
-
-/// How many records are read at a time, so that other reads do not wait long.
-const RECORDS_AT_ONCE: usize = 5_000;
 
 /// How many histories are cached, so that all figures of a console page use the same one.
 const KEPT_MAX: usize = 8;
@@ -89,10 +86,10 @@ impl Recall {
         kept.retain(|(other, _)| (other.license, other.asked) != (key.license, key.asked));
         kept.push((key, Arc::clone(history)));
         // Keeps the newest histories. Their total size is limited to the maximum of one reading.
-        let mut events = 0;
+        let mut records = 0;
         let fits = kept.iter().rev().take_while(|(_, history)| {
-            events += history.events.len();
-            events <= RECORDS_MAX
+            records += history.opening.len() + history.events.len();
+            records <= RECORDS_MAX
         });
         let over = kept.len() - fits.count().clamp(1, KEPT_MAX);
         kept.drain(..over);
@@ -202,16 +199,11 @@ async fn read(api: &Api, glimpse: &Glimpse, (from, to): (Option<At>, Option<At>)
     };
     let (period, has_rest) = whole(file, kept).await?;
     let complete = has_rest && kept.from == wanted;
-    let PeriodRecords { leaves, opening } =
+    let PeriodRecords { mut events, opening } =
         PeriodRecords::read(file, license, period, (glimpse.audit_size, &glimpse.live), BOUNDS).await?;
     let (limit, limits) = limits(file, license, period, glimpse).await?;
-    let recorded = leaves
-        .iter()
-        .filter_map(|(index, leaf)| Some((*index, History::event(leaf)?)));
-    let mut events: Vec<(u64, Event)> = recorded
-        .filter(|(_, event)| event.at < period.to)
-        .chain(limits)
-        .collect();
+    events.retain(|(_, event)| event.at < period.to);
+    events.extend(limits);
     events.sort_unstable_by_key(|(index, _)| *index);
     Ok(History {
         period,
@@ -241,62 +233,24 @@ async fn whole(file: &StateFile, period: Period) -> Result<(Period, bool), ApiEr
     Ok((Period { from, ..period }, from == period.from))
 }
 
-/// All records about some topics in a range of indexes, each with its index.
-async fn leaves(file: &StateFile, topics: Vec<Topic>, range: Range<u64>) -> Result<Vec<(u64, LeafV1)>, ApiError> {
-    let problem = || {
-        let problem = format!("more than {RECORDS_MAX} records for this license since then; choose a later time");
-        ApiError::field("from", problem)
-    };
-    leaves_up_to(file, topics, range, RECORDS_MAX, |_| true)
-        .await?
-        .ok_or_else(problem)
-}
-
-/// Like [`leaves`], but returns only those that `keep` accepts, and `None` if it would read more than `records_max`.
-pub(super) async fn leaves_up_to(
+/// Visits all records about some topics that are not sessions or refusals.
+async fn scan_changes(
     file: &StateFile,
     topics: Vec<Topic>,
-    range: Range<u64>,
-    records_max: usize,
-    mut keep: impl FnMut(&LeafV1) -> bool,
-) -> Result<Option<Vec<(u64, LeafV1)>>, ApiError> {
-    let mut found: Vec<(u64, LeafV1)> = Vec::new();
-    let corrections = file.clock_corrections().await.map_err(ApiError::internal)?;
-    let (mut rest, mut count) = (range, 0);
-    loop {
-        let part = file
-            .audit_about(topics.clone(), rest.clone(), Order::OldestFirst, RECORDS_AT_ONCE)
-            .await
-            .map_err(ApiError::internal)?;
-        for record in &part {
-            let leaf = decode(record)?;
-            if keep(&leaf) {
-                let at = corrections.time_of(&leaf);
-                found.push((record.index, LeafV1 { at, ..leaf }));
-            }
-        }
-        count += part.len();
-        if count > records_max {
-            return Ok(None);
-        }
-        match part.last() {
-            Some(last) if part.len() == RECORDS_AT_ONCE => rest.start = last.index + 1,
-            _ => return Ok(Some(found)),
-        }
-        tokio::task::yield_now().await;
+    audit_size: u64,
+    visit: impl FnMut(u64, &LeafV1),
+) -> Result<(), ApiError> {
+    if scan(file, topics, 0..audit_size, RECORDS_MAX, visit).await? {
+        return Ok(());
     }
+    Err(too_many("from", RECORDS_MAX, "since then"))
 }
 
-pub(crate) fn decode(record: &AuditRecord) -> Result<LeafV1, ApiError> {
-    let leaf = AuditLeaf::decode(&record.leaf).map_err(ApiError::internal)?;
-    Ok(leaf.content().clone())
-}
-
-/// The sessions that held seats before the first record of `since`, which contains all later records about the
+/// The sessions that held seats before the first event of `since`, which contains all later events of the
 /// license's seats. A session may be left out of both `since` and `live` if it was granted later.
 pub(super) async fn opening(
     file: &StateFile,
-    since: &[LeafV1],
+    since: &[Event],
     live: impl IntoIterator<Item = Held>,
 ) -> Result<Vec<Held>, ApiError> {
     let mut grants: BTreeMap<SessionNo, Held> = BTreeMap::new();
@@ -321,21 +275,16 @@ async fn limits(
     period: Period,
     glimpse: &Glimpse,
 ) -> Result<(u32, Vec<(u64, Event)>), ApiError> {
-    let range = 0..glimpse.audit_size;
-    let own = leaves(file, vec![Topic::License(license)], range.clone()).await?;
-    let plans: BTreeSet<PlanId> = own.iter().filter_map(|(_, leaf)| plan(leaf)).collect();
-    let topics = plans
-        .into_iter()
-        .map(Topic::Plan)
-        .chain([Topic::License(license)])
-        .collect();
+    let mut topics = BTreeSet::from([Topic::License(license)]);
+    let find_plans = |_, leaf: &LeafV1| topics.extend(plan(leaf).map(Topic::Plan));
+    scan_changes(file, vec![Topic::License(license)], glimpse.audit_size, find_plans).await?;
     let (mut limits, mut before, mut events) = (Limits::default(), None, Vec::new());
-    for (index, leaf) in leaves(file, topics, range).await? {
+    let follow = |index, leaf: &LeafV1| {
         let AuditEvent::Changed { command } = &leaf.event else {
-            continue;
+            return;
         };
         let Some(limit) = limits.take(license, command) else {
-            continue;
+            return;
         };
         if leaf.at < period.from {
             before = Some(limit);
@@ -343,7 +292,8 @@ async fn limits(
             let (at, what) = (leaf.at, What::Limit(limit));
             events.push((index, Event { at, what }));
         }
-    }
+    };
+    scan_changes(file, Vec::from_iter(topics), glimpse.audit_size, follow).await?;
     // The first change in the period may be the creation of the license. If the history starts later, the current limit
     // is the best estimate.
     let first = events.first().and_then(|(_, event)| match event.what {
@@ -377,29 +327,19 @@ pub(crate) async fn held_at(
     let look = |ledger: &Ledger| (ledger.audit_size(), live(ledger, license));
     let (audit_size, live) = api.cluster().ledger(look);
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
-    let Some(since) = leaves_up_to(
-        file,
-        vec![Topic::Seats(license)],
-        index..audit_size,
-        records_max,
-        |_| true,
-    )
-    .await?
-    else {
+    let mut since = Vec::new();
+    let keep = |_, leaf: &LeafV1| since.extend(History::event(leaf));
+    if !scan(file, vec![Topic::Seats(license)], index..audit_size, records_max, keep).await? {
         return Ok(None);
-    };
-    let since: Vec<LeafV1> = since.into_iter().map(|(_, leaf)| leaf).collect();
-    let ended: BTreeMap<SessionNo, At> = since
-        .iter()
-        .filter_map(|leaf| match leaf.event {
-            AuditEvent::Ended { no, .. } => Some((no, leaf.at)),
-            _ => None,
-        })
-        .collect();
+    }
     let held = opening(file, &since, live).await?;
-    Ok(Some(
-        held.into_iter()
-            .map(|held| (held, ended.get(&held.no).copied()))
-            .collect(),
-    ))
+    let mut held: Vec<_> = held.into_iter().map(|held| (held, None)).collect();
+    for event in since {
+        if let Some(no) = event.ended()
+            && let Ok(place) = held.binary_search_by_key(&no, |(held, _)| held.no)
+        {
+            held[place].1 = Some(event.at);
+        }
+    }
+    Ok(Some(held))
 }

@@ -4,6 +4,7 @@ pub(crate) mod license_history;
 pub(crate) mod past_hours;
 mod period_records;
 pub(crate) mod retention;
+mod scan;
 pub(crate) mod summary;
 
 use utoipa_axum::router::OpenApiRouter;

@@ -3,12 +3,13 @@
 //! A session from before the period may end after it. The later records are therefore read too, but only such ends are
 //! kept.
 
-use licensing::audit::{AuditEvent, LeafV1, Topic};
+use licensing::audit::{LeafV1, Topic};
 use licensing::id::{LicenseId, SessionNo};
 use storage::checkpoint::StateFile;
 
-use super::license_history::{leaves_up_to, opening};
-use crate::analytics::history::{Held, Period};
+use super::license_history::opening;
+use super::scan::scan;
+use crate::analytics::history::{Event, Held, History, Period};
 use crate::api::http::problem::ApiError;
 
 /// The maximum numbers of records to read.
@@ -21,8 +22,8 @@ pub(super) struct Bounds {
 }
 
 pub(super) struct PeriodRecords {
-    /// The records about seats and refusals, each with its index.
-    pub(super) leaves: Vec<(u64, LeafV1)>,
+    /// The events of seats and refusals, each with the index of its record.
+    pub(super) events: Vec<(u64, Event)>,
     /// The sessions that held seats at the start.
     pub(super) opening: Vec<Held>,
 }
@@ -39,24 +40,27 @@ impl PeriodRecords {
         let start = file.audit_index_at(period.from).await.map_err(ApiError::internal)?;
         let end = file.audit_index_at(period.to).await.map_err(ApiError::internal)?;
         let end = end.min(audit_size);
-        let topics = vec![Topic::Seats(license), Topic::RefusalsOf(license)];
-        let leaves = leaves_up_to(file, topics, start.min(end)..end, bounds.within, |_| true).await?;
-        let leaves = leaves.ok_or_else(|| too_many("from", bounds.within, "in the period"))?;
+        let (mut events, mut earlier, mut ends) = (Vec::new(), Earlier::default(), Vec::new());
 
-        let mut earlier = Earlier::default();
-        let own = leaves.iter().map(|(_, leaf)| leaf);
-        let mut ends: Vec<LeafV1> = own.filter(|leaf| earlier.is_ended_by(leaf)).cloned().collect();
-        let keep = |leaf: &LeafV1| earlier.is_ended_by(leaf);
-        let later = leaves_up_to(file, vec![Topic::Seats(license)], end..audit_size, bounds.later, keep).await?;
-        let later = later.ok_or_else(|| too_many("to", bounds.later, "since then"))?;
-        ends.extend(later.into_iter().map(|(_, leaf)| leaf));
+        let topics = vec![Topic::Seats(license), Topic::RefusalsOf(license)];
+        let keep = |index, leaf: &LeafV1| events.extend(History::event(leaf).map(|event| (index, event)));
+        if !scan(file, topics, start.min(end)..end, bounds.within, keep).await? {
+            return Err(too_many("from", bounds.within, "in the period"));
+        }
+        let own = events.iter().map(|(_, event)| *event);
+        ends.extend(own.filter(|event| earlier.is_ended_by(event)));
+
+        let keep = |_, leaf: &LeafV1| ends.extend(History::event(leaf).filter(|event| earlier.is_ended_by(event)));
+        if !scan(file, vec![Topic::Seats(license)], end..audit_size, bounds.later, keep).await? {
+            return Err(too_many("to", bounds.later, "since then"));
+        }
         let live: Vec<Held> = live.iter().copied().filter(|held| earlier.includes(held.no)).collect();
         let opening = opening(file, &ends, live).await?;
-        Ok(Self { leaves, opening })
+        Ok(Self { events, opening })
     }
 }
 
-fn too_many(field: &str, max: usize, when: &str) -> ApiError {
+pub(super) fn too_many(field: &str, max: usize, when: &str) -> ApiError {
     let problem = format!("more than {max} records for this license {when}; choose a later time");
     ApiError::field(field, problem)
 }
@@ -72,16 +76,10 @@ impl Earlier {
         self.first_since.is_none_or(|first| no < first)
     }
 
-    /// Whether a record ends one of them. It must be called for each record since the start of the period, in order.
-    fn is_ended_by(&mut self, leaf: &LeafV1) -> bool {
-        match leaf.event {
-            AuditEvent::Granted { no, .. } => {
-                self.first_since.get_or_insert(no);
-                false
-            }
-            AuditEvent::Ended { no, .. } => self.includes(no),
-            _ => false,
-        }
+    /// Whether an event ends one of them. It must be called for each event since the start of the period, in order.
+    fn is_ended_by(&mut self, event: &Event) -> bool {
+        self.first_since = self.first_since.or(event.granted());
+        event.ended().is_some_and(|no| self.includes(no))
     }
 }
 
@@ -205,7 +203,7 @@ mod tests {
             |read: &PeriodRecords| -> Vec<u8> { read.opening.iter().map(|held| held.holder.as_bytes()[0]).collect() };
 
         let period = read(6, 2, 5).await.unwrap();
-        assert_eq!((period.leaves.len(), holders(&period)), (2, vec![2, 3, 4]));
+        assert_eq!((period.events.len(), holders(&period)), (2, vec![2, 3, 4]));
         assert_eq!(holders(&read(8, 0, 5).await.unwrap()), [3, 4, 5]);
         assert!(read(6, 1, 5).await.is_err() && read(6, 2, 4).await.is_err());
     }

@@ -7,7 +7,7 @@ use licensing::retention::{DAYS_MAX, SESSION_DAYS_MIN, USAGE_DAYS_MIN};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::license_history::decode;
+use super::scan::decode;
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::http::extract::{Json, NoQuery};
