@@ -110,6 +110,10 @@ def flooding(cluster: Cluster, key: str | None, results: dict[str, int]) -> Iter
         process.join()
 
 
+def as_admin(cluster: Cluster) -> dict[str, str]:
+    return {"authorization": f"Bearer {cluster.token}"}
+
+
 def sell(cluster: Cluster, name: str, seats: int) -> tuple[str, str]:
     """The id and the key of a new customer's license."""
     customer = cluster.must("POST", "/customers", {"name": name})["id"]
@@ -132,7 +136,7 @@ class Neighbour:
         node = self._cluster.nodes[number % 3]
 
         def call(name: str, status: int, path: str, body: dict[str, str] | None = None) -> Any:
-            headers = {} if body else {"authorization": f"Bearer {self._cluster.token}"}
+            headers = {} if body else as_admin(self._cluster)
             begun = time.monotonic()
             answered, answer = ask(node.api, "POST" if body else "GET", path, body, headers)
             phase.ms.setdefault(name, []).append((time.monotonic() - begun) * 1_000)
@@ -169,7 +173,6 @@ class Phase:
 
 
 def memory_mib(node: Node) -> float:
-    expect(node.runs(), f"{node.name} runs:\n{node.last_words()}")
     return int(Path(f"/proc/{node.pid}/statm").read_text().split()[1]) * resource.getpagesize() / MIB
 
 
@@ -235,6 +238,11 @@ def run(cluster: Cluster, usher: Path, seconds: float, settings: tuple[str, ...]
     check(churn, {"granted", "released", "RATE_LIMITED"}, 2 * sessions_per_hour)
     stored = cluster.must("GET", "/cluster/limits")["sessions_stored"]
     expect(stored <= limits["sessions_stored_max"], f"{stored} sessions fit into the room")
+    # The figures of the flooded license keep its records in memory, unless there are too many to be read.
+    for node in cluster.nodes:
+        status, answer = ask(node.api, "GET", f"/licenses/{valid}/analytics/peaks", None, as_admin(cluster), 60)
+        expect(status in (200, 400), f"the flooded license's figures are answered: {status} {answer}")
+    churn.memory_mib.append(max(map(memory_mib, cluster.nodes)))
     cluster.check_whole()
     return [calm, busy, refusals, churn]
 
@@ -267,7 +275,12 @@ def main() -> None:
     usher = options.usher.resolve()
     # Not in /tmp, which may be in memory.
     with tempfile.TemporaryDirectory(dir="/var/tmp") as folder, Cluster(usher, Path(folder) / "demo") as cluster:
-        phases = run(cluster, usher, options.seconds, QUICK_SETTINGS if options.quick else ())
+        try:
+            phases = run(cluster, usher, options.seconds, QUICK_SETTINGS if options.quick else ())
+        finally:
+            # A call may be the first to notice, and its error does not say why the node stopped.
+            for node in cluster.nodes:
+                expect(node.runs(), f"{node.name} runs:\n{node.last_words()}")
     report(phases)
     if options.out:
         options.out.write_text(json.dumps([asdict(phase) for phase in phases]) + "\n")

@@ -212,7 +212,9 @@ class Cluster:
         return agreed[0]
 
 
-def ask(url: str, method: str, path: str, body: Facts | None, headers: dict[str, str]) -> tuple[int, Any]:
+def ask(
+    url: str, method: str, path: str, body: Facts | None, headers: dict[str, str], timeout: float = 5
+) -> tuple[int, Any]:
     request = urllib.request.Request(
         f"{url}/api/v1{path}",
         method=method,
@@ -223,7 +225,7 @@ def ask(url: str, method: str, path: str, body: Facts | None, headers: dict[str,
         data=None if body is None else json.dumps(body).encode(),
     )
     try:
-        with DIRECTLY.open(request, timeout=5) as answer:
+        with DIRECTLY.open(request, timeout=timeout) as answer:
             return answer.status, json.loads(answer.read() or b"null")
     except urllib.error.HTTPError as refused:
         return refused.code, json.loads(refused.read() or b"null")
