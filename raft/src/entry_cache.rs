@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use licensing::command::Proposal;
+use licensing::command::{Command, Proposal};
+use licensing::id::SessionNo;
 use openraft::EntryPayload;
 use openraft::entry::RaftEntry;
 
@@ -15,7 +16,7 @@ const MEMORY_MAX: usize = 32 << 20;
 /// What an entry takes without its commands: its place in the map, and the allocation that it shares.
 const ENTRY_BYTES: usize = 256;
 
-/// Decoded texts and numbers take up to about this many times their encoded size.
+/// Decoded texts take about this many times their encoded size, with their pointers and counters.
 const GROWTH: usize = 3;
 
 /// Entries without a gap.
@@ -34,11 +35,22 @@ impl Cached {
     /// An estimate. The encoded size alone would be far too low: a command of 4 bytes takes a whole [`Proposal`].
     fn memory(&self) -> usize {
         let commands = match &self.entry.payload {
-            EntryPayload::Normal(batch) => batch.0.proposals.capacity(),
+            EntryPayload::Normal(batch) => {
+                let proposals = &batch.0.proposals;
+                proposals.capacity() * size_of::<Proposal>() + proposals.iter().map(heartbeat_bytes).sum::<usize>()
+            }
             EntryPayload::Blank | EntryPayload::Membership(_) => 0,
         };
-        ENTRY_BYTES + commands * size_of::<Proposal>() + self.encoded_bytes * GROWTH
+        ENTRY_BYTES + commands + self.encoded_bytes * GROWTH
     }
+}
+
+/// The number of a session can be a single byte when it is encoded.
+fn heartbeat_bytes(proposal: &Proposal) -> usize {
+    if let Command::Heartbeat { sessions } = &proposal.command {
+        return sessions.capacity() * size_of::<SessionNo>();
+    }
+    0
 }
 
 impl EntryCache {
@@ -99,7 +111,7 @@ impl EntryCache {
 mod tests {
     use std::sync::Arc;
 
-    use licensing::command::{Command, Entry};
+    use licensing::command::Entry;
     use licensing::time::At;
     use openraft::RaftLogReader;
     use openraft::storage::RaftLogStorageExt;
@@ -112,10 +124,23 @@ mod tests {
 
     const COMMANDS: usize = 1_000;
 
+    fn entry_of(index: u64, proposals: Vec<Proposal>) -> LogEntry {
+        let entry = Entry::at(At::from_ms(index), proposals);
+        LogEntry::new_normal(LogId::new_term_index(1, index), Batch(Arc::new(entry)))
+    }
+
     /// An entry of commands that are much smaller on disk than in memory.
     fn ticks(index: u64) -> LogEntry {
-        let entry = Entry::at(At::from_ms(index), vec![Proposal::by_system(Command::Tick); COMMANDS]);
-        LogEntry::new_normal(LogId::new_term_index(1, index), Batch(Arc::new(entry)))
+        entry_of(index, vec![Proposal::by_system(Command::Tick); COMMANDS])
+    }
+
+    fn filled(entries: impl Iterator<Item = LogEntry>) -> EntryCache {
+        let mut cache = EntryCache::default();
+        for entry in entries {
+            let encoded_bytes = encode(&entry).len();
+            cache.push(entry, encoded_bytes);
+        }
+        cache
     }
 
     /// Twice as many entries as could fit.
@@ -125,13 +150,27 @@ mod tests {
 
     #[test]
     fn small_commands_do_not_take_more_memory_than_the_cache_may() {
-        let mut cache = EntryCache::default();
-        for entry in (0..too_many()).map(ticks) {
-            let encoded_bytes = encode(&entry).len();
-            cache.push(entry, encoded_bytes);
-        }
-        let held = cache.len() * COMMANDS * size_of::<Proposal>();
+        let held = filled((0..too_many()).map(ticks)).len() * COMMANDS * size_of::<Proposal>();
         assert!((MEMORY_MAX / 2..=MEMORY_MAX).contains(&held), "{held} bytes");
+    }
+
+    #[test]
+    fn heartbeats_do_not_take_more_memory_than_the_cache_may() {
+        const SESSIONS: usize = 10_000;
+        let heartbeat = |index| {
+            let sessions = vec![SessionNo::default(); SESSIONS];
+            entry_of(index, vec![Proposal::by_system(Command::Heartbeat { sessions })])
+        };
+        let held = filled((0..1_000).map(heartbeat)).len() * SESSIONS * size_of::<SessionNo>();
+        assert!((MEMORY_MAX / 2..=MEMORY_MAX).contains(&held), "{held} bytes");
+    }
+
+    #[test]
+    fn dropped_entries_make_room() {
+        let mut cache = filled((1..=3).map(ticks));
+        cache.drop_from(3);
+        cache.drop_before(2);
+        assert_eq!(cache.memory, filled([ticks(2)].into_iter()).memory);
     }
 
     #[tokio::test]
