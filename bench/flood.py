@@ -40,6 +40,8 @@ ROUNDS_PER_SECOND = 10
 # Budgets that a debug build exhausts within seconds.
 QUICK_SETTINGS = ("limits.refusals_per_hour=50", "limits.sessions_per_hour_max=100")
 LIMITED_WITHIN = 120
+# A figure is refused for a period with more records.
+FIGURE_RECORDS_MAX = 500_000
 MIB = 2**20
 
 
@@ -241,7 +243,10 @@ def run(cluster: Cluster, usher: Path, seconds: float, settings: tuple[str, ...]
     # The figures of the flooded license keep its records in memory, unless there are too many to be read.
     for node in cluster.nodes:
         status, answer = ask(node.api, "GET", f"/licenses/{valid}/analytics/peaks", None, as_admin(cluster), 60)
-        expect(status in (200, 400), f"the flooded license's figures are answered: {status} {answer}")
+        expect(
+            status == (200 if churn.records <= FIGURE_RECORDS_MAX else 400),
+            f"the flooded license's figures are answered: {status} {answer}",
+        )
     churn.memory_mib.append(max(map(memory_mib, cluster.nodes)))
     cluster.check_whole()
     return [calm, busy, refusals, churn]

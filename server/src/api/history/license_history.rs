@@ -205,11 +205,14 @@ async fn read(api: &Api, glimpse: &Glimpse, (from, to): (Option<At>, Option<At>)
     events.retain(|(_, event)| event.at < period.to);
     events.extend(limits);
     events.sort_unstable_by_key(|(index, _)| *index);
+    let mut events: Vec<Event> = events.into_iter().map(|(_, event)| event).collect();
+    // The cache counts the events, not the room that was reserved for them.
+    events.shrink_to_fit();
     Ok(History {
         period,
         limit,
         opening,
-        events: events.into_iter().map(|(_, event)| event).collect(),
+        events,
         complete,
         kept_from: Some(kept_from).filter(|from| *from > At::default()),
     })
