@@ -29,7 +29,7 @@ for file in json.loads((report / "tarpaulin-report.json").read_text())["files"]:
         continue
     if inside.parts[0] in others:
         continue
-    crate = "usher (src)" if inside.parts[0] == "src" else inside.parts[0]
+    crate = "usher (src)" if inside.parts[0] == "src" else inside.parts[1 if inside.parts[0] == "libs" else 0]
     lines[crate][0] += file["covered"]
     lines[crate][1] += file["coverable"]
 figures = {crate: 100 * covered / total for crate, (covered, total) in lines.items() if total}

@@ -195,9 +195,9 @@ fn no_circle_of_imports_has_more_than_three_files() {
         "trust/src",
         "storage/src",
         "raft/src",
-        "backup/src",
-        "pasted/src",
-        "spreadsheet/src",
+        "libs/backup/src",
+        "libs/pasted/src",
+        "libs/spreadsheet/src",
         "chaos-tests/src",
     ] {
         let imports = Imports::of_crate(&root(), directory);

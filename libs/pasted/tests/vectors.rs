@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 fn cases() -> Vec<Value> {
     let vectors: Value =
-        serde_json::from_str(include_str!("../../tests/vectors/pasted-text.json")).expect("the vectors are JSON");
+        serde_json::from_str(include_str!("../../../tests/vectors/pasted-text.json")).expect("the vectors are JSON");
     vectors["cases"].as_array().expect("a list of cases").clone()
 }
 
