@@ -105,7 +105,7 @@ outdated:
 check: tools ## Check formatting, lints and types; changes nothing
 	cargo fmt --all --check
 	cargo fmt --manifest-path bench/peers/Cargo.toml --all --check
-	cargo fmt --manifest-path fuzz/Cargo.toml --check
+	cargo fmt --manifest-path chaos-tests/fuzz/Cargo.toml --check
 	rustfmt --edition 2024 --check $(RECORDER)
 	cargo clippy --workspace --all-targets --quiet -- -D warnings
 	$(MAKE) --no-print-directory python-check selling-check
@@ -114,12 +114,12 @@ check: tools ## Check formatting, lints and types; changes nothing
 fix: tools ## Format the code and apply automatic fixes
 	cargo fmt --all
 	cargo fmt --manifest-path bench/peers/Cargo.toml --all
-	cargo fmt --manifest-path fuzz/Cargo.toml
+	cargo fmt --manifest-path chaos-tests/fuzz/Cargo.toml
 	rustfmt --edition 2024 $(RECORDER)
 	cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 	$(VENV)/bin/ruff format sdk/python
-	$(VENV)/bin/ruff format bench chaos-tests demo fuzz packaging scripts tests
-	$(VENV)/bin/ruff check --fix sdk/python bench chaos-tests demo fuzz packaging scripts tests
+	$(VENV)/bin/ruff format bench chaos-tests demo packaging scripts tests
+	$(VENV)/bin/ruff check --fix sdk/python bench chaos-tests demo packaging scripts tests
 	$(VENV)/bin/ruff format examples/coditect
 	$(VENV)/bin/ruff check --fix examples/coditect
 	@if [ -d web-ui/node_modules ]; then $(WEB) npm run --silent fix; fi
@@ -175,8 +175,8 @@ chromium:
 .PHONY: python-check
 python-check: $(VENV)/.installed
 	$(VENV)/bin/ruff format --check sdk/python
-	$(VENV)/bin/ruff format --check bench chaos-tests demo fuzz packaging scripts tests
-	$(VENV)/bin/ruff check sdk/python bench chaos-tests demo fuzz packaging scripts tests
+	$(VENV)/bin/ruff format --check bench chaos-tests demo packaging scripts tests
+	$(VENV)/bin/ruff check sdk/python bench chaos-tests demo packaging scripts tests
 	cd sdk/python && ../../$(VENV)/bin/mypy
 	MYPYPATH=sdk/python/src $(VENV)/bin/mypy --strict scripts/verify_audit.py tests/verifiers
 	cd tests/sites && ../../$(VENV)/bin/mypy
@@ -334,7 +334,7 @@ chaos-tools:
 
 # `TARGET` is a fuzz target only when given on the command line; otherwise it is cargo's target folder.
 fuzz: ## Fuzz the parsers of outside input: MINUTES=n in total, JOBS=n in parallel, TARGET=name for one
-	python3 fuzz/run.py --minutes $(or $(MINUTES),10) --jobs $(JOBS) $(if $(filter command,$(firstword $(origin TARGET))),--target $(TARGET))
+	python3 chaos-tests/fuzz/run.py --minutes $(or $(MINUTES),10) --jobs $(JOBS) $(if $(filter command,$(firstword $(origin TARGET))),--target $(TARGET))
 
 coverage: tools $(VENV)/.installed ## Measure the line coverage of each crate and of the SDK
 	bash scripts/coverage.sh

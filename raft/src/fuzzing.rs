@@ -1,4 +1,4 @@
-//! Gives `fuzz/targets` access to private parsers: messages of peers and the contents of the log are read and written
+//! Gives `chaos-tests/fuzz/targets` access to private parsers: messages of peers and the contents of the log are read and written
 //! again.
 
 use std::io;

@@ -177,7 +177,7 @@ fn wants_json(arguments: &[OsString]) -> bool {
     given || std::env::var_os("USHER_OUTPUT").is_some_and(|format| format == "json")
 }
 
-/// The parsed arguments, or the error message. For `fuzz/targets`.
+/// The parsed arguments, or the error message. For `chaos-tests/fuzz/targets`.
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub fn understood(arguments: impl IntoIterator<Item = OsString>) -> Result<String, String> {

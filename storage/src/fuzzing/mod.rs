@@ -1,4 +1,4 @@
-//! Gives `fuzz/targets` access to private parsers: snapshots, envelopes and stored positions.
+//! Gives `chaos-tests/fuzz/targets` access to private parsers: snapshots, envelopes and stored positions.
 
 pub(crate) mod bytes;
 

@@ -1,10 +1,10 @@
 //! Properties of every parser of outside input, for any bytes.
 //!
 //! A target is a file with a function `check(bytes)` that panics if its property does not hold. libFuzzer searches for
-//! such bytes (`make fuzz`), and `tests/replay.rs` replays `fuzz/corpus` in every test run. This crate is never part of
+//! such bytes (`make fuzz`), and `tests/replay.rs` replays `../corpus` in every test run. This crate is never part of
 //! the product. It reaches private parsers through modules named `fuzzing`, which are compiled only for it.
 //!
-//! Reading order: [`memory`], which all targets use, then any target. `fuzz/README.md` lists them.
+//! Reading order: [`memory`], which all targets use, then any target. `../README.md` lists them.
 
 pub mod cli_arguments;
 pub mod config;

@@ -14,7 +14,7 @@ use crate::signing::{NOW, roots};
 
 /// All valid texts of the test vectors, with every signed artefact.
 static SIGNED: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    let vectors = include_str!("../../../trust/tests/vectors/session-v1.json");
+    let vectors = include_str!("../../../../trust/tests/vectors/session-v1.json");
     let vectors: Value = serde_json::from_str(vectors).expect("the vectors are JSON");
     let mut texts = BTreeSet::new();
     for verifies in ["token", "chain", "good"] {

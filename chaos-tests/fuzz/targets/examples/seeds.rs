@@ -1,5 +1,5 @@
 //! The first inputs of the fuzzers: real values, made by the product's own code.
-//! `cargo run -p fuzz-targets --example seeds` writes those that are missing in `fuzz/corpus`. Inputs that are texts
+//! `cargo run -p fuzz-targets --example seeds` writes those that are missing in `../corpus`. Inputs that are texts
 //! were written by hand and are already there.
 
 use std::path::{Path, PathBuf};
@@ -94,7 +94,7 @@ const LAWLESS: [&str; 17] = [
 
 /// The artefacts of the test vectors with their contents.
 fn signed() -> Vec<Seed> {
-    let vectors = include_str!("../../../trust/tests/vectors/session-v1.json");
+    let vectors = include_str!("../../../../trust/tests/vectors/session-v1.json");
     let vectors: Value = serde_json::from_str(vectors).expect("the vectors are JSON");
     let text = |value: &Value| value.as_str().expect("it is a text").to_owned();
     let list = |value: &Value| value.as_array().expect("it is a list").clone();
@@ -176,7 +176,7 @@ const START: At = At::from_ms(1_795_341_600_000);
 
 /// The frozen examples of a file, by name.
 fn frozen(file: &str) -> Vec<(String, Vec<u8>)> {
-    let path = fuzz().join(format!("../licensing/tests/frozen/{file}.hex"));
+    let path = fuzz().join(format!("../../licensing/tests/frozen/{file}.hex"));
     let text = std::fs::read_to_string(path).expect("the frozen bytes are there");
     let line = |line: &str| {
         let (name, hex) = line.split_once(' ').expect("a line has a name and bytes");

@@ -1,10 +1,10 @@
 """Fuzzes every target for an equal share of the time, and prints the result of each.
 
-    python3 fuzz/run.py [--minutes N] [--target NAME] [--jobs N]
-    python3 fuzz/run.py --keep [--target NAME]
+    python3 chaos-tests/fuzz/run.py [--minutes N] [--target NAME] [--jobs N]
+    python3 chaos-tests/fuzz/run.py --keep [--target NAME]
 
 New inputs are stored in `fuzz/found` in cargo's target folder, and the next run starts with them. `--keep` copies those
-that reach new code into `fuzz/corpus`, the smallest first, while the corpus stays within its limits.
+that reach new code into `corpus`, the smallest first, while the corpus stays within its limits.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ import sys
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parent
+ROOT = HERE.parents[1]
 BUILT = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "fuzz"
 
 # The same limits as in `targets/tests/replay.rs`.
@@ -44,7 +44,9 @@ def build(only: str | None) -> pathlib.Path:
     if subprocess.run(["cargo", "fuzz", "--version"], capture_output=True).returncode != 0:
         subprocess.run(["cargo", "install", "cargo-fuzz", "--locked"], check=True)
     flags = ["--sanitizer", "none", "--no-cfg-fuzzing", "--target-dir", str(BUILT)]
-    subprocess.run(["cargo", "fuzz", "build", *flags, *([only] if only else [])], cwd=ROOT, check=True)
+    subprocess.run(
+        ["cargo", "fuzz", "build", f"--fuzz-dir={HERE}", *flags, *([only] if only else [])], cwd=ROOT, check=True
+    )
     version = subprocess.run(["rustc", "-vV"], cwd=ROOT, check=True, capture_output=True, text=True).stdout
     triple = re.search(r"^host: (.*)$", version, re.MULTILINE)
     assert triple, "rustc names its host"
@@ -95,7 +97,7 @@ def fuzz(program: pathlib.Path, seconds: int) -> bool:
     for path in inputs:
         print(f"\n    the input:     {path}")
         print(f"    to replay it:  cargo run -p fuzz-targets --example replay -- {name} {path}")
-        print(f"    to keep it:    cp {path} fuzz/corpus/{name}/WHAT-IT-WAS", flush=True)
+        print(f"    to keep it:    cp {path} chaos-tests/fuzz/corpus/{name}/WHAT-IT-WAS", flush=True)
     return False
 
 

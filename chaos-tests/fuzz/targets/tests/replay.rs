@@ -1,4 +1,4 @@
-//! Replays every file of `fuzz/corpus` through its target.
+//! Replays every file of `../corpus` through its target.
 
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 #![allow(clippy::print_stdout, reason = "a failure must name the file")]
