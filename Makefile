@@ -85,7 +85,7 @@ help: ## List all targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 17
 
 demo: $(CONSOLE) build $(VENV)/.installed ## Run the main licensing scenarios on three local nodes
-	@$(PYTHON) demo/walk.py $(USHER)
+	@$(PYTHON) examples/demo/walk.py $(USHER)
 	@if [ -t 0 ] && [ -t 1 ]; then exec $(USHER) demo; fi
 
 test: $(if $(CI),outdated) ## Run all tests
@@ -118,8 +118,8 @@ fix: tools ## Format the code and apply automatic fixes
 	rustfmt --edition 2024 $(RECORDER)
 	cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 	$(VENV)/bin/ruff format sdk/python
-	$(VENV)/bin/ruff format bench chaos-tests demo packaging scripts tests
-	$(VENV)/bin/ruff check --fix sdk/python bench chaos-tests demo packaging scripts tests
+	$(VENV)/bin/ruff format bench chaos-tests examples/demo packaging scripts tests
+	$(VENV)/bin/ruff check --fix sdk/python bench chaos-tests examples/demo packaging scripts tests
 	$(VENV)/bin/ruff format examples/coditect
 	$(VENV)/bin/ruff check --fix examples/coditect
 	@if [ -d web-ui/node_modules ]; then $(WEB) npm run --silent fix; fi
@@ -175,8 +175,8 @@ chromium:
 .PHONY: python-check
 python-check: $(VENV)/.installed
 	$(VENV)/bin/ruff format --check sdk/python
-	$(VENV)/bin/ruff format --check bench chaos-tests demo packaging scripts tests
-	$(VENV)/bin/ruff check sdk/python bench chaos-tests demo packaging scripts tests
+	$(VENV)/bin/ruff format --check bench chaos-tests examples/demo packaging scripts tests
+	$(VENV)/bin/ruff check sdk/python bench chaos-tests examples/demo packaging scripts tests
 	cd sdk/python && ../../$(VENV)/bin/mypy
 	MYPYPATH=sdk/python/src $(VENV)/bin/mypy --strict scripts/verify_audit.py tests/verifiers
 	cd tests/sites && ../../$(VENV)/bin/mypy
@@ -293,7 +293,7 @@ schema: build $(SCHEMA_VENV)/.installed ## Test the API with requests from the O
 		$(SCHEMA_VENV)/bin/python tests/schema/check.py $(USHER) --seed $(or $(SEED),1) --examples $(EXAMPLES) --minutes $(or $(MINUTES),0)
 
 e2e: build $(VENV)/.installed ## Run the scenarios of `make demo` without a terminal
-	$(PYTHON) demo/walk.py $(USHER) < /dev/null
+	$(PYTHON) examples/demo/walk.py $(USHER) < /dev/null
 
 sim: build ## Run seeds of the deterministic simulation: SEEDS=n FROM=seed JOBS=n PROFILE=simulation RESULTS=file
 	$(SIMULATE) twice $(FROM) 2

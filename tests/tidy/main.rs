@@ -237,7 +237,7 @@ fn odd_phrases(line: &str) -> impl Iterator<Item = &'static (&'static str, &'sta
 #[test]
 fn texts_are_plain_english() {
     let mut files = sources(&root(), &[".md", ".rs", ".py", ".ts", ".tsx", "Makefile"]);
-    let excepted = ["examples", "licensing", "tests/tidy"].map(|folder| root().join(folder));
+    let excepted = ["examples/coditect", "licensing", "tests/tidy"].map(|folder| root().join(folder));
     files.retain(|file| !excepted.iter().any(|folder| file.starts_with(folder)));
     let found = lines(&files, |line| odd_phrases(line).next().is_some());
     let advice = |line: &String| {

@@ -13,7 +13,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import httpx2
 
-sys.path.insert(0, str(Path(__file__).parents[3] / "demo"))
+sys.path.insert(0, str(Path(__file__).parents[2] / "demo"))
 
 from apps import Cable
 from cluster import Cluster

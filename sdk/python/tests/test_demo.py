@@ -15,7 +15,7 @@ import pytest
 from tests.conftest import DEADLINE_SECONDS, Program, calls, eventually
 from usher_client.testing import FakeUsher
 
-DEMO = Path(__file__).parents[3] / "demo"
+DEMO = Path(__file__).parents[3] / "examples" / "demo"
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="the demo is for machines with signals and shells")
 
 APP = f"import sys; sys.path.insert(0, {str(DEMO)!r}); import runpy; runpy.run_module('app', run_name='__main__')"

@@ -1,6 +1,6 @@
 """Runs the main licensing scenarios on a cluster of three nodes, with the Python SDK, and prints the results.
 
-python demo/walk.py path/to/usher
+python examples/demo/walk.py path/to/usher
 """
 
 from __future__ import annotations
