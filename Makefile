@@ -89,7 +89,7 @@ demo: $(CONSOLE) build $(VENV)/.installed ## Run the main licensing scenarios on
 	@if [ -t 0 ] && [ -t 1 ]; then exec $(USHER) demo; fi
 
 test: $(if $(CI),outdated) ## Run all tests
-	@bash scripts/test.sh
+	@bash tests/runner/test.sh
 	@echo "make test: all good"
 
 .PHONY: test-tools build-tests released upgrade upgrade-quick compat
@@ -118,8 +118,8 @@ fix: tools ## Format the code and apply automatic fixes
 	rustfmt --edition 2024 $(RECORDER)
 	cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 	$(VENV)/bin/ruff format sdk/python
-	$(VENV)/bin/ruff format bench chaos-tests examples/demo packaging scripts tests
-	$(VENV)/bin/ruff check --fix sdk/python bench chaos-tests examples/demo packaging scripts tests
+	$(VENV)/bin/ruff format bench chaos-tests examples/demo packaging tests
+	$(VENV)/bin/ruff check --fix sdk/python bench chaos-tests examples/demo packaging tests
 	$(VENV)/bin/ruff format examples/coditect
 	$(VENV)/bin/ruff check --fix examples/coditect
 	@if [ -d web-ui/node_modules ]; then $(WEB) npm run --silent fix; fi
@@ -129,7 +129,7 @@ build: ## Build the server and the test programs
 
 rust: tools ## Run the Rust tests: SEED=n for the property tests
 	cargo fetch --quiet
-	PROPTEST_RNG_SEED=$(or $(SEED),1) scripts/without-network.sh cargo nextest run --workspace --tests --no-fail-fast
+	PROPTEST_RNG_SEED=$(or $(SEED),1) tests/kit/without-network.sh cargo nextest run --workspace --tests --no-fail-fast
 
 web: $(CONSOLE) ## Build the console; run its lints, type checks and unit tests
 	$(WEB) npm run --silent check
@@ -175,23 +175,23 @@ chromium:
 .PHONY: python-check
 python-check: $(VENV)/.installed
 	$(VENV)/bin/ruff format --check sdk/python
-	$(VENV)/bin/ruff format --check bench chaos-tests examples/demo packaging scripts tests
-	$(VENV)/bin/ruff check sdk/python bench chaos-tests examples/demo packaging scripts tests
+	$(VENV)/bin/ruff format --check bench chaos-tests examples/demo packaging tests
+	$(VENV)/bin/ruff check sdk/python bench chaos-tests examples/demo packaging tests
 	cd sdk/python && ../../$(VENV)/bin/mypy
-	MYPYPATH=sdk/python/src $(VENV)/bin/mypy --strict scripts/verify_audit.py tests/verifiers
+	MYPYPATH=sdk/python/src $(VENV)/bin/mypy --strict packaging/scripts/verify_audit.py tests/verifiers
 	cd tests/sites && ../../$(VENV)/bin/mypy
 
 python: $(VENV)/.installed ## Run the Python SDK's tests
 	cd sdk/python && ../../$(VENV)/bin/pytest --quiet
 
 python-versions: build ## Run the SDK's tests on each supported Python that is installed: VERSIONS="3.9 3.15"
-	scripts/python-versions.sh $(USHER) $(VERSIONS)
+	tests/runner/python-versions.sh $(USHER) $(VERSIONS)
 
 # Without a route to other machines, where the system allows it: no test may reach a real provider.
 coditect: build $(CODITECT_VENV)/.installed ## Check and test the example application with real nodes
 	cd examples/coditect && export PATH="$(CURDIR)/$(CODITECT_VENV)/bin:$$PATH" USHER=$(USHER) && \
 		ruff format --check . && ruff check . && mypy && \
-		../../scripts/without-network.sh $(CODITECT_TESTS)
+		../../tests/kit/without-network.sh $(CODITECT_TESTS)
 
 .PHONY: selling selling-tools selling-check
 selling: $(CONSOLE) build selling-tools chromium ## Test buying, billing, mail and webhooks with a stand-in for Stripe, without a network
@@ -219,16 +219,16 @@ billing-histories: ## Check the invariants of billing in 10,000 random histories
 	HISTORIES=10000 cargo test --workspace --test billing -- --nocapture
 
 docs: build $(VENV)/.installed ## Run every command and example of the documentation on real servers
-	scripts/without-network.sh $(PYTHON) tests/docs/check.py $(USHER)
+	tests/kit/without-network.sh $(PYTHON) tests/docs/check.py $(USHER)
 
 .PHONY: verifiers bench-audit
 verifiers: build $(VENV)/.installed ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n
-	PYTHONPATH=scripts $(PYTHON) tests/verifiers/hostile.py $(TARGET)/debug/examples/verdicts $(INPUTS) --seed $(or $(SEED),1)
-	PYTHONPATH=scripts $(PYTHON) tests/verifiers/tamper.py $(TARGET)/debug/examples/verdicts $(CHANGES) --seed $(or $(SEED),1)
+	PYTHONPATH=packaging/scripts $(PYTHON) tests/verifiers/hostile.py $(TARGET)/debug/examples/verdicts $(INPUTS) --seed $(or $(SEED),1)
+	PYTHONPATH=packaging/scripts $(PYTHON) tests/verifiers/tamper.py $(TARGET)/debug/examples/verdicts $(CHANGES) --seed $(or $(SEED),1)
 
 bench-audit: $(VENV)/.installed ## Measure the verification of an audit export: RECORDS=n
 	$(RELEASE)
-	PYTHONPATH=scripts $(PYTHON) tests/verifiers/speed.py $(TARGET)/release/usher $(or $(RECORDS),10000000)
+	PYTHONPATH=packaging/scripts $(PYTHON) tests/verifiers/speed.py $(TARGET)/release/usher $(or $(RECORDS),10000000)
 
 
 .PHONY: sites
@@ -237,8 +237,8 @@ sites: build $(VENV)/.installed ## Test a vendor and its sites in separate netwo
 
 compat: build $(VENV)/.installed ## Check that this build keeps the surface and the data of every release
 	for release in $(RELEASES); do $(PYTHON) tests/compat/surface.py compare tests/compat/surface-$$release.json $(USHER); done
-	USHER=$(USHER) scripts/without-network.sh $(PYTHON) -m pytest --quiet -p no:cacheprovider tests/compat
-	scripts/without-network.sh $(PYTHON) tests/compat/store.py check $(USHER) tests/compat/*.tgz
+	USHER=$(USHER) tests/kit/without-network.sh $(PYTHON) -m pytest --quiet -p no:cacheprovider tests/compat
+	tests/kit/without-network.sh $(PYTHON) tests/compat/store.py check $(USHER) tests/compat/*.tgz
 
 upgrade: build $(VENV)/.installed ## Upgrade a cluster from each release to this build under load, and back: QUICK=1 for one way
 	for release in $(RELEASES); do released=$$(bash tests/upgrade/build-release.sh $$release); \
@@ -289,7 +289,7 @@ promtool:
 	fi
 
 schema: build $(SCHEMA_VENV)/.installed ## Test the API with requests from the OpenAPI document: SEED=n EXAMPLES=n MINUTES=n
-	USHER_STRIPE__API_URL=http://127.0.0.1:9 scripts/without-network.sh \
+	USHER_STRIPE__API_URL=http://127.0.0.1:9 tests/kit/without-network.sh \
 		$(SCHEMA_VENV)/bin/python tests/schema/check.py $(USHER) --seed $(or $(SEED),1) --examples $(EXAMPLES) --minutes $(or $(MINUTES),0)
 
 e2e: build $(VENV)/.installed ## Run the scenarios of `make demo` without a terminal
@@ -337,7 +337,7 @@ fuzz: ## Fuzz the parsers of outside input: MINUTES=n in total, JOBS=n in parall
 	python3 chaos-tests/fuzz/run.py --minutes $(or $(MINUTES),10) --jobs $(JOBS) $(if $(filter command,$(firstword $(origin TARGET))),--target $(TARGET))
 
 coverage: tools $(VENV)/.installed ## Measure the line coverage of each crate and of the SDK
-	bash scripts/coverage.sh
+	bash tests/runner/coverage.sh
 
 bench: ## Benchmark a release build: see docs/measuring.md
 	$(RELEASE)

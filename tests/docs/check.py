@@ -131,7 +131,7 @@ def rules(usher: Path, machines: Machines) -> Rules:
             "docs/audit.md",
             "sh",
             "python",
-            lambda block: dev.machine.run(fill(block.text, {"scripts": f"{ROOT}/scripts"})),
+            lambda block: dev.machine.run(fill(block.text, {"scripts": f"{ROOT}/packaging/scripts"})),
         ),
         ("docs/sites.md", "sh", "", NotHere("`make sites` runs it")),
         ("docs/kubernetes.md", "sh", "", NotHere("`make pods-test` runs it")),

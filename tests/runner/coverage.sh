@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Line coverage of each crate, by their own tests, and of the Python SDK. Each must be at least 80 %.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 least=80
 cargo tarpaulin --version > /dev/null 2>&1 || cargo install cargo-tarpaulin --locked

@@ -4,7 +4,7 @@
 # Most tests with servers wait for timers and leave a core idle, so other stages run beside them: those that only compute at
 # the lowest priority. Their output is printed when they have ended.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 # Runs targets one after the other, also after a failure. `build` is up to date, and would wait for cargo's lock.
 stages() {

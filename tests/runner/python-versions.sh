@@ -4,7 +4,7 @@
 set -euo pipefail
 usher=$(realpath "$1")
 shift
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 versions=("$@")
 [ ${#versions[@]} -gt 0 ] || versions=(3.9 3.10 3.11 3.12 3.13 3.14 3.15)
