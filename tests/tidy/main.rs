@@ -126,7 +126,7 @@ fn only_the_raft_crate_names_openraft() {
 #[test]
 fn nothing_is_left_over() {
     let files = without(
-        sources(&root(), &[".rs", ".py", ".md", ".toml", "Makefile"]),
+        sources(&root(), &[".rs", ".py", ".md", ".toml", "Makefile", ".mk"]),
         &["tests/tidy/main.rs", "tests/tidy.rs"],
     );
     let words = [
@@ -167,7 +167,7 @@ fn words_of_the_glossary_are_not_misused() {
 
 #[test]
 fn lines_end_cleanly() {
-    let files = sources(&root(), &[".rs", ".py", ".md", "Makefile"]);
+    let files = sources(&root(), &[".rs", ".py", ".md", "Makefile", ".mk"]);
     none(
         &lines(&files, |line| line.ends_with([' ', '\t'])),
         "no white space at the end of a line",
@@ -236,7 +236,7 @@ fn odd_phrases(line: &str) -> impl Iterator<Item = &'static (&'static str, &'sta
 /// Docs, help, messages and comments. The texts of `licensing` are hashed into the audit log, so they cannot be changed.
 #[test]
 fn texts_are_plain_english() {
-    let mut files = sources(&root(), &[".md", ".rs", ".py", ".ts", ".tsx", "Makefile"]);
+    let mut files = sources(&root(), &[".md", ".rs", ".py", ".ts", ".tsx", "Makefile", ".mk"]);
     let excepted = ["examples/coditect", "licensing", "tests/tidy"].map(|folder| root().join(folder));
     files.retain(|file| !excepted.iter().any(|folder| file.starts_with(folder)));
     let found = lines(&files, |line| odd_phrases(line).next().is_some());
