@@ -14,7 +14,7 @@ use raft::seams::Entropy;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-use crate::api::http::time::Timestamp;
+use crate::backups::time::timestamp;
 use crate::keyed_hash::{LookupKey, token_text};
 
 /// Long enough to create lasting credentials. A forgotten one then does no harm.
@@ -64,6 +64,6 @@ pub(crate) async fn recover(
         id: id.to_string(),
         name,
         token: token.to_string(),
-        expires_at: Timestamp(expires_at).to_string(),
+        expires_at: format!("{:.3}", timestamp(expires_at)),
     })
 }

@@ -11,7 +11,9 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
 use tower::ServiceExt;
-use usher::api::{self, Api, ApiConfig, ApiLimits};
+use usher::api::routes::{Subjects, document};
+use usher::api::{ApiConfig, BASE, around};
+use usher::limits::ApiLimits;
 use usher::listener::{ServeError, ServeLimits, Transport, TrustedProxies, serve};
 use usher::ops::Metrics;
 use usher::server::ApiTransport;
@@ -48,7 +50,7 @@ async fn every_answer_has_a_request_id_and_security_headers() {
 async fn the_checked_in_openapi_document_is_served() {
     let server = TestServer::start().await;
     let document = server.fetch(&server.url("/openapi.json")).await;
-    assert!(document == usher::api::document());
+    assert!(document == self::document());
 }
 
 #[tokio::test]
@@ -64,11 +66,11 @@ async fn an_unknown_path_returns_a_problem_document() {
 async fn head_is_answered_like_get_without_a_body() {
     let server = TestServer::start().await;
     let sold = server.sell(json!({})).await;
-    let document: serde_json::Value = serde_json::from_str(&api::document()).unwrap();
+    let document: serde_json::Value = serde_json::from_str(&document()).unwrap();
     let paths = document["paths"].as_object().unwrap();
     let mut succeeded = 0;
     for (path, _) in paths.iter().filter(|(_, item)| item["get"].is_object()) {
-        let path = path.strip_prefix(api::BASE).unwrap();
+        let path = path.strip_prefix(BASE).unwrap();
         let path = path.replace("/licenses/{id}", &format!("/licenses/{}", sold.license));
         let get = server.request("GET", &path).send().await.unwrap();
         let head = server.request("HEAD", &path).send().await.unwrap();
@@ -89,11 +91,10 @@ async fn a_panic_is_answered_and_the_server_keeps_running() {
     let server = TestServer::start().await;
     let secrets = &server.keys.secrets;
     let signer = Signer::new(Arc::clone(&secrets.signing), secrets.chain.clone(), &secrets.roots).unwrap();
-    let api = Api::new(ApiConfig {
+    let config = ApiConfig {
         seal_problem: usher::sealing::SealProblem::default(),
         backups: usher::backups::Backups::default(),
         finish_upgrade_after: None,
-        stripe_url: None,
         cluster: server.server.node().cluster().clone(),
         lookup: secrets.lookup.clone(),
         signer: Arc::new(signer),
@@ -106,15 +107,16 @@ async fn a_panic_is_answered_and_the_server_keeps_running() {
         proxies: TrustedProxies::default(),
         tls: false,
         limits: ApiLimits::default(),
-    });
+    };
+    let subjects = Subjects::new(config, None);
     let broken = axum::Router::new().route("/broken", axum::routing::get(broken));
-    let router = api::around(&api, broken);
+    let router = around(&subjects.api, broken);
     let request = || {
         axum::http::Request::get("/broken")
             .body(axum::body::Body::empty())
             .unwrap()
     };
-    let direct = api::Direct::before(router.clone(), api);
+    let direct = subjects.seats_before(router.clone());
     for is_direct in [false, true, false, true] {
         let response = if is_direct {
             direct.call("/broken", self::broken, request()).await

@@ -9,7 +9,7 @@ use licensing::version::ClusterVersion;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use usher::api::ApiLimits;
+use usher::limits::ApiLimits;
 use usher::limits::CustomerLimits;
 
 use crate::people::{PASSWORD, Person};

@@ -7,7 +7,7 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
-use usher::api::ApiLimits;
+use usher::limits::ApiLimits;
 use usher::listener::ServeLimits;
 
 use crate::support::{Answer, Options, SOON, TestServer, until};

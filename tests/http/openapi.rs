@@ -1,13 +1,13 @@
-//! The checked-in OpenAPI document matches the code.
+//! The checked-in OpenAPI document and the table of permissions match the code.
 
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use serde_json::Value;
-use usher::api::{Code, document};
-
-const CHECKED_IN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/openapi.json");
+use usher::api::routes::document;
+use usher::api::{BASE, Code, access_table};
 
 fn parsed() -> Value {
     serde_json::from_str(&document()).unwrap()
@@ -35,17 +35,54 @@ fn every_operation_may_find_the_node_sealed() {
     }
 }
 
-#[test]
-fn the_checked_in_document_matches_the_code() {
-    let current = document();
+/// Compares a file with what `generate` makes of it, or rewrites it if `UPDATE_OPENAPI` is set.
+fn check_generated(file: &str, generate: impl Fn(&str) -> String) {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
+    let checked_in = std::fs::read_to_string(&path).unwrap_or_default();
+    let current = generate(&checked_in);
     if std::env::var_os("UPDATE_OPENAPI").is_some() {
-        std::fs::write(CHECKED_IN, &current).unwrap();
+        return std::fs::write(path, current).unwrap();
     }
-    let checked_in = std::fs::read_to_string(CHECKED_IN).unwrap_or_default();
     assert!(
         current == checked_in,
-        "docs/openapi.json is out of date: run UPDATE_OPENAPI=1 cargo nextest run --workspace --test http openapi"
+        "{file} is out of date: run UPDATE_OPENAPI=1 cargo nextest run --workspace --test http openapi"
     );
+}
+
+#[test]
+fn the_checked_in_document_matches_the_code() {
+    check_generated("docs/openapi.json", |_| document());
+}
+
+#[test]
+fn the_page_of_permissions_matches_the_code() {
+    let row = |(method, path, allowed): (&str, &str, [bool; 6])| {
+        let cells = allowed.into_iter().enumerate().map(|(role, may)| match (may, role) {
+            (true, 0..4) => " yes |",
+            (true, _) => " own |",
+            (false, _) => " |",
+        });
+        format!("| `{method} {path}` |{}\n", cells.collect::<String>())
+    };
+    check_generated("docs/permissions.md", |page| {
+        let heading = page.split_inclusive('\n').take_while(|line| !line.starts_with("| `"));
+        let rows = access_table().into_iter().map(row);
+        heading.map(str::to_owned).chain(rows).collect()
+    });
+}
+
+#[test]
+fn the_permissions_name_exactly_the_protected_operations() {
+    let operations = operations(&parsed()).into_iter();
+    let protected = operations.filter(|(_, operation)| operation["security"].is_array());
+    let mut protected: Vec<String> = protected.map(|(name, _)| name).collect();
+    let rules = access_table().into_iter();
+    let mut ruled: Vec<String> = rules
+        .map(|(method, path, _)| format!("{method} {BASE}{path}"))
+        .collect();
+    protected.sort();
+    ruled.sort();
+    assert_eq!(ruled, protected);
 }
 
 #[test]

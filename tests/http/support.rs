@@ -18,11 +18,12 @@ use storage::MemoryDisk;
 use storage::disk::Disk;
 use tokio::time::{Instant, sleep};
 use trust::{RootKeyFile, UnixSeconds};
-use usher::api::{ApiLimits, BASE};
+use usher::api::BASE;
 use usher::backups::BackupSettings;
 use usher::founding::{self, Founding};
 use usher::joining::join_in;
 use usher::keys::Keys;
+use usher::limits::ApiLimits;
 use usher::listener::{ServeLimits, TrustedProxies};
 use usher::server::{ApiTransport, Server, ServerConfig};
 

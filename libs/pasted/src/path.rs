@@ -36,8 +36,8 @@ mod tests {
 
     #[test]
     fn paths_match_the_shared_vectors() {
-        let vectors: serde_json::Value =
-            serde_json::from_str(include_str!("../../../tests/vectors/pasted-text.json")).expect("the vectors are JSON");
+        let vectors: serde_json::Value = serde_json::from_str(include_str!("../../../tests/vectors/pasted-text.json"))
+            .expect("the vectors are JSON");
         let cases = vectors["cases"].as_array().expect("a list of cases");
         let mut paths = cases.iter().filter(|case| case["kind"] == "path").peekable();
         assert!(paths.peek().is_some());

@@ -13,8 +13,8 @@ use axum::response::Response;
 use futures::FutureExt;
 use raft::seams::BoxFuture;
 
-use super::Api;
 use super::http::middleware::{observed, panicked};
+use super::seats::state::SeatsApi;
 use super::seats::{acquire_seat, keep_seat, release_seat, release_seat_by_post};
 use crate::listener::Routes;
 
@@ -24,13 +24,13 @@ const RELEASE: &str = "/api/v1/licenses/release";
 
 /// All routes of the API port.
 pub struct Direct {
-    api: Api,
+    api: SeatsApi,
     router: Router,
 }
 
 impl Direct {
     /// Answers seat calls, and leaves all other requests to `router`.
-    pub const fn before(router: Router, api: Api) -> Self {
+    pub const fn before(router: Router, api: SeatsApi) -> Self {
         Self { api, router }
     }
 
@@ -38,7 +38,7 @@ impl Direct {
     pub fn call<T>(
         &self,
         route: &'static str,
-        handler: impl Handler<T, Api>,
+        handler: impl Handler<T, SeatsApi>,
         request: Request,
     ) -> BoxFuture<'static, Response> {
         let api = self.api.clone();

@@ -6,7 +6,7 @@ use sha2::{Digest, Sha256};
 use trust::{AuditHash, AuditPage};
 use utoipa::ToSchema;
 
-use crate::api::ExportedRecord;
+use crate::api::audit::record::Record as ExportedRecord;
 
 /// The version of the format. It must change if an existing kind of record is written differently.
 pub(super) const FORMAT: &str = "usher-audit-1";

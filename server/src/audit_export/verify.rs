@@ -14,7 +14,8 @@ use trust::{
 };
 
 use super::lines::{Checkpoint, Deleted, FORMAT, PageEnd, claims_of, line};
-use crate::api::{ExportedRecord, Timestamp};
+use crate::api::Timestamp;
+use crate::api::audit::record::Record as ExportedRecord;
 
 /// Far longer than any record.
 const LINE_BYTES_MAX: u64 = 1 << 20;

@@ -13,7 +13,7 @@ pub mod restore;
 pub(crate) mod schedule;
 mod settings;
 pub mod survivors;
-mod time;
+pub(crate) mod time;
 
 pub use report::Backups;
 pub use settings::BackupSettings;

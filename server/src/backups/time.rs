@@ -8,7 +8,7 @@ pub(super) fn system_time() -> Timestamp {
     timestamp(At::from_ms(SystemClock.unix_ms()))
 }
 
-pub(super) fn timestamp(at: At) -> Timestamp {
+pub(crate) fn timestamp(at: At) -> Timestamp {
     Timestamp::from_millisecond(i64::try_from(at.ms()).unwrap_or(i64::MAX)).unwrap_or(Timestamp::MAX)
 }
 

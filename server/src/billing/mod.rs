@@ -27,8 +27,6 @@ pub(crate) mod worker;
 
 use licensing::time::Span;
 
-pub use offer::is_open;
-
 /// A number of days of 24 hours.
 pub const fn days(count: u32) -> Span {
     Span::from_secs(count as u64 * 86_400)

@@ -8,6 +8,7 @@ use utoipa::ToSchema;
 
 use super::stripe::objects;
 use crate::documents::{self, Document, Transaction, id_of};
+use crate::sign_up::shop::OFFERS;
 
 /// The largest quantity that Stripe sells.
 pub(crate) const SEATS_MAX: u32 = 999_999;
@@ -95,7 +96,7 @@ pub(crate) struct Offer {
 }
 
 impl Document for Offer {
-    const COLLECTION: Collection = Collection::named("offers");
+    const COLLECTION: Collection = OFFERS;
 }
 
 impl Offer {
@@ -154,9 +155,4 @@ impl Document for Mapping {
 /// The plan that a price buys.
 pub(crate) fn plan_of(ledger: &Ledger, price: &str) -> Option<PlanId> {
     documents::get::<Mapping>(ledger, id_of(&[price])).map(|stored| stored.value.plan)
-}
-
-/// Whether anything is for sale.
-pub fn is_open(ledger: &Ledger) -> bool {
-    ledger.documents(Offer::COLLECTION, None).next().is_some()
 }

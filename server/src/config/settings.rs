@@ -12,7 +12,7 @@ use super::given::Given;
 use super::values::{
     Count, FinishMode, List, LogFormat, LogLevel, Maybe, Millis, NodeName, Path, Spelling, TlsMode, Value,
 };
-use crate::api::ApiLimits;
+use crate::limits::ApiLimits;
 use crate::limits::CustomerLimits;
 use crate::listener::{ServeLimits, TrustedProxies};
 use crate::networks::Networks;

@@ -17,9 +17,6 @@ pub(crate) const FLOW_LIFE: Span = Span::from_secs(600);
 /// The maximum length of an encrypted flow: cookies have at most 4 KiB.
 const SEALED_CHARS_MAX: usize = 4_096;
 
-/// The maximum length of the address to return to.
-const RETURN_CHARS_MAX: usize = 500;
-
 /// The state of a sign-in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Flow {
@@ -88,16 +85,6 @@ fn seal(lookup: &LookupKey) -> Seal {
     Seal::new(lookup, b"sign-in flow")
 }
 
-/// Whether a text is a path on this server. Browsers treat `//host` and `/\host` as another server.
-pub(crate) fn is_own_page(text: &str) -> bool {
-    let mut bytes = text.bytes();
-    bytes.next() == Some(b'/')
-        && !matches!(bytes.next(), Some(b'/' | b'\\'))
-        && text.len() <= RETURN_CHARS_MAX
-        && text.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\')
-        && !text.starts_with("/api/")
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "tests may panic")]
@@ -137,25 +124,5 @@ mod tests {
         );
         flow.verifier = "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk".to_owned();
         assert_eq!(flow.challenge(), "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM");
-    }
-
-    #[test]
-    fn only_paths_on_this_server_are_accepted() {
-        for valid in ["/", "/seats", "/licenses/lic_1?tab=usage#x"] {
-            assert!(is_own_page(valid), "{valid}");
-        }
-        for bad in [
-            "",
-            "seats",
-            "//evil.example",
-            "/\\evil.example",
-            "https://evil.example",
-            "/a\r\nSet-Cookie: x=y",
-            "/a b",
-            "/api/v1/logins",
-            "/\t/evil.example",
-        ] {
-            assert!(!is_own_page(bad), "{bad}");
-        }
     }
 }

@@ -4,11 +4,14 @@
 //! `room` the sessions in memory, `streams` and `turns` what runs at the same time, and `tally` counts who was limited.
 
 pub(crate) mod budget;
+mod callers;
 pub(crate) mod memory;
 pub(crate) mod room;
 pub(crate) mod streams;
 pub(crate) mod tally;
 pub(crate) mod turns;
+
+pub use callers::ApiLimits;
 
 /// A license has the budget for sessions of this many seats more, so that a small license can be used often.
 const SEATS_ADDED: u64 = 10;

@@ -33,7 +33,6 @@ use probes::{Check, LIVE, Probes, READY};
 
 pub use metrics::Metrics;
 pub use probes::Draining;
-pub(crate) use probes::FORMING;
 
 /// The state behind the ops listener.
 pub struct Ops {

@@ -13,6 +13,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 use crate::api::cluster::clock;
+use crate::api::http::middleware::FORMING;
 use crate::signer::Signer;
 
 /// How long the disk may take to respond.
@@ -23,9 +24,6 @@ const PROBE_WAITS: Duration = Duration::from_millis(500);
 
 /// How long a probe waits for the node's recovery to complete.
 const RECOVERY_ASKED_FOR: Duration = Duration::from_millis(50);
-
-/// Why a forming cluster answers no calls.
-pub(crate) const FORMING: &str = "The cluster is forming. It answers when a majority of bootstrap.peers has joined.";
 
 /// Marks a node that is shutting down as not ready. Clones share the state.
 #[derive(Debug, Clone, Default)]

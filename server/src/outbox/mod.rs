@@ -7,7 +7,6 @@ mod worker;
 
 pub(crate) use index::{Next, Scheduled, Step};
 pub(crate) use scan::{read, rows};
-#[cfg(test)]
-pub(crate) use schedule::ledger_with_pending;
+pub use schedule::ledger_with_pending;
 pub(crate) use schedule::{Schedule, pending};
 pub(crate) use worker::Worker;

@@ -150,9 +150,8 @@ impl<T: Scheduled> Schedule<T> {
     }
 }
 
-/// A ledger whose leader has counted this many pending documents.
-#[cfg(test)]
-pub(crate) fn ledger_with_pending<T: Scheduled>(pending: usize, mut more: Transaction) -> Ledger {
+/// A ledger whose leader has counted this many pending documents. For the tests of each outbox.
+pub fn ledger_with_pending<T: Scheduled>(pending: usize, mut more: Transaction) -> Ledger {
     use licensing::command::{Command, Entry, Proposal};
     use licensing::version::ClusterVersion;
 

@@ -8,9 +8,9 @@ use licensing::time::Span;
 use raft::Discovery;
 
 use super::{Addresses, ApiTransport, ServerConfig};
-use crate::api::ApiLimits;
 use crate::backups::BackupSettings;
 use crate::config::{Backup, Config, FinishMode, TlsMode};
+use crate::limits::ApiLimits;
 use crate::limits::{CustomerLimits, memory};
 use crate::listener::{ServeLimits, descriptors};
 use crate::sealing::SealProblem;

@@ -24,14 +24,15 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
+use crate::api::ApiConfig;
 use crate::api::http::time::Timestamp;
-use crate::api::{self, Api, ApiConfig, ApiLimits};
+use crate::api::routes::Subjects;
 use crate::backups::create::Source;
 use crate::backups::{BackupSettings, Backups, schedule};
 use crate::billing;
 use crate::keys::{Keys, Secrets};
-use crate::limits::CustomerLimits;
 use crate::limits::tally::{self, Limit};
+use crate::limits::{ApiLimits, CustomerLimits};
 use crate::listener::{ServeLimits, Transport, TrustedProxies, serve};
 use crate::networks::Networks;
 use crate::ops::{self, Draining, Metrics, Ops};
@@ -244,7 +245,7 @@ impl Server {
         }
 
         let (stop, stopped) = watch::channel(false);
-        let api = Api::new(ApiConfig {
+        let api = ApiConfig {
             cluster: cluster.clone(),
             lookup: secrets.lookup.clone(),
             signer: Arc::clone(&signer),
@@ -255,26 +256,27 @@ impl Server {
             metrics: Arc::clone(&metrics),
             backups: backups.clone(),
             finish_upgrade_after: config.finish_upgrade_after,
-            stripe_url: config.stripe_url,
             limits: config.api_limits,
             proxies: config.proxies,
             stopping: stopped.clone(),
             tls: api_tls.is_some(),
             seal_problem: config.seal_problem,
-        });
+        };
+        let subjects = Subjects::new(api, config.stripe_url);
         let mut listeners = JoinSet::new();
-        if api.billing().stripe_url.is_some() {
-            let parts = (api.billing().clone(), Arc::clone(&metrics));
+        let billing = subjects.billing.billing();
+        if billing.stripe_url.is_some() {
+            let parts = (billing.clone(), Arc::clone(&metrics));
             background.start("billing", &parts, billing::worker::run);
         }
         let worker = Worker::new(&cluster, &secrets.lookup, &seams, &metrics);
-        background.start("limit-counts", &(Arc::clone(api.tally()), worker), tally::run);
+        background.start("limit-counts", &(Arc::clone(subjects.api.tally()), worker), tally::run);
         let room = config.api_limits.customers.sessions_stored_max;
         metrics.set_customer_limits(&Limit::ALL.map(Limit::name), room);
         let api = serve(
             api_listener,
             transport,
-            api::Direct::before(api::router(api.clone()), api),
+            subjects.seats_before(subjects.router()),
             config.serve_limits,
             Arc::clone(&metrics),
             until_stopped(stopped.clone()),

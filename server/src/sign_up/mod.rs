@@ -13,5 +13,6 @@ pub(crate) mod provider_limit;
 pub(crate) mod prune;
 pub(crate) mod registered;
 pub(crate) mod reset;
+pub mod shop;
 
 pub use confirmed::{confirmed_email, mailbox};

@@ -19,8 +19,10 @@ use storage::MemoryDisk;
 use tokio::runtime::Runtime;
 use tower::ServiceExt as _;
 use trust::UnixSeconds;
-use usher::api::{Api, ApiConfig, ApiLimits, BASE, Code, PROBLEM_JSON, router};
+use usher::api::routes::Subjects;
+use usher::api::{ApiConfig, BASE, Code, PROBLEM_JSON};
 use usher::founding::{self, Founding};
+use usher::limits::ApiLimits;
 use usher::listener::{ServeLimits, TrustedProxies};
 use usher::ops::Metrics;
 use usher::server::{ApiTransport, Server, ServerConfig};
@@ -267,11 +269,10 @@ async fn start() -> (Server, Router, String) {
         .expect("a cluster of one is founded");
     let secrets = &keys.secrets;
     let signer = Signer::new(Arc::clone(&secrets.signing), secrets.chain.clone(), &secrets.roots);
-    let api = Api::new(ApiConfig {
+    let config = ApiConfig {
         seal_problem: usher::sealing::SealProblem::default(),
         backups: usher::backups::Backups::default(),
         finish_upgrade_after: None,
-        stripe_url: None,
         cluster: server.node().cluster().clone(),
         lookup: secrets.lookup.clone(),
         signer: Arc::new(signer.expect("the keys fit together")),
@@ -281,13 +282,13 @@ async fn start() -> (Server, Router, String) {
         seams,
         metrics: Metrics::new(),
         proxies: TrustedProxies::default(),
-        // Raises the limit on failed look-ups, which a fuzzer would exceed.
         tls: false,
+        // Raises the limit on failed look-ups, which a fuzzer would exceed.
         limits: ApiLimits {
             failed_lookups_burst: u32::MAX,
             ..ApiLimits::default()
         },
         stopping: tokio::sync::watch::channel(false).1,
-    });
-    (server, router(api), token.to_string())
+    };
+    (server, Subjects::new(config, None).router(), token.to_string())
 }

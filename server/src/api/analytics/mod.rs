@@ -13,7 +13,6 @@ use licensing::time::{At, Hour, Span};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::Api;
 use super::auth::caller::Caller;
 use super::history::license_history::figures;
 use super::http::extract::{InPath, Query};
@@ -26,6 +25,7 @@ use crate::analytics::forecast::{days, forecast};
 use crate::analytics::heat::heat;
 use crate::analytics::history::History;
 use crate::analytics::peaks::peaks;
+use crate::api::history::state::ReportsApi;
 use body::{AboutFigure, Curve, ForecastBody, HeatMap, Idle, Peaks, Versions, WhatIf};
 use query::{FormatQuery, HoldSeconds, LocalQuery, MinutesAhead, MoreSeats, PeriodQuery, WhatIfQuery};
 use replay::replayed;
@@ -33,7 +33,7 @@ use report::Report;
 
 pub(super) use query::schemas;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
+pub(super) fn routes() -> OpenApiRouter<ReportsApi> {
     OpenApiRouter::default()
         .routes(routes!(get_peaks))
         .routes(routes!(get_heat_map))
@@ -46,7 +46,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 
 /// Calculates a figure from a license's history in a period, and adds the fields that all figures have.
 async fn figure<T: Send + 'static>(
-    api: &Api,
+    api: &ReportsApi,
     caller: &Caller,
     license: &str,
     (from, to): (Option<Timestamp>, Option<Timestamp>),
@@ -71,7 +71,7 @@ async fn figure<T: Send + 'static>(
                content((Peaks = "application/json"), (String = "text/csv")))),
 )]
 pub(super) async fn get_peaks(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath<true>,
     Query(query): Query<PeriodQuery>,
@@ -88,7 +88,7 @@ pub(super) async fn get_peaks(
                content((HeatMap = "application/json"), (String = "text/csv")))),
 )]
 pub(super) async fn get_heat_map(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath<true>,
     Query(query): Query<LocalQuery>,
@@ -107,7 +107,7 @@ pub(super) async fn get_heat_map(
                content((Curve = "application/json"), (String = "text/csv")))),
 )]
 pub(super) async fn get_duration_curve(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath<true>,
     Query(query): Query<PeriodQuery>,
@@ -124,7 +124,7 @@ pub(super) async fn get_duration_curve(
                content((Idle = "application/json"), (String = "text/csv")))),
 )]
 pub(super) async fn get_idle_seats(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath<true>,
     Query(query): Query<PeriodQuery>,
@@ -142,7 +142,7 @@ pub(super) async fn get_idle_seats(
                content((WhatIf = "application/json"), (String = "text/csv")))),
 )]
 pub(super) async fn get_what_if(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath<true>,
     Query(query): Query<WhatIfQuery>,
@@ -162,7 +162,7 @@ pub(super) async fn get_what_if(
                content((ForecastBody = "application/json"), (String = "text/csv")))),
 )]
 pub(super) async fn get_forecast(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath<true>,
     Query(query): Query<LocalQuery>,
@@ -198,7 +198,7 @@ const FORECAST_MS: u64 = 91 * 86_400_000;
                content((Versions = "application/json"), (String = "text/csv")))),
 )]
 pub(super) async fn get_versions(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath<true>,
     Query(query): Query<FormatQuery>,

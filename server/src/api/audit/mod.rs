@@ -3,7 +3,7 @@
 mod changes;
 mod export;
 mod names;
-pub(super) mod record;
+pub(crate) mod record;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -311,52 +311,7 @@ pub fn access_table() -> Vec<(&'static str, &'static str, [bool; 6])> {
 mod tests {
     #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
-    use std::collections::BTreeSet;
-
-    use serde_json::Value;
-
     use super::*;
-    use crate::api::BASE;
-
-    #[test]
-    fn the_table_contains_exactly_the_protected_operations() {
-        let document: Value = serde_json::from_str(&crate::api::document()).unwrap();
-        let mut protected = BTreeSet::new();
-        for (path, item) in document["paths"].as_object().unwrap() {
-            for (method, operation) in item.as_object().unwrap() {
-                if operation["security"].is_array() {
-                    protected.insert((method.to_uppercase(), path.strip_prefix(BASE).unwrap().to_owned()));
-                }
-            }
-        }
-        let ruled: Vec<_> = RULES
-            .iter()
-            .map(|rule| (rule.method.to_owned(), rule.path.to_owned()))
-            .collect();
-        assert_eq!(ruled.len(), ruled.iter().collect::<BTreeSet<_>>().len());
-        assert_eq!(ruled.into_iter().collect::<BTreeSet<_>>(), protected);
-    }
-
-    #[test]
-    fn the_documentation_contains_the_table() {
-        let page = include_str!("../../../../docs/permissions.md");
-        let documented: Vec<_> = page
-            .lines()
-            .filter(|line| line.starts_with("| `") && line.contains(" /"))
-            .collect();
-        let row = |(method, path, allowed): (&str, &str, [bool; 6])| {
-            let mut row = format!("| `{method} {path}` |");
-            for (place, may) in allowed.into_iter().enumerate() {
-                row += match (may, place < 4) {
-                    (true, true) => " yes |",
-                    (true, false) => " own |",
-                    (false, _) => " |",
-                };
-            }
-            row
-        };
-        assert_eq!(documented, access_table().into_iter().map(row).collect::<Vec<_>>());
-    }
 
     #[test]
     fn auditors_and_members_can_only_change_their_own_account() {

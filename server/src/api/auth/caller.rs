@@ -22,7 +22,7 @@ use crate::api::http::code::Code;
 use crate::api::http::cookie::Cookie;
 use crate::api::http::extract::only;
 use crate::api::http::problem::ApiError;
-use crate::api::{Api, BASE};
+use crate::api::{Api, ApiState, BASE};
 use crate::documents::Transaction;
 use crate::keyed_hash::TOKEN_PREFIX;
 
@@ -91,10 +91,11 @@ pub(crate) struct OwnCall {
     pub(crate) call: Caller,
 }
 
-impl FromRequestParts<Api> for Caller {
+impl<S: ApiState> FromRequestParts<S> for Caller {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let api = state.api();
         let route = parts.extensions.get::<MatchedPath>().map_or("", MatchedPath::as_str);
         let below = route.strip_prefix(BASE).unwrap_or(route);
         let call = access::find(parts.method.as_str(), below)
@@ -117,11 +118,11 @@ impl FromRequestParts<Api> for Caller {
     }
 }
 
-impl FromRequestParts<Api> for OwnCall {
+impl<S: ApiState> FromRequestParts<S> for OwnCall {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, ApiError> {
-        let call = Caller::from_request_parts(parts, api).await?;
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let call = Caller::from_request_parts(parts, state).await?;
         match call.who {
             Who::Person(person, login) => Ok(Self { person, login, call }),
             Who::Token(_) => Err(not_for_tokens()),

@@ -11,7 +11,8 @@ use licensing::ledger::Ledger;
 use super::rate_limit::Failures;
 use crate::api::http::code::Code;
 use crate::api::http::problem::ApiError;
-use crate::api::{Api, ApiLimits};
+use crate::api::{Api, ApiState};
+use crate::limits::ApiLimits;
 use crate::listener::{Peer, source_of};
 
 /// The shared counter for sources without their own.
@@ -95,10 +96,10 @@ impl Source {
     }
 }
 
-impl FromRequestParts<Api> for Source {
+impl<S: ApiState> FromRequestParts<S> for Source {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
         Ok(Self::of(parts))
     }
 }

@@ -6,9 +6,9 @@ use licensing::id::CustomerId;
 use licensing::time::Span;
 
 use super::rate_limit::Failures;
-use crate::api::Api;
 use crate::api::http::code::Code;
 use crate::api::http::problem::ApiError;
+use crate::api::people::state::PeopleApi;
 use crate::mail::message::Message;
 use crate::outbox::pending;
 
@@ -32,7 +32,7 @@ impl Default for MailLimits {
     }
 }
 
-impl Api {
+impl PeopleApi {
     /// Counts a request for a mailed link.
     pub(crate) fn limit_links(&self, source: IpAddr) -> Result<(), ApiError> {
         if self.has_mail_backlog() {
@@ -40,7 +40,7 @@ impl Api {
             let detail = "Too many mails are waiting to be sent. Try again in a few minutes.";
             return Err(ApiError::new(Code::RateLimited, detail).retry_after(Span::from_secs(300)));
         }
-        let (limits, now_ms) = (&self.0.mail_limits, self.boot_ms());
+        let (limits, now_ms) = (&self.mail_limits, self.boot_ms());
         let taken = limits.links_by_source.take(source, now_ms);
         taken.and_then(|()| limits.links.take((), now_ms)).map_err(|wait| {
             self.metrics().rate_limited();
@@ -52,7 +52,7 @@ impl Api {
     /// Counts an invitation by a customer's admin, and returns whether it may be mailed.
     pub(crate) fn may_mail_invitation(&self, by: CustomerId) -> bool {
         let now_ms = self.boot_ms();
-        !self.has_mail_backlog() && self.0.mail_limits.invitations.take(Some(by), now_ms).is_ok()
+        !self.has_mail_backlog() && self.mail_limits.invitations.take(Some(by), now_ms).is_ok()
     }
 
     fn has_mail_backlog(&self) -> bool {

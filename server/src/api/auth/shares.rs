@@ -36,6 +36,11 @@ pub(crate) struct Shares {
 }
 
 impl Api {
+    /// What each customer and license has used of this node.
+    pub(crate) fn shares(&self) -> &Shares {
+        &self.0.shares
+    }
+
     /// Who was limited.
     pub(crate) fn tally(&self) -> &Arc<Tally> {
         &self.0.shares.tally

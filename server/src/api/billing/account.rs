@@ -14,6 +14,7 @@ use utoipa::ToSchema;
 use super::connection::conflict;
 use crate::api::Api;
 use crate::api::auth::caller::{Caller, Who};
+use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::MaybeJson;
 use crate::api::http::id::{CustomerId, Id};
 use crate::api::http::problem::ApiError;
@@ -62,7 +63,7 @@ impl Account {
 
     /// The account of a customer. It is created at the first use, and again if Stripe no longer has it.
     pub(super) async fn open(
-        api: &Api,
+        api: &BillingApi,
         caller: &Caller,
         stripe: &Stripe,
         customer: id::CustomerId,
@@ -114,7 +115,12 @@ fn earlier_payer(ledger: &Ledger, customer: id::CustomerId) -> Option<String> {
     records.find(|record| record.live == live).map(|record| record.payer)
 }
 
-async fn create_payer(api: &Api, caller: &Caller, stripe: &Stripe, id: id::CustomerId) -> Result<String, ApiError> {
+async fn create_payer(
+    api: &BillingApi,
+    caller: &Caller,
+    stripe: &Stripe,
+    id: id::CustomerId,
+) -> Result<String, ApiError> {
     let customer = api
         .cluster()
         .ledger(|ledger| ledger.customer(id).cloned())
@@ -170,7 +176,7 @@ pub(crate) struct BillingPortal {
     responses((status = 200, description = "The portal's address.", body = BillingPortal)),
 )]
 pub(crate) async fn open_billing_portal(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     request: MaybeJson<BillingPortalRequest>,
 ) -> Result<Shown<BillingPortal>, ApiError> {

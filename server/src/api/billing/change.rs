@@ -13,8 +13,8 @@ use utoipa::ToSchema;
 use super::connection::conflict;
 use super::license::{LicenseBilling, Subscribed, can_change};
 use super::settings::within;
-use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::{InPath, Json, MaybeJson};
 use crate::api::http::id::{Id, PlanId};
 use crate::api::http::page::ROWS_PER_LOCK;
@@ -213,7 +213,7 @@ pub(crate) struct InvoiceLine {
     responses((status = 200, description = "The price and the losses.", body = ChangePreview)),
 )]
 pub(crate) async fn preview_subscription_change(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<ChangePreviewRequest>,
@@ -290,7 +290,7 @@ pub(crate) struct SubscriptionChanged {
     responses((status = 200, description = "The result.", body = SubscriptionChanged)),
 )]
 pub(crate) async fn change_subscription(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     InPath(text): InPath,
     request: Json<SubscriptionChange>,

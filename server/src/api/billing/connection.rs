@@ -3,14 +3,14 @@
 use licensing::id::{CustomerId, encode_base32};
 use licensing::time::Span;
 
-use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::auth::rate_limit::Failures;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::code::Code;
 use crate::api::http::problem::ApiError;
 use crate::billing::settings::Settings;
 use crate::billing::stripe::client::{Stripe, StripeError};
-use crate::billing::sync::{Billing, BillingError};
+use crate::billing::sync::BillingError;
 use crate::mail;
 
 /// The limits per customer and node.
@@ -32,20 +32,16 @@ impl Default for CallLimit {
     }
 }
 
-impl Api {
-    pub(crate) fn billing(&self) -> &Billing {
-        &self.0.billing
-    }
-
+impl BillingApi {
     /// The vendor's account, for one call of `caller`.
     pub(super) fn stripe(&self, caller: &Caller) -> Result<Stripe, ApiError> {
         let stripe = self.billing().stripe().ok_or_else(not_connected)?;
-        self.count_billing_call(&self.0.billing_limit.calls, caller)?;
+        self.count_billing_call(&self.call_limit.calls, caller)?;
         Ok(stripe)
     }
 
     pub(super) fn count_payment(&self, caller: &Caller) -> Result<(), ApiError> {
-        self.count_billing_call(&self.0.billing_limit.payments, caller)
+        self.count_billing_call(&self.call_limit.payments, caller)
     }
 
     fn count_billing_call(&self, limit: &Failures<CustomerId>, caller: &Caller) -> Result<(), ApiError> {

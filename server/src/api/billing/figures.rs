@@ -10,6 +10,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::subscriptions::Subscription;
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::Query;
 use crate::api::http::problem::ApiError;
 use crate::api::http::resource::Shown;
@@ -82,7 +83,7 @@ fn calculate(api: &Api, at: Option<Timestamp>) -> SalesFigures {
     responses((status = 200, description = "The figures.", body = SalesFigures)),
 )]
 pub(crate) async fn get_sales_figures(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     _: Caller,
     Query(query): Query<SalesQuery>,
 ) -> Result<Shown<SalesFigures>, ApiError> {

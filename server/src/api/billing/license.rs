@@ -12,8 +12,8 @@ use utoipa::ToSchema;
 use super::account::note;
 use super::connection::conflict;
 use super::subscriptions::Subscription;
-use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::{InPath, MaybeJson};
 use crate::api::http::page::Page;
 use crate::api::http::problem::ApiError;
@@ -57,7 +57,7 @@ pub(crate) struct SubscriptionStep {
 }
 
 impl LicenseBilling {
-    fn of(api: &Api, license: LicenseId) -> Self {
+    fn of(api: &BillingApi, license: LicenseId) -> Self {
         api.cluster().ledger(|ledger| {
             let record = Record::of_license(ledger, license);
             let history = record
@@ -113,7 +113,7 @@ pub(super) fn can_buy(ledger: &Ledger, id: LicenseId) -> bool {
     responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
 )]
 pub(crate) async fn get_license_billing(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     InPath(text): InPath,
 ) -> Result<Shown<LicenseBilling>, ApiError> {
@@ -136,7 +136,7 @@ pub(crate) struct ShownKey {
     responses((status = 200, description = "The key.", body = ShownKey)),
 )]
 pub(crate) async fn show_license_key(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     InPath(text): InPath,
     _: MaybeJson<Nothing>,
@@ -154,17 +154,17 @@ pub(crate) async fn show_license_key(
 
 /// A permitted call for the subscription of the license in the path.
 pub(crate) struct Subscribed {
-    pub(super) api: Api,
+    pub(super) api: BillingApi,
     pub(super) caller: Caller,
     pub(super) stripe: Stripe,
     pub(super) license: LicenseId,
     pub(super) record: Record,
 }
 
-impl FromRequestParts<Api> for Subscribed {
+impl FromRequestParts<BillingApi> for Subscribed {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, api: &BillingApi) -> Result<Self, ApiError> {
         let caller = Caller::from_request_parts(parts, api).await?;
         let InPath(text) = <InPath>::from_request_parts(parts, api).await?;
         Self::of(api, caller, &text).await
@@ -173,7 +173,7 @@ impl FromRequestParts<Api> for Subscribed {
 
 impl Subscribed {
     /// For handlers with a body, which is checked before the state of the license.
-    pub(super) async fn of(api: &Api, caller: Caller, license: &str) -> Result<Self, ApiError> {
+    pub(super) async fn of(api: &BillingApi, caller: Caller, license: &str) -> Result<Self, ApiError> {
         let license = named(api, &caller, license).await?;
         let record = api.cluster().ledger(|ledger| Record::of_license(ledger, license));
         Ok(Self {

@@ -10,18 +10,16 @@ mod offers;
 mod purchase_body;
 mod purchases;
 mod settings;
+pub(crate) mod state;
 mod subscriptions;
 mod webhook;
 
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::Api;
+use crate::api::billing::state::BillingApi;
 
-pub(super) use connection::CallLimit;
-pub(super) use webhook::LargeEvents;
-
-pub(super) fn routes() -> OpenApiRouter<Api> {
+pub(super) fn routes() -> OpenApiRouter<BillingApi> {
     OpenApiRouter::default()
         .routes(routes!(
             settings::get_billing_settings,

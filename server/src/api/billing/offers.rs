@@ -10,6 +10,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::settings::within;
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::billing::state::BillingApi;
 use crate::api::catalogue::plans::named;
 use crate::api::http::extract::{InPath, Json, NoQuery, Query};
 use crate::api::http::id::{Id, PlanId, ProductId};
@@ -97,7 +98,10 @@ pub(crate) struct OfferQuery {
     get, path = "/offers", tag = "billing", params(OfferQuery),
     responses((status = 200, description = "All offers.", body = Page<OfferView>)),
 )]
-pub(crate) async fn list_offers(State(api): State<Api>, Query(query): Query<OfferQuery>) -> Shown<Page<OfferView>> {
+pub(crate) async fn list_offers(
+    State(api): State<BillingApi>,
+    Query(query): Query<OfferQuery>,
+) -> Shown<Page<OfferView>> {
     let offers = api.cluster().ledger(documents::all::<Offer>);
     let mut items: Vec<_> = offers
         .filter_map(|offer| api.cluster().ledger(|ledger| OfferView::of(ledger, offer.value)))
@@ -114,7 +118,7 @@ pub(crate) async fn list_offers(State(api): State<Api>, Query(query): Query<Offe
     responses((status = 200, description = "The offer.", body = OfferView)),
 )]
 pub(crate) async fn get_offer(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     _: Caller,
     InPath(text): InPath,
 ) -> Result<Shown<OfferView>, ApiError> {
@@ -196,7 +200,7 @@ impl NewOffer {
 }
 
 /// Fetches the next price of an offer.
-async fn fetch_price(api: &Api, caller: &Caller, offer: &Offer, id: &str) -> Result<Price, ApiError> {
+async fn fetch_price(api: &BillingApi, caller: &Caller, offer: &Offer, id: &str) -> Result<Price, ApiError> {
     let invalid = |problem| ApiError::field(format!("prices[{}]", offer.prices.len()), problem);
     if offer.price(id).is_some() {
         return Err(invalid("given twice; send it once"));
@@ -253,7 +257,7 @@ fn is_used(api: &Api, plan: id::PlanId, price: &Price) -> bool {
     responses((status = 200, description = "The offer.", body = OfferView)),
 )]
 pub(crate) async fn set_offer(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     InPath(text): InPath,
     request: Json<NewOffer>,
@@ -293,7 +297,7 @@ pub(crate) struct StripePrice {
     responses((status = 200, description = "The prices.", body = Page<StripePrice>)),
 )]
 pub(crate) async fn list_prices(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     _: NoQuery,
 ) -> Result<Shown<Page<StripePrice>>, ApiError> {

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::api::Api;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::id::{CustomerId, Id, LicenseId, PlanId};
 use crate::api::http::text::Handle;
 use crate::billing::key;
@@ -91,7 +92,7 @@ impl Purchase {
         })
     }
 
-    pub(super) fn of(api: &Api, id: String, record: &Record) -> Self {
+    pub(super) fn of(api: &BillingApi, id: String, record: &Record) -> Self {
         match record.license {
             Some(license) => Self::complete(api, Some(id), license),
             None if record.is_final() => Self::new(PurchaseStatus::Expired, Some(id)),

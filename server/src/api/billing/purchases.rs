@@ -16,8 +16,8 @@ use super::license::can_buy;
 use super::purchase_body::{NewPurchase, Purchase};
 use super::settings::within;
 use super::subscriptions::has_subscription;
-use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::code::Code;
 use crate::api::http::extract::{InPath, Json, MaybeJson};
 use crate::api::http::id::Id;
@@ -45,7 +45,7 @@ const DEBIT_MAX: Span = days(14);
     responses((status = 200, description = "The purchase.", body = Purchase)),
 )]
 pub(crate) async fn start_purchase(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     request: Json<NewPurchase>,
 ) -> Result<Shown<Purchase>, ApiError> {
@@ -73,7 +73,7 @@ pub(crate) async fn start_purchase(
 }
 
 struct Buying {
-    api: Api,
+    api: BillingApi,
     caller: Caller,
     request: Json<NewPurchase>,
     customer: id::CustomerId,
@@ -357,7 +357,7 @@ impl Buying {
     responses((status = 200, description = "The purchase.", body = Purchase)),
 )]
 pub(crate) async fn complete_purchase(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     InPath(id): InPath,
     _: MaybeJson<Nothing>,

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::api::auth::caller::Caller;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::{Json, MaybeJson, NoQuery};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
@@ -74,7 +75,7 @@ pub(crate) struct BillingSettings {
     pending: usize,
 }
 
-fn view(api: &Api) -> Shown<BillingSettings> {
+fn view(api: &BillingApi) -> Shown<BillingSettings> {
     let (settings, progress) = api
         .cluster()
         .ledger(|ledger| (Settings::of(ledger), Progress::of(ledger)));
@@ -106,7 +107,11 @@ fn view(api: &Api) -> Shown<BillingSettings> {
     get, path = "/billing/settings", tag = "billing", security(("api_token" = [])),
     responses((status = 200, description = "The settings.", body = BillingSettings)),
 )]
-pub(crate) async fn get_billing_settings(State(api): State<Api>, _: Caller, _: NoQuery) -> Shown<BillingSettings> {
+pub(crate) async fn get_billing_settings(
+    State(api): State<BillingApi>,
+    _: Caller,
+    _: NoQuery,
+) -> Shown<BillingSettings> {
     view(&api)
 }
 
@@ -208,7 +213,7 @@ pub(super) fn within(field: &str, value: u32, min: u32, max: u32) -> Result<u32,
     responses((status = 200, description = "The settings.", body = BillingSettings)),
 )]
 pub(crate) async fn change_billing_settings(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     request: Json<BillingSettingsChange>,
 ) -> Result<Shown<BillingSettings>, ApiError> {
@@ -233,7 +238,7 @@ pub(crate) async fn change_billing_settings(
     responses((status = 204, description = "Stripe is disconnected.")),
 )]
 pub(crate) async fn disconnect_stripe(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     _: MaybeJson<Nothing>,
 ) -> Result<StatusCode, ApiError> {
@@ -254,7 +259,7 @@ pub(crate) struct BillingSync {
     full: bool,
 }
 
-fn queue_sync(api: &Api, transaction: &mut Transaction, full: bool) {
+fn queue_sync(api: &BillingApi, transaction: &mut Transaction, full: bool) {
     api.billing()
         .queue(transaction, Task::read_events(api.cluster().ledger(Ledger::at)));
     if full {
@@ -268,7 +273,7 @@ fn queue_sync(api: &Api, transaction: &mut Transaction, full: bool) {
     responses((status = 202, description = "The work is queued.", body = BillingSettings)),
 )]
 pub(crate) async fn sync_with_stripe(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     request: MaybeJson<BillingSync>,
 ) -> Result<(StatusCode, Shown<BillingSettings>), ApiError> {
@@ -312,7 +317,7 @@ impl StripeCheck {
     responses((status = 200, description = "The checks.", body = StripeTest)),
 )]
 pub(crate) async fn test_stripe(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     _: MaybeJson<Nothing>,
 ) -> Result<Shown<StripeTest>, ApiError> {

@@ -9,6 +9,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::Query;
 use crate::api::http::id::{CustomerId, Id, LicenseId, PlanId};
 use crate::api::http::page::{Limit, Page, read_cursor};
@@ -112,7 +113,7 @@ pub(crate) struct SubscriptionQuery {
     responses((status = 200, description = "A page of subscriptions.", body = Page<Subscription>)),
 )]
 pub(crate) async fn list_subscriptions(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     caller: Caller,
     Query(query): Query<SubscriptionQuery>,
 ) -> Result<Shown<Page<Subscription>>, ApiError> {

@@ -9,7 +9,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use utoipa::ToSchema;
 
 use super::connection::not_connected;
-use crate::api::Api;
+use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::{NoQuery, read_body};
 use crate::api::http::problem::ApiError;
 use crate::api::http::resource::Shown;
@@ -56,7 +56,7 @@ pub(crate) struct StripeEventReceipt {
     responses((status = 200, description = "Stripe need not send the event again.", body = StripeEventReceipt)),
 )]
 pub(crate) async fn receive_stripe_event(
-    State(api): State<Api>,
+    State(api): State<BillingApi>,
     _: NoQuery,
     request: Request,
 ) -> Result<Shown<StripeEventReceipt>, ApiError> {
@@ -71,7 +71,7 @@ pub(crate) async fn receive_stripe_event(
         .map_err(|(_, error)| error)
 }
 
-async fn verified(api: &Api, request: Request) -> Result<Event, Refusal> {
+async fn verified(api: &BillingApi, request: Request) -> Result<Event, Refusal> {
     let (parts, body) = request.into_parts();
     let settings = api.cluster().ledger(Settings::of);
     let secrets: Vec<_> = settings
@@ -89,7 +89,7 @@ async fn verified(api: &Api, request: Request) -> Result<Event, Refusal> {
     if secrets.is_empty() {
         return Err(forged());
     }
-    let _place = api.0.large_events.place_for(&body)?;
+    let _place = api.large_events.place_for(&body)?;
     let body = read_body(body, BODY_BYTES_MAX, api).await.map_err(|error| {
         let is_large = error.problem("").status == StatusCode::PAYLOAD_TOO_LARGE;
         (if is_large { "oversized" } else { "malformed" }, error)
@@ -116,12 +116,11 @@ async fn verified(api: &Api, request: Request) -> Result<Event, Refusal> {
     Ok(event)
 }
 
-async fn store(api: &Api, event: Event) -> Result<&'static str, Refusal> {
+async fn store(api: &BillingApi, event: Event) -> Result<&'static str, Refusal> {
     if event.object().is_none() {
         return Ok("ignored");
     }
     match api
-        .0
         .stripe_events
         .store(api.billing(), api.metrics().workers(), event)
         .await

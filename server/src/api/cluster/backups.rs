@@ -211,7 +211,7 @@ pub(crate) async fn create_backup(
 ) -> Result<(StatusCode, Answer<BackupRequest>), ApiError> {
     let node = api.cluster().me().get();
     let unset = || ApiError::new(Code::Conflict, format!("Node {node} has no backup settings. {SET_UP}"));
-    let request = api.0.config.backups.request().ok_or_else(unset)?;
+    let request = api.config().backups.request().ok_or_else(unset)?;
     Ok((StatusCode::ACCEPTED, Answer(BackupRequest { node, request })))
 }
 

@@ -118,10 +118,10 @@ pub(crate) async fn create_join_token(
         ));
     }
     let token = TokenText {
-        cluster: api.0.config.cluster_id,
+        cluster: api.config().cluster_id,
         id: JoinTokenId::from_bytes(caller.derive(&api, "id")),
         secret: caller.derive(&api, "join token"),
-        ca_hash: api.0.config.authority.hash(),
+        ca_hash: api.config().authority.hash(),
     };
     let command = Command::CreateJoinToken {
         id: token.id,

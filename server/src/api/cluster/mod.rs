@@ -3,7 +3,7 @@
 pub(crate) mod about;
 pub(crate) mod backups;
 pub(crate) mod branding;
-pub(crate) mod clock;
+pub mod clock;
 pub(crate) mod join_tokens;
 pub(crate) mod limits;
 pub(crate) mod nodes;

@@ -20,6 +20,7 @@ use crate::api::auth::caller::Caller;
 use crate::api::http::code::Code;
 use crate::api::http::extract::{InPath, MaybeJson, NoQuery};
 use crate::api::http::id::{self, Id};
+use crate::api::http::middleware::FORMING;
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::api::http::request_body::Nothing;
@@ -183,7 +184,7 @@ pub(super) async fn view(api: &Api) -> ClusterView {
     };
     let (nodes, audit, cluster_version) = api.cluster().ledger(read);
     ClusterView {
-        id: Id(api.0.config.cluster_id),
+        id: Id(api.config().cluster_id),
         node: status.node.get(),
         version: env!("CARGO_PKG_VERSION"),
         cluster_version,
@@ -225,7 +226,7 @@ fn notices(api: &Api) -> Vec<String> {
         .notices()
         .iter()
         .map(ToString::to_string)
-        .chain(api.cluster().is_forming().then(|| crate::ops::FORMING.to_owned()))
+        .chain(api.cluster().is_forming().then(|| FORMING.to_owned()))
         .chain(api.signer().certificate_missing())
         .chain(api.cluster().ledger(crate::sites::expiry::warning))
         .chain(api.cluster().ledger(crate::sites::spare_seats::urgent_notices))

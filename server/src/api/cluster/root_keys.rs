@@ -26,6 +26,6 @@ pub(crate) struct RootKeys {
     responses((status = 200, description = "The keys.", body = RootKeys)),
 )]
 pub(crate) async fn get_root_keys(State(api): State<Api>, _: Caller, _: NoQuery) -> Result<Shown<RootKeys>, ApiError> {
-    let keys = serde_json::from_str(&api.0.config.roots.to_json()).map_err(ApiError::internal)?;
+    let keys = serde_json::from_str(&api.config().roots.to_json()).map_err(ApiError::internal)?;
     Ok(Shown::plain(keys))
 }

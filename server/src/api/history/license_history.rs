@@ -18,6 +18,7 @@ use super::period_records::{Bounds, PeriodRecords, too_many};
 use super::scan::{decode, scan};
 use crate::analytics::history::{Event, Held, History, Limits, Period, What, granted_before, open_before};
 use crate::api::Api;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::limits::turns::Turn;
@@ -98,7 +99,7 @@ impl Recall {
 
 /// Calculates figures from a license's history, on a separate thread pool.
 pub(crate) async fn figures<T: Send + 'static>(
-    api: &Api,
+    api: &ReportsApi,
     turn: Turn,
     license: LicenseId,
     from: Option<At>,
@@ -115,10 +116,14 @@ pub(crate) async fn figures<T: Send + 'static>(
     Ok((history, calculated.map_err(ApiError::internal)?.0))
 }
 
-async fn history(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) -> Result<Arc<History>, ApiError> {
+async fn history(
+    api: &ReportsApi,
+    license: LicenseId,
+    asked: (Option<At>, Option<At>),
+) -> Result<Arc<History>, ApiError> {
     loop {
         let glimpse = glimpse(api, license, asked)?;
-        if let Some(history) = api.0.recall.find(&glimpse.key) {
+        if let Some(history) = api.recall.find(&glimpse.key) {
             // The cached period ends at the time of the reading. Without a requested end, extend it to now.
             let mut history = history;
             if asked.1.is_none() {
@@ -129,7 +134,7 @@ async fn history(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>))
         let history = Arc::new(read(api, &glimpse, asked).await?);
         // Retention may have deleted a part of the history while it was read.
         if api.cluster().ledger(|ledger| ledger.kept_from().sessions) == glimpse.key.kept_from {
-            api.0.recall.keep(glimpse.key, &history);
+            api.recall.keep(glimpse.key, &history);
             return Ok(history);
         }
     }

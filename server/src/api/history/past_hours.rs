@@ -11,7 +11,7 @@ use licensing::time::Hour;
 use licensing::usage::{Refusal, UsageHour};
 use tokio::sync::watch;
 
-use crate::api::Api;
+use crate::api::history::state::ReportsApi;
 
 /// How many hours of totals are kept.
 pub(crate) const HOURS_KEPT: u32 = 30 * 24;
@@ -60,7 +60,7 @@ impl PastHours {
     }
 }
 
-impl Api {
+impl ReportsApi {
     /// The available totals, and the hour up to which they are complete. Missing hours are read in the background; the
     /// call waits for them for at most `patience`.
     pub(crate) async fn past_hours(&self, patience: std::time::Duration) -> (Arc<Sums>, Hour) {
@@ -69,13 +69,13 @@ impl Api {
             // The channel closes when the reading ends.
             let _ = tokio::time::timeout(patience, reading.changed()).await;
         }
-        let state = self.0.past_hours.state();
+        let state = self.past_hours.state();
         (Arc::clone(&state.sums), state.read_to)
     }
 
     /// Starts reading the closed hours before `closed_to`, or joins a running reading. `None` if all are read.
     fn reading_to(&self, closed_to: Hour) -> Option<watch::Receiver<()>> {
-        let mut state = self.0.past_hours.state();
+        let mut state = self.past_hours.state();
         if state.read_to >= closed_to {
             return None;
         }
@@ -90,7 +90,7 @@ impl Api {
         tokio::spawn(async move {
             let read = || api.read_hours(hours.clone());
             let read = api.metrics().workers().supervise("past-usage", read).await;
-            let mut state = api.0.past_hours.state();
+            let mut state = api.past_hours.state();
             state.reading = None;
             match read {
                 Ok(new) => {

@@ -10,6 +10,7 @@ use utoipa::ToSchema;
 use super::scan::decode;
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::{Json, NoQuery};
 use crate::api::http::problem::ApiError;
 use crate::api::http::resource::{SeenVersion, Shown};
@@ -83,7 +84,11 @@ async fn shown(api: &Api) -> Result<Shown<Retention>, ApiError> {
     get, path = "/retention", tag = "meta", security(("api_token" = [])),
     responses((status = 200, description = "The setting, and the start of the stored history.", body = Retention)),
 )]
-pub(crate) async fn get_retention(State(api): State<Api>, _: Caller, _: NoQuery) -> Result<Shown<Retention>, ApiError> {
+pub(crate) async fn get_retention(
+    State(api): State<ReportsApi>,
+    _: Caller,
+    _: NoQuery,
+) -> Result<Shown<Retention>, ApiError> {
     shown(&api).await
 }
 
@@ -95,7 +100,7 @@ pub(crate) async fn get_retention(State(api): State<Api>, _: Caller, _: NoQuery)
     responses((status = 200, description = "The updated setting.", body = Retention)),
 )]
 pub(crate) async fn set_retention(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     seen: SeenVersion,
     request: Json<NewRetention>,

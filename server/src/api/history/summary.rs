@@ -17,6 +17,7 @@ use super::past_hours::{HOURS_KEPT, Sum, Sums};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::catalogue::license_status::Status;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::NoQuery;
 use crate::api::http::id::{self, Id};
 use crate::api::http::page::ROWS_PER_LOCK;
@@ -142,7 +143,11 @@ impl Gathered {
     get, path = "/summary", tag = "licenses", security(("api_token" = [])),
     responses((status = 200, description = "Seats, peaks, refusals and expiring licenses.", body = Summary)),
 )]
-pub(crate) async fn get_summary(State(api): State<Api>, _: Caller, _: NoQuery) -> Result<Answer<Summary>, ApiError> {
+pub(crate) async fn get_summary(
+    State(api): State<ReportsApi>,
+    _: Caller,
+    _: NoQuery,
+) -> Result<Answer<Summary>, ApiError> {
     let (past, read_to) = api.past_hours(PATIENCE).await;
     let gathered = gather(&api).await;
     let at = api.cluster().ledger(Ledger::at);

@@ -15,7 +15,7 @@ use tokio::time::timeout;
 
 use super::code::Code;
 use super::problem::ApiError;
-use crate::api::Api;
+use crate::api::{Api, ApiState};
 
 /// The maximum body size of most calls.
 pub(crate) const BODY_BYTES_MAX: usize = 64 * 1024;
@@ -50,13 +50,13 @@ pub(crate) struct InPath<const QUERY: bool = false>(pub(crate) String);
 #[derive(Debug)]
 pub(crate) struct NoQuery;
 
-impl<T: DeserializeOwned, const BYTES_MAX: usize> FromRequest<Api> for Json<T, BYTES_MAX> {
+impl<S: ApiState, T: DeserializeOwned, const BYTES_MAX: usize> FromRequest<S> for Json<T, BYTES_MAX> {
     type Rejection = ApiError;
 
-    async fn from_request(request: Request, api: &Api) -> Result<Self, ApiError> {
+    async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
         refuse_query(request.uri())?;
         require_json(request.headers())?;
-        let bytes = read_body(request.into_body(), BYTES_MAX, api).await?;
+        let bytes = read_body(request.into_body(), BYTES_MAX, state.api()).await?;
         Ok(Self {
             value: parse_json(&bytes)?,
             bytes,
@@ -64,13 +64,13 @@ impl<T: DeserializeOwned, const BYTES_MAX: usize> FromRequest<Api> for Json<T, B
     }
 }
 
-impl<T: DeserializeOwned + Default> FromRequest<Api> for MaybeJson<T> {
+impl<S: ApiState, T: DeserializeOwned + Default> FromRequest<S> for MaybeJson<T> {
     type Rejection = ApiError;
 
-    async fn from_request(request: Request, api: &Api) -> Result<Self, ApiError> {
+    async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
         refuse_query(request.uri())?;
         let typed = require_json(request.headers());
-        let bytes = read_body(request.into_body(), BODY_BYTES_MAX, api).await?;
+        let bytes = read_body(request.into_body(), BODY_BYTES_MAX, state.api()).await?;
         if bytes.is_empty() {
             return Ok(Self {
                 value: T::default(),
@@ -85,10 +85,10 @@ impl<T: DeserializeOwned + Default> FromRequest<Api> for MaybeJson<T> {
     }
 }
 
-impl<T: DeserializeOwned> FromRequestParts<Api> for Query<T> {
+impl<S: ApiState, T: DeserializeOwned> FromRequestParts<S> for Query<T> {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
         let query = parts.uri.query().unwrap_or_default();
         // The parser would replace invalid bytes with other characters.
         if percent_decode_str(query).decode_utf8().is_err() {
@@ -102,22 +102,22 @@ impl<T: DeserializeOwned> FromRequestParts<Api> for Query<T> {
     }
 }
 
-impl FromRequestParts<Api> for NoQuery {
+impl<S: ApiState> FromRequestParts<S> for NoQuery {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
         refuse_query(&parts.uri).map(|()| Self)
     }
 }
 
-impl<const QUERY: bool> FromRequestParts<Api> for InPath<QUERY> {
+impl<S: ApiState, const QUERY: bool> FromRequestParts<S> for InPath<QUERY> {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
         if !QUERY {
             refuse_query(&parts.uri)?;
         }
-        let Path(text) = Path::<String>::from_request_parts(parts, api)
+        let Path(text) = Path::<String>::from_request_parts(parts, state)
             .await
             .map_err(|_| ApiError::new(Code::NotFound, "Not found: the path is not valid UTF-8."))?;
         Ok(Self(text))

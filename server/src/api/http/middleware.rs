@@ -7,7 +7,7 @@ use axum::extract::{MatchedPath, Request, State};
 use axum::http::header::{
     CACHE_CONTROL, CONTENT_SECURITY_POLICY, DATE, HeaderName, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS,
 };
-use axum::http::{HeaderValue, Method, StatusCode, Uri};
+use axum::http::{HeaderValue, Method};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use jiff::Timestamp;
@@ -15,19 +15,19 @@ use jiff::fmt::rfc2822::DateTimePrinter;
 use licensing::id::{Seq, prefixed_base32};
 use licensing::ledger::Ledger;
 use licensing::time::Span;
-use licensing::version::ClusterVersion;
 use raft::seams::Entropy;
 use tokio::time::Instant;
 
 use super::code::Code;
-use super::extract::echo;
 use super::problem::ApiError;
 use super::trace::Trace;
 use super::{base_path, time};
 use crate::api::{Api, BASE};
-use crate::console::{self, Miss};
 use crate::listener::Peer;
-use crate::ops::{FORMING, Metrics};
+use crate::ops::Metrics;
+
+/// Why a forming cluster answers no calls.
+pub(crate) const FORMING: &str = "The cluster is forming. It answers when a majority of bootstrap.peers has joined.";
 
 /// The header with the request id, to find the request in the log.
 pub(super) const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
@@ -166,34 +166,4 @@ fn log_problem(id: &str, method: &Method, route: &str, error: &ApiError) {
 pub(crate) fn panicked(metrics: &Metrics, panic: &(dyn Any + Send)) -> Response {
     metrics.panic();
     ApiError::internal(format!("a handler panicked: {}", crate::workers::message(panic))).into_response()
-}
-
-/// The fallback for paths outside the API: a file or page of the console, or 404.
-pub(crate) async fn console(State(api): State<Api>, request: Request) -> Response {
-    match console::answer(&*api.0.config.seams.entropy, &api.base_path(), &request) {
-        Ok(response) => response,
-        Err(Miss::Path) => {
-            let is_upgrading = api.cluster().ledger(Ledger::cluster_version) < ClusterVersion::NEWEST;
-            let again = console::mixed_releases::ask_again(request.uri()).filter(|_| is_upgrading);
-            again.unwrap_or_else(|| unknown_route(request.uri()).into_response())
-        }
-        Err(Miss::Method) => ([console::ALLOWED], unknown_method(request.method().clone()).await).into_response(),
-    }
-}
-
-fn unknown_route(uri: &Uri) -> ApiError {
-    let problem = format!(
-        "{} does not exist; see /api/v1/openapi.json for all routes",
-        echo(uri.path())
-    );
-    ApiError::field("path", problem).status(StatusCode::NOT_FOUND)
-}
-
-/// The response to an unsupported method. The `Allow` header lists the supported ones.
-pub(crate) async fn unknown_method(method: Method) -> ApiError {
-    let problem = format!(
-        "{} is not supported for this path; see the Allow header",
-        echo(method.as_str())
-    );
-    ApiError::field("method", problem).status(StatusCode::METHOD_NOT_ALLOWED)
 }

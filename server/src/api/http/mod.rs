@@ -15,6 +15,7 @@ pub(crate) mod problem;
 pub(crate) mod rejection;
 pub(crate) mod request_body;
 pub(crate) mod resource;
+pub(crate) mod return_to;
 pub(crate) mod sealed;
 pub(crate) mod seat_text;
 pub(crate) mod secret_text;

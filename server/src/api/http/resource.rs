@@ -10,7 +10,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use super::extract::only;
 use super::problem::ApiError;
 use super::text::digits;
-use crate::api::{Api, BASE};
+use crate::api::{Api, ApiState, BASE};
 
 /// A response with a resource. Its version, if it has one, is the `ETag`.
 #[derive(Debug)]
@@ -87,10 +87,10 @@ impl SeenVersion {
     }
 }
 
-impl FromRequestParts<Api> for SeenVersion {
+impl<S: ApiState> FromRequestParts<S> for SeenVersion {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
         let Some(value) = only(&parts.headers, &IF_MATCH)? else {
             return Ok(Self(None));
         };

@@ -12,7 +12,7 @@ use tokio::time::timeout;
 use super::code::Code;
 use super::middleware::{CallIds, HEADERS, REQUEST_ID};
 use super::problem::ApiError;
-use crate::api::ApiLimits;
+use crate::limits::ApiLimits;
 
 /// Callers are not authenticated, so the reason with its paths and key names is left out.
 const DETAIL: &str = "This node is sealed: it cannot decrypt its keys yet. Try another node. On this node, `usher seal \

@@ -15,8 +15,6 @@ use serde::{Deserialize, Deserializer};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
 use utoipa::{PartialSchema, ToSchema};
 
-use crate::identity::sign_in_flow::is_own_page;
-
 /// Whether a character is allowed.
 type Allowed = fn(char) -> bool;
 
@@ -317,43 +315,6 @@ impl PartialSchema for Colour {
 impl ToSchema for Colour {
     fn name() -> Cow<'static, str> {
         "Colour".into()
-    }
-}
-
-/// A path in the console.
-pub(crate) struct ReturnTo(String);
-
-impl Deref for ReturnTo {
-    type Target = str;
-
-    fn deref(&self) -> &str {
-        &self.0
-    }
-}
-
-impl<'de> Deserialize<'de> for ReturnTo {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let problem = "expected a path on this server, starting with a single /";
-        read_text(deserializer, |text| {
-            is_own_page(text).then(|| Self(text.to_owned())).ok_or(problem)
-        })
-    }
-}
-
-impl PartialSchema for ReturnTo {
-    fn schema() -> RefOr<Schema> {
-        ObjectBuilder::new()
-            .schema_type(Type::String)
-            .description(Some("A path in the console."))
-            .max_length(Some(500))
-            .pattern(Some(r"^/([!-.0-\[\]-~][!-\[\]-~]*)?$"))
-            .into()
-    }
-}
-
-impl ToSchema for ReturnTo {
-    fn name() -> Cow<'static, str> {
-        "ReturnTo".into()
     }
 }
 

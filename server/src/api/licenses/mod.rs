@@ -31,5 +31,4 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(assignments::assign_seat))
         .routes(routes!(assignments::unassign_seat))
         .routes(routes!(ghosts::list_ghosts))
-        .routes(routes!(usage::get_usage))
 }

@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::view::named;
-use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::{InPath, Query};
 use crate::api::http::page::{Limit, PastPage, read_cursor};
 use crate::api::http::problem::ApiError;
@@ -105,7 +105,7 @@ fn begin(hour: Hour) -> At {
     responses((status = 200, description = "A page of hours.", body = PastPage<UsageHour>)),
 )]
 pub(crate) async fn get_usage(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath<true>,
     Query(query): Query<UsageQuery>,

@@ -29,8 +29,9 @@ use super::catalogue::customers::CustomerSort;
 use super::http::code::Code;
 use super::http::page::Limit;
 use super::http::problem::{FieldError, Problem};
+use super::http::return_to::ReturnTo;
 use super::http::sorted_page::Order;
-use super::http::text::{ReturnTo, Search};
+use super::http::text::Search;
 use super::licenses::assignments::AssignmentSort;
 use super::licenses::list::LicenseSort;
 use super::people::person_list::PersonSort;
@@ -94,11 +95,6 @@ const DESCRIPTION: &str = "JSON over HTTPS. Every node serves every call. Unknow
                            `detail` explains what happened and what to do next. Retry after NO_LEADER, OVERLOADED, \
                            OUTCOME_UNKNOWN, RATE_LIMITED, any 5xx status and a broken connection, with the same \
                            `request_id` or `Idempotency-Key`. All other responses are final.";
-
-/// The complete document, as checked in and served.
-pub fn document() -> String {
-    to_json(&complete(super::routes().split_for_parts().1))
-}
 
 /// Serialises a document as JSON.
 pub(super) fn to_json(document: &OpenApi) -> String {

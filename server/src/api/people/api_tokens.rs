@@ -25,6 +25,7 @@ use crate::api::http::request_body::Nothing;
 use crate::api::http::resource::Shown;
 use crate::api::http::text::{Handle, Name};
 use crate::api::http::time::{Timestamp, end};
+use crate::api::people::state::PeopleApi;
 use crate::keyed_hash::token_text;
 
 /// The permissions of an API token: everything, heartbeat batches only, or those of the role with the same name.
@@ -177,7 +178,7 @@ async fn named(api: &Api, text: &str) -> Result<ApiTokenId, ApiError> {
     responses((status = 200, description = "A page of API tokens.", body = Page<Token>)),
 )]
 pub(crate) async fn list_tokens(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     _: Caller,
     Query(query): Query<TokenQuery>,
 ) -> Result<Answer<Page<Token>>, ApiError> {
@@ -193,7 +194,7 @@ pub(crate) async fn list_tokens(
     responses((status = 201, description = "The API token with its secret.", body = TokenWithSecret)),
 )]
 pub(crate) async fn create_token(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     request: Json<NewToken>,
 ) -> Result<Shown<TokenWithSecret>, ApiError> {
@@ -230,7 +231,7 @@ pub(crate) async fn create_token(
     responses((status = 200, description = "The API token.", body = Token)),
 )]
 pub(crate) async fn get_token(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     _: Caller,
     InPath(text): InPath,
 ) -> Result<Shown<Token>, ApiError> {
@@ -245,7 +246,7 @@ pub(crate) async fn get_token(
     responses((status = 200, description = "The updated API token.", body = Token)),
 )]
 pub(crate) async fn revoke_token(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,

@@ -8,6 +8,7 @@ use axum::response::{AppendHeaders, IntoResponse, Response};
 use super::logins::Visitor;
 use crate::api::Api;
 use crate::api::http::problem::ApiError;
+use crate::api::people::state::PeopleApi;
 
 pub(super) fn redirect<const N: usize>(location: &str, cookies: [HeaderValue; N]) -> Result<Response, ApiError> {
     let location = HeaderValue::try_from(location).map_err(ApiError::internal)?;
@@ -24,10 +25,10 @@ pub(crate) struct Browser {
     pub(super) base: String,
 }
 
-impl axum::extract::FromRequestParts<Api> for Browser {
+impl axum::extract::FromRequestParts<PeopleApi> for Browser {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, api: &PeopleApi) -> Result<Self, ApiError> {
         Ok(Self {
             visitor: Visitor::of(parts),
             base: base(parts, api),
@@ -52,7 +53,7 @@ fn base(parts: &Parts, api: &Api) -> String {
     };
     match host.filter(is_host) {
         Some(host) if own.split_once("://").is_none_or(|(_, authority)| authority != host) => {
-            let scheme = if api.0.config.tls { "https" } else { "http" };
+            let scheme = if api.config().tls { "https" } else { "http" };
             format!("{scheme}://{host}")
         }
         _ => own,

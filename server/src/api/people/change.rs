@@ -21,6 +21,7 @@ use crate::api::http::extract::{InPath, Json};
 use crate::api::http::problem::ApiError;
 use crate::api::http::resource::{SeenVersion, Shown, given};
 use crate::api::http::text::{Handle, Name};
+use crate::api::people::state::PeopleApi;
 
 const REPLACE_LINK: &str = "replace link";
 
@@ -73,7 +74,7 @@ pub(crate) struct ChangedPerson {
     responses((status = 200, description = "The updated person.", body = ChangedPerson)),
 )]
 pub(crate) async fn change_person(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     seen: SeenVersion,
     InPath(text): InPath,

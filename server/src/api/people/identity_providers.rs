@@ -29,6 +29,7 @@ use crate::api::http::resource::{Edit, SeenVersion, Shown, given};
 use crate::api::http::secret_text::{ClientSecretText, KeySetText};
 use crate::api::http::text::{Audience, ClientId, IssuerUrl, Name, ScopeName};
 use crate::api::http::time::Timestamp;
+use crate::api::people::state::PeopleApi;
 use crate::identity::github::GITHUB;
 use crate::identity::http_client::Address;
 use crate::identity::issuer::GOOGLE;
@@ -331,7 +332,7 @@ fn default_scopes(kind: IdentityProviderKind) -> Vec<Arc<str>> {
     responses((status = 200, description = "A page of identity providers.", body = Page<IdentityProvider>)),
 )]
 pub(crate) async fn list_identity_providers(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     _: Caller,
     Query(query): Query<IdentityProviderQuery>,
 ) -> Result<Answer<Page<IdentityProvider>>, ApiError> {
@@ -358,7 +359,7 @@ pub(crate) async fn list_identity_providers(
     responses((status = 201, description = "The identity provider.", body = IdentityProvider)),
 )]
 pub(crate) async fn create_identity_provider(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     request: Json<NewIdentityProvider>,
 ) -> Result<Shown<IdentityProvider>, ApiError> {
@@ -391,7 +392,7 @@ pub(crate) async fn create_identity_provider(
     responses((status = 200, description = "The identity provider.", body = IdentityProvider)),
 )]
 pub(crate) async fn get_identity_provider(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     _: Caller,
     InPath(text): InPath,
 ) -> Result<Shown<IdentityProvider>, ApiError> {
@@ -407,7 +408,7 @@ pub(crate) async fn get_identity_provider(
     responses((status = 200, description = "The updated identity provider.", body = IdentityProvider)),
 )]
 pub(crate) async fn change_identity_provider(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     seen: SeenVersion,
     InPath(text): InPath,
@@ -444,7 +445,7 @@ pub(crate) async fn change_identity_provider(
     responses((status = 204, description = "The identity provider is deleted.")),
 )]
 pub(crate) async fn remove_identity_provider(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,

@@ -3,8 +3,8 @@
 use licensing::id::PersonId;
 use licensing::ledger::Ledger;
 
-use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::people::state::PeopleApi;
 use crate::documents::Transaction;
 use crate::mail::Kind;
 use crate::mail::message::Message;
@@ -12,7 +12,7 @@ use crate::sealed::Sealed;
 
 /// Queues the mail once per link, and returns whether it will be sent. A failure is not an error: the caller gets the
 /// link too.
-pub(super) async fn queue(api: &Api, caller: &Caller, person: PersonId, secret: &str) -> bool {
+pub(super) async fn queue(api: &PeopleApi, caller: &Caller, person: PersonId, secret: &str) -> bool {
     let id = Message::id(Kind::Invitation, &api.lookup().invitation(secret).to_string(), 0);
     let (cluster, mut transaction) = (api.cluster(), Transaction::default());
     let add = |ledger: &Ledger| {

@@ -23,6 +23,7 @@ use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
 use crate::api::http::resource::Shown;
 use crate::api::http::text::{Handle, Name};
+use crate::api::people::state::PeopleApi;
 use crate::keyed_hash::{invitation_text, setup_link};
 
 /// The lifetime of an invitation.
@@ -57,7 +58,7 @@ pub(crate) struct NewPerson {
     responses((status = 201, description = "The person with the link.", body = PersonWithLink)),
 )]
 pub(crate) async fn create_person(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     request: Json<NewPerson>,
 ) -> Result<Shown<PersonWithLink>, ApiError> {
@@ -89,7 +90,7 @@ pub(crate) async fn create_person(
     responses((status = 200, description = "The person with the link.", body = PersonWithLink)),
 )]
 pub(crate) async fn invite_person(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
@@ -142,14 +143,19 @@ impl Link {
     }
 
     /// Mails the link. Returns its URL and whether the mail will be sent; `None` if the link was used or replaced.
-    pub(super) async fn send(&self, api: &Api, caller: &Caller, person: PersonId) -> Option<(String, bool)> {
+    pub(super) async fn send(&self, api: &PeopleApi, caller: &Caller, person: PersonId) -> Option<(String, bool)> {
         let hash = api.lookup().invitation(&self.secret);
         api.cluster().ledger(|ledger| ledger.invitation(&hash).map(drop))?;
         let mailed = invitation_mail::queue(api, caller, person, &self.secret).await;
         Some((setup_link(&api.own_url(), &self.secret).to_string(), mailed))
     }
 
-    async fn answer(&self, api: &Api, caller: &Caller, person: PersonId) -> Result<Shown<PersonWithLink>, ApiError> {
+    async fn answer(
+        &self,
+        api: &PeopleApi,
+        caller: &Caller,
+        person: PersonId,
+    ) -> Result<Shown<PersonWithLink>, ApiError> {
         let Some((link, mailed)) = self.send(api, caller, person).await else {
             let detail = "The link from this call was used or replaced and is no longer valid. Send a new \
                           Idempotency-Key to create another.";

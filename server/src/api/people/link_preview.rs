@@ -6,12 +6,12 @@ use licensing::outcome::Rejection;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::Api;
 use crate::api::auth::lookup_limit::Source;
 use crate::api::http::extract::Json;
 use crate::api::http::problem::ApiError;
 use crate::api::http::resource::Shown;
 use crate::api::http::secret_text::InvitationText;
+use crate::api::people::state::PeopleApi;
 
 /// A set-up or invitation link.
 #[derive(Deserialize, ToSchema)]
@@ -34,7 +34,7 @@ pub(crate) struct LinkPreview {
     responses((status = 200, description = "The link can be used.", body = LinkPreview)),
 )]
 pub(crate) async fn preview_link(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     source: Source,
     request: Json<SetUpLink>,
 ) -> Result<Shown<LinkPreview>, ApiError> {

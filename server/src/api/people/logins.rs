@@ -35,6 +35,7 @@ use crate::api::http::rejection::not_found;
 use crate::api::http::request_body::Nothing;
 use crate::api::http::secret_text::{Code6, PasswordText};
 use crate::api::http::time::Timestamp;
+use crate::api::people::state::PeopleApi;
 use crate::api::{Api, BASE};
 use crate::identity::password::{Failed, Typed};
 use crate::identity::totp::Secret;
@@ -128,10 +129,10 @@ impl Visitor {
     }
 }
 
-impl FromRequestParts<Api> for Visitor {
+impl FromRequestParts<PeopleApi> for Visitor {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _: &Api) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, _: &PeopleApi) -> Result<Self, ApiError> {
         same_site::check_stranger(parts)?;
         Ok(Self::of(parts))
     }
@@ -154,13 +155,13 @@ enum Guessed {
 
 impl Attempt {
     /// Removes the attempt from the failure counters.
-    pub(crate) fn succeeded(self, api: &Api) {
+    pub(crate) fn succeeded(self, api: &PeopleApi) {
         match self.at {
-            Guessed::Code => api.0.failed_codes.give_back(self.source),
+            Guessed::Code => api.failed.codes.give_back(self.source),
             Guessed::Login(account) => {
-                api.0.failed_by_source.give_back(self.source);
+                api.failed.by_source.give_back(self.source);
                 if let Some(account) = account {
-                    api.0.failed_by_account.give_back(account);
+                    api.failed.by_account.give_back(account);
                 }
             }
         }
@@ -168,7 +169,11 @@ impl Attempt {
 
     /// Returns the result of a cluster operation during the attempt. If the operation failed, the attempt does not
     /// count as a failed sign-in.
-    pub(crate) fn unless_unanswered<T>(self, api: &Api, answer: Result<T, ApiError>) -> Result<(Self, T), ApiError> {
+    pub(crate) fn unless_unanswered<T>(
+        self,
+        api: &PeopleApi,
+        answer: Result<T, ApiError>,
+    ) -> Result<(Self, T), ApiError> {
         match answer {
             Ok(answer) => Ok((self, answer)),
             Err(error) => {
@@ -179,13 +184,13 @@ impl Attempt {
     }
 }
 
-impl Api {
+impl PeopleApi {
     /// Starts an attempt with a password, unless this address or account has too many failures.
     pub(crate) fn attempt(&self, Source(source): Source, email: &str) -> Result<Attempt, ApiError> {
-        let now_ms = self.0.config.seams.clock.boot_ms();
+        let now_ms = self.boot_ms();
         let account = self.lookup().account(email);
         let attempt = self.attempt_from(Source(source))?;
-        if let Err(wait) = self.0.failed_by_account.take(account, now_ms) {
+        if let Err(wait) = self.failed.by_account.take(account, now_ms) {
             attempt.succeeded(self);
             return Err(self.too_many_failed(wait));
         }
@@ -197,8 +202,8 @@ impl Api {
 
     /// Starts an attempt whose account is not known yet.
     pub(crate) fn attempt_from(&self, Source(source): Source) -> Result<Attempt, ApiError> {
-        let now_ms = self.0.config.seams.clock.boot_ms();
-        let taken = self.0.failed_by_source.take(source, now_ms);
+        let now_ms = self.boot_ms();
+        let taken = self.failed.by_source.take(source, now_ms);
         taken.map_err(|wait| self.too_many_failed(wait))?;
         Ok(Attempt {
             source,
@@ -209,8 +214,8 @@ impl Api {
     /// Starts an attempt with a login code. It has its own limit, so that failed codes do not block sign-ins with a
     /// password, or the reverse.
     pub(crate) fn attempt_at_code(&self, Source(source): Source) -> Result<Attempt, ApiError> {
-        let now_ms = self.0.config.seams.clock.boot_ms();
-        let taken = self.0.failed_codes.take(source, now_ms);
+        let now_ms = self.boot_ms();
+        let taken = self.failed.codes.take(source, now_ms);
         taken.map_err(|wait| self.too_many_failed(wait))?;
         Ok(Attempt {
             source,
@@ -227,12 +232,12 @@ impl Api {
     /// Whether a password matches a hash. Without a hash the result is false after the same time, so that the duration
     /// does not reveal whether an account exists.
     pub(crate) async fn password_matches(&self, password: Typed, known: Option<Arc<str>>) -> Result<bool, ApiError> {
-        self.0.passwords.matches(password, known).await.map_err(failed)
+        self.passwords.matches(password, known).await.map_err(failed)
     }
 
     /// The hash of a new password.
     pub(crate) async fn hash_password(&self, password: Typed) -> Result<Arc<str>, ApiError> {
-        self.0.passwords.hash(password, self.draw()).await.map_err(failed)
+        self.passwords.hash(password, self.draw()).await.map_err(failed)
     }
 }
 
@@ -250,7 +255,7 @@ fn failed(failed: Failed) -> ApiError {
     responses((status = 201, description = "The signed-in person, with the cookie in `Set-Cookie`.", body = Me)),
 )]
 pub(crate) async fn sign_in(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<NewLogin>,
 ) -> Result<Response, ApiError> {
@@ -357,7 +362,11 @@ fn refused() -> ApiError {
     get, path = "/logins", tag = "people", security(("api_token" = [])),
     responses((status = 200, description = "The caller's logins.", body = Logins)),
 )]
-pub(crate) async fn list_logins(State(api): State<Api>, own: OwnCall, _: NoQuery) -> Result<Answer<Logins>, ApiError> {
+pub(crate) async fn list_logins(
+    State(api): State<PeopleApi>,
+    own: OwnCall,
+    _: NoQuery,
+) -> Result<Answer<Logins>, ApiError> {
     api.cluster().barrier().await?;
     let items = api.cluster().ledger(|ledger| {
         let logins = ledger.logins_of(own.person);
@@ -372,7 +381,7 @@ pub(crate) async fn list_logins(State(api): State<Api>, own: OwnCall, _: NoQuery
     responses((status = 204, description = "The login has ended. `Set-Cookie` deletes the cookie.")),
 )]
 pub(crate) async fn sign_out(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     _: MaybeJson<Nothing>,
 ) -> Result<Response, ApiError> {
@@ -388,7 +397,7 @@ pub(crate) async fn sign_out(
     responses((status = 204, description = "The login has ended.")),
 )]
 pub(crate) async fn end_login(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
@@ -414,7 +423,7 @@ pub(crate) async fn end_login(
     responses((status = 204, description = "All logins have ended. `Set-Cookie` deletes the cookie.")),
 )]
 pub(crate) async fn sign_out_everywhere(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     _: MaybeJson<Nothing>,
 ) -> Result<Response, ApiError> {

@@ -25,6 +25,7 @@ use crate::api::http::rejection::not_found;
 use crate::api::http::resource::{SeenVersion, Shown};
 use crate::api::http::secret_text::{Code6, NewPassword, PasswordText, TotpSecret};
 use crate::api::http::text::Name;
+use crate::api::people::state::PeopleApi;
 use crate::identity::password::Typed;
 use crate::identity::totp::Secret;
 
@@ -159,7 +160,7 @@ pub(crate) fn find(api: &Api, id: PersonId) -> Result<Person, ApiError> {
     get, path = "/me", tag = "people", security(("api_token" = [])),
     responses((status = 200, description = "The caller.", body = Me)),
 )]
-pub(crate) async fn get_me(State(api): State<Api>, caller: Caller, _: NoQuery) -> Result<Shown<Me>, ApiError> {
+pub(crate) async fn get_me(State(api): State<PeopleApi>, caller: Caller, _: NoQuery) -> Result<Shown<Me>, ApiError> {
     let me = api.cluster().ledger(|ledger| match caller.who() {
         Who::Person(id, _) => ledger
             .person(id)
@@ -179,7 +180,7 @@ pub(crate) async fn get_me(State(api): State<Api>, caller: Caller, _: NoQuery) -
     responses((status = 200, description = "The updated caller.", body = Me)),
 )]
 pub(crate) async fn change_me(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     seen: SeenVersion,
     request: Json<MyChange>,
@@ -209,7 +210,7 @@ pub(crate) async fn change_me(
     responses((status = 204, description = "The password is changed.")),
 )]
 pub(crate) async fn change_password(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     source: Source,
     request: Json<PasswordChange>,
@@ -232,7 +233,7 @@ pub(crate) async fn change_password(
     responses((status = 200, description = "The secret for the authenticator app, or `enabled`.", body = TotpSetup)),
 )]
 pub(crate) async fn set_up_totp(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     source: Source,
     request: Json<TotpChange>,
@@ -273,7 +274,7 @@ pub(crate) async fn set_up_totp(
     responses((status = 204, description = "The second factor is removed.")),
 )]
 pub(crate) async fn remove_totp(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     source: Source,
     request: Json<PasswordProof>,
@@ -290,7 +291,13 @@ pub(crate) async fn remove_totp(
 
 /// Verifies the caller's password. Security settings require it, so that someone else at an unlocked browser cannot
 /// change them.
-async fn proven(api: &Api, source: Source, own: &OwnCall, field: &str, password: Typed) -> Result<Person, ApiError> {
+async fn proven(
+    api: &PeopleApi,
+    source: Source,
+    own: &OwnCall,
+    field: &str,
+    password: Typed,
+) -> Result<Person, ApiError> {
     let person = find(api, own.person)?;
     let attempt = api.attempt(source, &person.email)?;
     if api.password_matches(password, person.password.clone()).await? {

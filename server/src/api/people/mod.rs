@@ -18,15 +18,16 @@ mod reset;
 pub(crate) mod setup;
 pub(crate) mod sign_in;
 mod sign_in_error;
+pub(crate) mod state;
 mod team;
 pub(crate) mod user_tokens;
 
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::Api;
+use crate::api::people::state::PeopleApi;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
+pub(super) fn routes() -> OpenApiRouter<PeopleApi> {
     OpenApiRouter::default()
         .routes(routes!(api_tokens::list_tokens, api_tokens::create_token))
         .routes(routes!(api_tokens::get_token))

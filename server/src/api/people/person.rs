@@ -21,6 +21,7 @@ use crate::api::http::rejection::not_found;
 use crate::api::http::request_body::Nothing;
 use crate::api::http::resource::Shown;
 use crate::api::http::text::Handle;
+use crate::api::people::state::PeopleApi;
 use crate::email;
 
 /// Finds a person by id or e-mail address. Includes everything that was acknowledged before the call.
@@ -71,7 +72,7 @@ pub(super) fn role(caller: &Caller, name: RoleName, customer: Option<CustomerId>
     responses((status = 200, description = "The person.", body = Person)),
 )]
 pub(crate) async fn get_person(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     InPath(text): InPath,
 ) -> Result<Shown<Person>, ApiError> {
@@ -92,7 +93,7 @@ pub(super) fn as_seen(caller: &Caller, person: &Row) -> Option<u32> {
     responses((status = 204, description = "The person is deleted.")),
 )]
 pub(crate) async fn remove_person(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
@@ -114,7 +115,7 @@ pub(crate) async fn remove_person(
     responses((status = 204, description = "All logins have ended.")),
 )]
 pub(crate) async fn end_logins(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
@@ -133,7 +134,7 @@ pub(crate) async fn end_logins(
     responses((status = 204, description = "The links are removed.")),
 )]
 pub(crate) async fn unlink_identities(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,

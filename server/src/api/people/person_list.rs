@@ -9,7 +9,6 @@ use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
 use super::person_view::Person;
-use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::auth::role::RoleName;
 use crate::api::catalogue::customers::customer_id;
@@ -18,6 +17,7 @@ use crate::api::http::page::{Limit, Page, contains};
 use crate::api::http::problem::ApiError;
 use crate::api::http::sorted_page::{Order, SortBy, SortKey, list_by};
 use crate::api::http::text::{Handle, Search};
+use crate::api::people::state::PeopleApi;
 
 /// Filters and order for the list of people.
 #[derive(Deserialize, IntoParams)]
@@ -89,7 +89,7 @@ impl PersonQuery {
     responses((status = 200, description = "A page of people.", body = Page<Person>)),
 )]
 pub(crate) async fn list_people(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     caller: Caller,
     Query(query): Query<PersonQuery>,
 ) -> Result<Answer<Page<Person>>, ApiError> {

@@ -6,10 +6,10 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::identity_providers::named;
-use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::http::extract::InPath;
 use crate::api::http::problem::ApiError;
+use crate::api::people::state::PeopleApi;
 use crate::identity::http_client::CallFailed;
 
 /// The result of a check of an identity provider.
@@ -27,7 +27,7 @@ pub(crate) struct IdentityProviderCheck {
     responses((status = 200, description = "The result.", body = IdentityProviderCheck)),
 )]
 pub(crate) async fn check_identity_provider(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     _: Caller,
     InPath(text): InPath,
 ) -> Result<Answer<IdentityProviderCheck>, ApiError> {

@@ -14,10 +14,10 @@ use raft::ProposeError;
 
 use super::sign_in_error::Failed;
 use crate::api::Api;
-use crate::billing::is_open;
 use crate::documents::CommitError;
 use crate::sign_up::provider_limit::SignUps;
 use crate::sign_up::registered::{Registered, free_address, is_replaceable};
+use crate::sign_up::shop::is_open;
 
 const JOINS_TEAM: &str = "/?join_team";
 const LEAVES_TEAM: &str = "/buy?leave_team";

@@ -11,13 +11,13 @@ use utoipa::ToSchema;
 
 use super::logins::Visitor;
 use super::me::{Me, find};
-use crate::api::Api;
 use crate::api::http::email_text::Email;
 use crate::api::http::extract::Json;
 use crate::api::http::problem::ApiError;
 use crate::api::http::resource::Shown;
 use crate::api::http::secret_text::{InvitationText, NewPassword};
 use crate::api::http::text::Name;
+use crate::api::people::state::PeopleApi;
 
 /// The data for using a link.
 #[derive(Deserialize, ToSchema)]
@@ -38,7 +38,7 @@ pub(crate) struct SetUp {
     responses((status = 200, description = "The person who can now sign in.", body = Me)),
 )]
 pub(crate) async fn set_up(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<SetUp>,
 ) -> Result<Shown<Me>, ApiError> {

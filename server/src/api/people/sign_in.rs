@@ -30,7 +30,8 @@ use crate::api::http::extract::{NoQuery, Query};
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::text::ReturnTo;
+use crate::api::http::return_to::ReturnTo;
+use crate::api::people::state::PeopleApi;
 use crate::api::{Api, BASE};
 use crate::identity::github;
 use crate::identity::http_client::{CallFailed, shortened};
@@ -115,7 +116,7 @@ pub(crate) struct Back {
     responses((status = 200, description = "The providers, by name.", body = SignInProviders)),
 )]
 pub(crate) async fn list_sign_in_providers(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     _: NoQuery,
 ) -> Result<Answer<SignInProviders>, ApiError> {
     let look = |ledger: &Ledger| {
@@ -137,7 +138,7 @@ pub(crate) async fn list_sign_in_providers(
     )),
 )]
 pub(crate) async fn start_sign_in(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     browser: Browser,
     Query(start): Query<Start>,
 ) -> Result<Response, ApiError> {
@@ -174,7 +175,7 @@ pub(crate) async fn start_sign_in(
 }
 
 /// The provider's authorization URL.
-async fn authorization(api: &Api, provider: &IdentityProvider, flow: &Flow) -> Result<String, CallFailed> {
+async fn authorization(api: &PeopleApi, provider: &IdentityProvider, flow: &Flow) -> Result<String, CallFailed> {
     let scopes = provider.terms.scopes.join(" ");
     let challenge = flow.challenge();
     let client_id = provider.terms.client_id.as_deref().unwrap_or_default();
@@ -207,7 +208,7 @@ async fn authorization(api: &Api, provider: &IdentityProvider, flow: &Flow) -> R
     )),
 )]
 pub(crate) async fn finish_sign_in(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     browser: Browser,
     Query(back): Query<Back>,
 ) -> Result<Response, ApiError> {
@@ -218,7 +219,7 @@ pub(crate) async fn finish_sign_in(
     }
 }
 
-async fn signed_in(api: &Api, browser: &Browser, back: Back) -> Result<(String, HeaderValue), Failed> {
+async fn signed_in(api: &PeopleApi, browser: &Browser, back: Back) -> Result<(String, HeaderValue), Failed> {
     let sealed = Cookie::SIGN_IN.read(api, &browser.headers).ok_or(Failed::Stale)?;
     let flow = Flow::open(api.lookup(), sealed, api.unix_ms()).ok_or(Failed::Stale)?;
     if back.state.as_deref() != Some(&*flow.state) {
@@ -264,7 +265,7 @@ async fn signed_in(api: &Api, browser: &Browser, back: Back) -> Result<(String, 
 
 /// The account that the provider authenticated.
 async fn account(
-    api: &Api,
+    api: &PeopleApi,
     provider: &IdentityProvider,
     flow: &Flow,
     code: &str,

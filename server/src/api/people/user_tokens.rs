@@ -29,6 +29,7 @@ use crate::api::http::resource::Shown;
 use crate::api::http::secret_text::{LoginCode, Verifier};
 use crate::api::http::text::Challenge;
 use crate::api::http::time::Timestamp;
+use crate::api::people::state::PeopleApi;
 use crate::identity::resets::Resets;
 use crate::identity::seal::Seal;
 
@@ -103,7 +104,7 @@ fn seal(api: &Api) -> Seal {
     responses((status = 200, description = "The token.", body = MadeUserToken)),
 )]
 pub(crate) async fn create_user_token(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     visitor: Visitor,
     request: MaybeJson<NewUserToken>,
@@ -132,7 +133,7 @@ pub(crate) async fn create_user_token(
     responses((status = 200, description = "The code.", body = MadeLoginCode)),
 )]
 pub(crate) async fn create_login_code(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     visitor: Visitor,
     request: Json<NewLoginCode>,
@@ -158,7 +159,7 @@ pub(crate) async fn create_login_code(
     responses((status = 200, description = "The token.", body = MadeUserToken)),
 )]
 pub(crate) async fn redeem_login_code(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<RedeemedCode>,
 ) -> Result<Shown<MadeUserToken>, ApiError> {
@@ -172,7 +173,7 @@ pub(crate) async fn redeem_login_code(
         )
     };
     let (id, resets) = opened(&api, &code, &verifier).ok_or_else(refused)?;
-    let person = api.person_who_may_sign_in(id, resets).await;
+    let person = person_who_may_sign_in(&api, id, resets).await;
     let (attempt, person) = attempt.unless_unanswered(&api, person)?;
     let person = person.ok_or_else(refused)?;
     // The code was valid, so the attempt counts as successful even if a later step fails.
@@ -241,14 +242,12 @@ fn made(api: &Api, person: &Person, resets: u32, at: At, life: Span) -> MadeUser
     }
 }
 
-impl Api {
-    /// Finds a person who is allowed to sign in, and whose access was reset so often. Includes everything that was
-    /// acknowledged before, on any node.
-    pub(crate) async fn person_who_may_sign_in(&self, id: PersonId, resets: u32) -> Result<Option<Person>, ApiError> {
-        self.cluster().barrier().await?;
-        Ok(self.cluster().ledger(|ledger| {
-            let person = ledger.person(id).filter(|person| person.disabled_at.is_none());
-            person.filter(|_| Resets::of(ledger, id) == resets).cloned()
-        }))
-    }
+/// Finds a person who is allowed to sign in, and whose access was reset so often. Includes everything that was
+/// acknowledged before, on any node.
+pub(crate) async fn person_who_may_sign_in(api: &Api, id: PersonId, resets: u32) -> Result<Option<Person>, ApiError> {
+    api.cluster().barrier().await?;
+    Ok(api.cluster().ledger(|ledger| {
+        let person = ledger.person(id).filter(|person| person.disabled_at.is_none());
+        person.filter(|_| Resets::of(ledger, id) == resets).cloned()
+    }))
 }

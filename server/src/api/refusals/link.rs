@@ -50,7 +50,7 @@ pub(super) fn beginning(holder: HolderKey) -> [u8; 8] {
 
 /// The address of the explanation for the refused user. `None` for refusals that have other causes than the license's
 /// seats.
-pub(in crate::api) fn explanation_url(
+pub(crate) fn explanation_url(
     api: &Api,
     license: LicenseId,
     holder: HolderKey,

@@ -3,7 +3,7 @@
 //! A refused application tries again. Attempts of one holder within ten minutes of each other are therefore one row.
 
 mod explain;
-mod link;
+pub(crate) mod link;
 mod link_text;
 mod list;
 mod view;
@@ -30,8 +30,6 @@ use super::http::id::{self, Documented, Id};
 use super::http::problem::ApiError;
 use super::http::time::Timestamp;
 use walk::Row;
-
-pub(super) use link::explanation_url;
 
 pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::default()

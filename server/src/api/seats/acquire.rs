@@ -30,7 +30,8 @@ use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::api::http::seat_text::{ClientText, KeyText, SessionSecret, UserToken};
 use crate::api::http::text::{HardwareId, Instance, RequestName};
-use crate::api::refusals::explanation_url;
+use crate::api::refusals::link::explanation_url;
+use crate::api::seats::state::SeatsApi;
 use crate::keyed_hash::{SessionId, fingerprint_hash};
 
 /// A request for a seat.
@@ -96,7 +97,7 @@ impl From<ClientBody> for ClientInfo {
     responses((status = 200, description = "The session with its seat.", body = Seat)),
 )]
 pub(in crate::api) async fn acquire_seat(
-    State(api): State<Api>,
+    State(api): State<SeatsApi>,
     source: Source,
     request: Json<AcquireRequest>,
 ) -> Result<Response, ApiError> {
@@ -109,7 +110,7 @@ pub(in crate::api) async fn acquire_seat(
     result.map(|seat| respond(&api, &seat))
 }
 
-async fn acquire(api: &Api, source: Source, request: AcquireRequest) -> Result<Seat, ApiError> {
+async fn acquire(api: &SeatsApi, source: Source, request: AcquireRequest) -> Result<Seat, ApiError> {
     let key = api.lookup().license_key(request.license_key.0.reveal());
     let license = license_by_hash(api, source, &request.license_key.0, &key).await?;
     check_certificate(api)?;

@@ -75,7 +75,7 @@ impl Case {
     }
 
     fn charge(&self, api: &Api) -> Result<(), Exceeded> {
-        let (limits, shares) = (&api.limits().customers, &api.0.shares);
+        let (limits, shares) = (&api.limits().customers, &api.shares());
         let (budgets, per_hour, room) = match self.preview {
             Preview::Refusal(_) => (&shares.refusals, limits.refusals(self.seats), self.room.for_refusals()),
             Preview::Heartbeat(_) | Preview::Undecided => (&shares.sessions, limits.sessions(self.seats), self.room),

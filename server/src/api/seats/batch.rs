@@ -20,6 +20,7 @@ use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::seat_text::SessionSecret;
 use crate::api::http::time::Timestamp;
+use crate::api::seats::state::SeatsApi;
 
 /// The maximum body size of this call.
 const BODY_BYTES_MAX: usize = 1024 * 1024;
@@ -77,32 +78,32 @@ pub(crate) struct Beat {
     security(("api_token" = [])),
 )]
 pub(in crate::api) async fn keep_seats(
-    State(api): State<Api>,
+    State(api): State<SeatsApi>,
     _: Caller,
     request: Json<BatchRequest, BODY_BYTES_MAX>,
 ) -> Result<Answer<BatchAnswer>, ApiError> {
-    measured(&api, CallKind::Heartbeat, keep_all(api.clone(), request.value)).await
+    measured(&api, CallKind::Heartbeat, keep_all(&api, request.value)).await
 }
 
 async fn keep_all(
-    api: Api,
+    api: &Api,
     BatchRequest { session_ids, tokens }: BatchRequest,
 ) -> Result<Answer<BatchAnswer>, ApiError> {
     if session_ids.len() > SESSIONS_MAX {
         let problem = format!("{} ids; the maximum is {SESSIONS_MAX} per call", session_ids.len());
         return Err(ApiError::field("session_ids", problem));
     }
-    let sessions = find_all(&api, &session_ids).await?;
+    let sessions = find_all(api, &session_ids).await?;
     let known: Vec<SessionNo> = sessions.iter().flatten().copied().collect();
     if known.is_empty() {
         let results = sessions
             .iter()
-            .map(|_| failed(&api, &Rejection::SessionNotFound.into()))
+            .map(|_| failed(api, &Rejection::SessionNotFound.into()))
             .collect();
         return Ok(Answer(BatchAnswer { results }));
     }
     if tokens {
-        check_certificate(&api)?;
+        check_certificate(api)?;
     }
     let beats = api.heartbeat(known).await?;
     let mut answers = beats.answers.into_iter();
@@ -113,9 +114,9 @@ async fn keep_all(
             .unwrap_or(Err(Rejection::SessionNotFound));
         let seq = tokens.then_some(beats.seq);
         let beat = answer
-            .map_err(|rejection| soften(&api, rejection.into()))
-            .and_then(|grant| kept(&api, &grant, seq, beats.at));
-        results.push(beat.unwrap_or_else(|error| failed(&api, &error)));
+            .map_err(|rejection| soften(api, rejection.into()))
+            .and_then(|grant| kept(api, &grant, seq, beats.at));
+        results.push(beat.unwrap_or_else(|error| failed(api, &error)));
         if tokens && results.len().is_multiple_of(SIGNED_AT_A_TIME) {
             tokio::task::yield_now().await;
         }

@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::acquire::license_of;
-use crate::api::Api;
 use crate::api::auth::lookup_limit::Source;
 use crate::api::catalogue::license_status::Status;
 use crate::api::http::extract::Json;
@@ -17,6 +16,7 @@ use crate::api::http::rejection::not_found;
 use crate::api::http::seat_text::KeyText;
 use crate::api::http::time::Timestamp;
 use crate::api::licenses::view::reason;
+use crate::api::seats::state::SeatsApi;
 
 /// A key to check.
 #[derive(Deserialize, ToSchema)]
@@ -45,7 +45,7 @@ pub(crate) struct KeyStatus {
     responses((status = 200, description = "The status of the key's license.", body = KeyStatus)),
 )]
 pub(in crate::api) async fn check_license_key(
-    State(api): State<Api>,
+    State(api): State<SeatsApi>,
     source: Source,
     request: Json<KeyCheck>,
 ) -> Result<Answer<KeyStatus>, ApiError> {

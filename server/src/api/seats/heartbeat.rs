@@ -16,6 +16,7 @@ use crate::api::http::extract::Json;
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::api::http::seat_text::SessionSecret;
+use crate::api::seats::state::SeatsApi;
 use crate::keyed_hash::SessionId;
 
 /// A session, identified by its secret id.
@@ -35,7 +36,7 @@ pub(crate) struct SessionRequest {
     responses((status = 200, description = "The renewed session.", body = Seat)),
 )]
 pub(in crate::api) async fn keep_seat(
-    State(api): State<Api>,
+    State(api): State<SeatsApi>,
     request: Json<SessionRequest>,
 ) -> Result<Response, ApiError> {
     let SessionSecret(secret) = request.value.session_id;

@@ -10,6 +10,7 @@ mod heartbeat;
 mod measured;
 mod release;
 mod response;
+pub(crate) mod state;
 mod user;
 
 use std::sync::Arc;
@@ -32,6 +33,7 @@ use super::http::code::Code;
 use super::http::id::{self, Id};
 use super::http::problem::ApiError;
 use super::http::time::Timestamp;
+use crate::api::seats::state::SeatsApi;
 use crate::keyed_hash::SessionId;
 use crate::signer::{Signed, is_of_site};
 
@@ -39,7 +41,7 @@ pub(super) use acquire::acquire_seat;
 pub(super) use heartbeat::keep_seat;
 pub(super) use release::{release_seat, release_seat_by_post};
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
+pub(super) fn routes() -> OpenApiRouter<SeatsApi> {
     OpenApiRouter::default()
         .routes(routes!(acquire::acquire_seat))
         .routes(routes!(check::check_license_key))

@@ -15,6 +15,7 @@ use crate::api::http::extract::Json;
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::seat_text::SessionSecret;
+use crate::api::seats::state::SeatsApi;
 use crate::keyed_hash::SessionId;
 
 /// The session has ended.
@@ -35,7 +36,7 @@ pub(crate) struct Released {
     responses((status = 200, description = "The session has ended.", body = Released)),
 )]
 pub(in crate::api) async fn release_seat(
-    State(api): State<Api>,
+    State(api): State<SeatsApi>,
     request: Json<SessionRequest>,
 ) -> Result<Answer<Released>, ApiError> {
     release(&api, request.value).await
@@ -50,7 +51,7 @@ pub(in crate::api) async fn release_seat(
     responses((status = 200, description = "The session has ended.", body = Released)),
 )]
 pub(in crate::api) async fn release_seat_by_post(
-    State(api): State<Api>,
+    State(api): State<SeatsApi>,
     request: Json<SessionRequest>,
 ) -> Result<Answer<Released>, ApiError> {
     release(&api, request.value).await

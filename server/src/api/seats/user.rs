@@ -13,6 +13,8 @@ use trust::{UserTokenError, is_artefact};
 use crate::api::Api;
 use crate::api::http::code::Code;
 use crate::api::http::problem::ApiError;
+use crate::api::people::user_tokens::person_who_may_sign_in;
+use crate::api::seats::state::SeatsApi;
 use crate::identity::issuer::is_issuer;
 use crate::identity::jwt::{Claims, Expected, Refused, Unverified};
 use crate::identity::providers::NotVerified;
@@ -36,7 +38,11 @@ pub(super) struct Authenticated {
 
 /// The user of a token. If no provider is accepted for acquiring seats, providers' tokens are ignored, so that clients
 /// can already send them before an operator enables a provider.
-pub(super) async fn user_of(api: &Api, license: LicenseId, token: &str) -> Result<Option<Authenticated>, ApiError> {
+pub(super) async fn user_of(
+    api: &SeatsApi,
+    license: LicenseId,
+    token: &str,
+) -> Result<Option<Authenticated>, ApiError> {
     // Tokens of usher's own type must never be accepted from a provider.
     if is_artefact(token) {
         return person_of(api, license, token).await.map(Some);
@@ -64,7 +70,7 @@ pub(super) async fn user_of(api: &Api, license: LicenseId, token: &str) -> Resul
             nonce: None,
             unix_ms: api.unix_ms(),
         };
-        match api.providers().verify(provider, &token, &expected).await {
+        match api.providers.verify(provider, &token, &expected).await {
             Ok(claims) => return user(api, license, provider, claims).map(Some),
             Err(error) => failed = error,
         }
@@ -85,10 +91,7 @@ async fn person_of(api: &Api, license: LicenseId, token: &str) -> Result<Authent
     };
     let named = named.map_err(|error| invalid(&error))?;
     let person = match named.person.as_str().parse() {
-        Ok(id) => {
-            api.person_who_may_sign_in(id, named.resets.map_or(0, Into::into))
-                .await?
-        }
+        Ok(id) => person_who_may_sign_in(api, id, named.resets.map_or(0, Into::into)).await?,
         Err(_) => None,
     };
     // The last moment of the second in which the token was signed.

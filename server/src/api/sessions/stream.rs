@@ -145,7 +145,7 @@ pub(crate) async fn stream_sessions(
         _place: api.stream_place(caller.customer())?,
         updates: api.cluster().watch_sessions(),
         until: Instant::now() + Duration::from_secs(query.seconds.0),
-        stopping: api.0.config.stopping.clone(),
+        stopping: api.config().stopping.clone(),
         sent_ready: false,
         api,
         caller,

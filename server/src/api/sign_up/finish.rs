@@ -24,6 +24,7 @@ use crate::api::http::secret_text::{InvitationText, NewPassword};
 use crate::api::http::text::Name;
 use crate::api::people::logins::{Visitor, begin_login};
 use crate::api::people::me;
+use crate::api::people::state::PeopleApi;
 use crate::sign_up::account::{self, Account};
 use crate::sign_up::confirmed::Confirmed;
 use crate::sign_up::link::Link;
@@ -79,7 +80,7 @@ pub(super) async fn find(api: &Api, source: Source, secret: &InvitationText) -> 
     responses((status = 200, description = "The link is valid.", body = SignUp)),
 )]
 pub(super) async fn preview_sign_up(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     source: Source,
     request: Json<MailedLink>,
 ) -> Result<Answer<SignUp>, ApiError> {
@@ -96,7 +97,7 @@ pub(super) async fn preview_sign_up(
     responses((status = 201, description = "The account exists. `Set-Cookie` has the login.", body = SignUp)),
 )]
 pub(super) async fn finish_sign_up(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<NewAccount>,
 ) -> Result<Response, ApiError> {
@@ -119,7 +120,7 @@ pub(super) async fn finish_sign_up(
     Ok((StatusCode::CREATED, [(SET_COOKIE, cookie)], answer(link)).into_response())
 }
 
-async fn create(api: &Api, new: &NewAccount, link: &Link) -> Result<(), ApiError> {
+async fn create(api: &PeopleApi, new: &NewAccount, link: &Link) -> Result<(), ApiError> {
     let account = Account {
         name: new.name.clone().into(),
         company: new.company.as_ref().unwrap_or(&new.name).clone().into(),
@@ -156,7 +157,7 @@ async fn create(api: &Api, new: &NewAccount, link: &Link) -> Result<(), ApiError
     responses((status = 200, description = "The address is confirmed.", body = SignUp)),
 )]
 pub(super) async fn confirm_email(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     request: Json<MailedLink>,
 ) -> Result<Answer<SignUp>, ApiError> {

@@ -8,9 +8,9 @@ mod reset;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::Api;
+use crate::api::people::state::PeopleApi;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
+pub(super) fn routes() -> OpenApiRouter<PeopleApi> {
     OpenApiRouter::default()
         .routes(routes!(request::get_sign_up, request::start_sign_up))
         .routes(routes!(finish::preview_sign_up))

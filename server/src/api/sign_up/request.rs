@@ -7,21 +7,21 @@ use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::Api;
 use crate::api::auth::caller::OwnCall;
 use crate::api::auth::lookup_limit::Source;
 use crate::api::http::code::Code;
 use crate::api::http::email_text::Email;
 use crate::api::http::extract::{Json, NoQuery};
 use crate::api::http::problem::ApiError;
-use crate::api::http::text::ReturnTo;
+use crate::api::http::return_to::ReturnTo;
 use crate::api::people::logins::Visitor;
 use crate::api::people::me;
 use crate::api::people::sign_in::SignInProvider;
-use crate::billing::is_open;
+use crate::api::people::state::PeopleApi;
 use crate::keyed_hash::invitation_text;
 use crate::mail::{can_send, smtp};
 use crate::sign_up::link::Request;
+use crate::sign_up::shop::is_open;
 
 /// The ways to sign up. There are none while no plan is for sale.
 #[derive(Serialize, ToSchema)]
@@ -65,7 +65,7 @@ pub(super) fn require_password_sign_up(ledger: &Ledger) -> Result<(), ApiError> 
     get, path = "/sign-up", tag = "people",
     responses((status = 200, description = "The ways to sign up.", body = SignUpOptions)),
 )]
-pub(super) async fn get_sign_up(State(api): State<Api>, _: NoQuery) -> Answer<SignUpOptions> {
+pub(super) async fn get_sign_up(State(api): State<PeopleApi>, _: NoQuery) -> Answer<SignUpOptions> {
     Answer(api.cluster().ledger(|ledger| {
         let is_open = is_open(ledger);
         let mut providers: Vec<_> = ledger.identity_providers(None).collect();
@@ -84,7 +84,7 @@ pub(super) async fn get_sign_up(State(api): State<Api>, _: NoQuery) -> Answer<Si
     responses((status = 202, description = "The same response for every address.", body = LinkRequested)),
 )]
 pub(super) async fn start_sign_up(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<NewSignUp>,
 ) -> Result<(StatusCode, Answer<LinkRequested>), ApiError> {
@@ -111,7 +111,7 @@ pub(super) async fn start_sign_up(
     responses((status = 202, description = "The mail is queued.", body = LinkRequested)),
 )]
 pub(super) async fn request_email_confirmation(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     own: OwnCall,
     source: Source,
     request: Json<NewEmailConfirmation>,

@@ -16,15 +16,16 @@ use crate::api::http::code::Code;
 use crate::api::http::email_text::Email;
 use crate::api::http::extract::{Json, NoQuery};
 use crate::api::http::problem::ApiError;
+use crate::api::http::return_to::ReturnTo;
 use crate::api::http::secret_text::{InvitationText, NewPassword};
-use crate::api::http::text::ReturnTo;
 use crate::api::people::logins::Visitor;
-use crate::billing::is_open;
+use crate::api::people::state::PeopleApi;
 use crate::keyed_hash::invitation_text;
 use crate::mail::can_send;
 use crate::sign_up::link::{Link, Request};
 use crate::sign_up::registered::is_replaceable;
 use crate::sign_up::reset;
+use crate::sign_up::shop::is_open;
 
 /// The ways to reset a password without an administrator.
 #[derive(Serialize, ToSchema)]
@@ -66,7 +67,7 @@ pub(super) struct PasswordReset {
     get, path = "/password-reset", tag = "people",
     responses((status = 200, description = "The ways to reset a password.", body = PasswordResetOptions)),
 )]
-pub(super) async fn get_password_reset(State(api): State<Api>, _: NoQuery) -> Answer<PasswordResetOptions> {
+pub(super) async fn get_password_reset(State(api): State<PeopleApi>, _: NoQuery) -> Answer<PasswordResetOptions> {
     Answer(PasswordResetOptions {
         by_mail: api.cluster().ledger(can_send),
     })
@@ -79,7 +80,7 @@ pub(super) async fn get_password_reset(State(api): State<Api>, _: NoQuery) -> An
     responses((status = 202, description = "The same response for every address.", body = LinkRequested)),
 )]
 pub(super) async fn start_password_reset(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<NewPasswordReset>,
 ) -> Result<(StatusCode, Answer<LinkRequested>), ApiError> {
@@ -90,7 +91,7 @@ pub(super) async fn start_password_reset(
         return Err(ApiError::new(Code::Forbidden, detail));
     }
     // The duration and the errors of the commit would show that the address has an account.
-    let queue = queue_link(api.clone(), request.value);
+    let queue = queue_link(Api::clone(&api), request.value);
     api.metrics().workers().spawn_once("password-reset", queue);
     Ok((StatusCode::ACCEPTED, Answer(LinkRequested {})))
 }
@@ -122,7 +123,7 @@ async fn usable(api: &Api, source: Source, secret: &InvitationText) -> Result<(L
     responses((status = 200, description = "The link is valid.", body = PasswordResetPreview)),
 )]
 pub(super) async fn preview_password_reset(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     source: Source,
     request: Json<MailedLink>,
 ) -> Result<Answer<PasswordResetPreview>, ApiError> {
@@ -146,7 +147,7 @@ pub(super) async fn preview_password_reset(
     responses((status = 200, description = "The password is changed.", body = SignUp)),
 )]
 pub(super) async fn finish_password_reset(
-    State(api): State<Api>,
+    State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<PasswordReset>,
 ) -> Result<Answer<SignUp>, ApiError> {

@@ -14,6 +14,7 @@ use super::list::{Known, Site};
 use super::usage::{REPORT_BYTES_MAX, check_report};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::Json;
 use crate::api::http::problem::ApiError;
 use crate::signer::seconds;
@@ -64,7 +65,7 @@ impl InspectedFile {
     responses((status = 200, description = "The contents of the valid file.", body = InspectedFile)),
 )]
 pub(super) async fn inspect_site_file(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     _: Caller,
     body: Json<SiteFile, REPORT_BYTES_MAX>,
 ) -> Result<Answer<InspectedFile>, ApiError> {

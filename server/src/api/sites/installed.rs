@@ -13,6 +13,7 @@ use super::file::{SiteFile, impossible, invalid};
 use super::pools::{Pool, pools, reductions};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::{Json, MaybeJson, NoQuery};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
@@ -54,7 +55,7 @@ fn shown(api: &Api) -> Answer<InstalledGrant> {
     get, path = "/grant", tag = "sites", security(("api_token" = [])),
     responses((status = 200, description = "The grant, if there is one.", body = InstalledGrant)),
 )]
-pub(super) async fn get_grant(State(api): State<Api>, _: Caller, _: NoQuery) -> Answer<InstalledGrant> {
+pub(super) async fn get_grant(State(api): State<ReportsApi>, _: Caller, _: NoQuery) -> Answer<InstalledGrant> {
     shown(&api)
 }
 
@@ -64,7 +65,7 @@ pub(super) async fn get_grant(State(api): State<Api>, _: Caller, _: NoQuery) -> 
     responses((status = 200, description = "The request file, valid for 30 days.", body = SiteFile)),
 )]
 pub(super) async fn request_grant(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     body: MaybeJson<Nothing>,
 ) -> Result<Answer<SiteFile>, ApiError> {
@@ -84,7 +85,7 @@ pub(super) async fn request_grant(
     responses((status = 200, description = "The installed grant.", body = InstalledGrant)),
 )]
 pub(super) async fn install_grant(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     body: Json<SiteFile>,
 ) -> Result<Answer<InstalledGrant>, ApiError> {
@@ -117,7 +118,7 @@ pub(super) async fn install_grant(
 /// The claims of a valid grant under this cluster's root.
 pub(super) fn verified(api: &Api, file: &str) -> Result<GrantClaims, ApiError> {
     let now = seconds(api.cluster().ledger(Ledger::at));
-    match trust::verify_grant(file, &api.0.config.roots, now) {
+    match trust::verify_grant(file, &api.config().roots, now) {
         Err(SiteFileError::Verify(VerifyError::UnknownRoot { .. })) => Err(invalid(
             "the grant is from another vendor root than this cluster's; a site is created with its vendor's public root \
              file, as in `usher init --root vendor-root.json`",

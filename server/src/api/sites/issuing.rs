@@ -14,6 +14,7 @@ use super::list::{Known, Site};
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::auth::lookup_limit::Source;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::code::Code;
 use crate::api::http::extract::Json;
 use crate::api::http::id;
@@ -62,7 +63,7 @@ pub(crate) struct NewGrant {
     responses((status = 200, description = "The site, with the grant file.", body = Site)),
 )]
 pub(super) async fn issue_grant(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     body: Json<NewGrant>,
 ) -> Result<Answer<Site>, ApiError> {
@@ -93,7 +94,7 @@ pub(super) async fn issue_grant(
     responses((status = 200, description = "The grant file.", body = SiteFile)),
 )]
 pub(super) async fn fetch_renewal(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     source: Source,
     body: Json<SiteFile>,
 ) -> Result<Answer<SiteFile>, ApiError> {
@@ -185,7 +186,7 @@ impl<'a> Case<'a> {
 
     async fn commit(&self, transaction: Transaction) -> Result<(), ApiError> {
         Ok(transaction
-            .commit(self.api.cluster(), &*self.api.0.config.seams.entropy)
+            .commit(self.api.cluster(), &*self.api.config().seams.entropy)
             .await?)
     }
 

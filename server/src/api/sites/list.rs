@@ -9,6 +9,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::code::Code;
 use crate::api::http::extract::{InPath, MaybeJson, Query};
 use crate::api::http::id;
@@ -119,7 +120,7 @@ pub(super) struct SitesQuery {
     responses((status = 200, description = "A page of sites.", body = Page<Site>)),
 )]
 pub(super) async fn list_sites(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     _: Caller,
     Query(query): Query<SitesQuery>,
 ) -> Answer<Page<Site>> {
@@ -156,7 +157,7 @@ pub(super) async fn list_sites(
     responses((status = 200, description = "The site.", body = Site)),
 )]
 pub(super) async fn get_site(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     _: Caller,
     InPath(text): InPath,
 ) -> Result<Answer<Site>, ApiError> {
@@ -170,7 +171,7 @@ pub(super) async fn get_site(
     responses((status = 204, description = "The site was removed.")),
 )]
 pub(super) async fn remove_site(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     InPath(text): InPath,
     body: MaybeJson<Nothing>,

@@ -11,9 +11,9 @@ mod usage;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::Api;
+use crate::api::history::state::ReportsApi;
 
-pub(super) fn routes() -> OpenApiRouter<Api> {
+pub(super) fn routes() -> OpenApiRouter<ReportsApi> {
     OpenApiRouter::default()
         .routes(routes!(installed::get_grant, installed::install_grant))
         .routes(routes!(installed::request_grant))

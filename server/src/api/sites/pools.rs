@@ -13,6 +13,7 @@ use super::file::impossible;
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::catalogue::plans::plan_of_request;
+use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::Json;
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
@@ -89,7 +90,7 @@ pub(super) fn reductions(before: &[Pool], after: &[Pool]) -> Vec<String> {
     responses((status = 201, description = "The license, with its key. The key is shown only once.", body = LicenseWithKey)),
 )]
 pub(super) async fn create_pool(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     body: Json<NewPool>,
 ) -> Result<Shown<LicenseWithKey>, ApiError> {

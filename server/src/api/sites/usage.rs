@@ -19,6 +19,7 @@ use super::pools::NO_GRANT;
 use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::history::license_history::{PERIOD_MAX, figures};
+use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::{Json, MaybeJson};
 use crate::api::http::problem::ApiError;
 use crate::api::http::time::{Timestamp, end};
@@ -57,7 +58,7 @@ pub(crate) struct UsageReport {
     responses((status = 200, description = "The file and its totals.", body = UsageReport)),
 )]
 pub(super) async fn report_site_usage(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     _: Caller,
     body: MaybeJson<NewUsageReport>,
 ) -> Result<Answer<UsageReport>, ApiError> {
@@ -104,7 +105,7 @@ pub(super) async fn report_site_usage(
     }))
 }
 
-async fn usage_of(api: &Api, license: &GrantedLicense, from: At, to: At) -> Result<LicenseUsage, ApiError> {
+async fn usage_of(api: &ReportsApi, license: &GrantedLicense, from: At, to: At) -> Result<LicenseUsage, ApiError> {
     // By plan, so that pools that were revoked under an earlier grant count too.
     let pools = |ledger: &Ledger| -> Option<Vec<LicenseId>> {
         let plan = ledger.plan_by_code(
@@ -140,7 +141,7 @@ async fn usage_of(api: &Api, license: &GrantedLicense, from: At, to: At) -> Resu
     responses((status = 200, description = "The site, with the report's totals.", body = Site)),
 )]
 pub(super) async fn import_site_usage(
-    State(api): State<Api>,
+    State(api): State<ReportsApi>,
     caller: Caller,
     body: Json<SiteFile, REPORT_BYTES_MAX>,
 ) -> Result<Answer<Site>, ApiError> {
@@ -155,7 +156,7 @@ pub(super) async fn import_site_usage(
             let transaction = api
                 .cluster()
                 .ledger(|ledger| import(ledger, id, block(&hours[0]), hours));
-            transaction.commit(api.cluster(), &*api.0.config.seams.entropy).await?;
+            transaction.commit(api.cluster(), &*api.config().seams.entropy).await?;
         }
     }
     known.stored.value.usage = Some(UsageSummary::of(&claims));

@@ -1,0 +1,35 @@
+//! The state of the handlers that read the history.
+
+use std::ops::Deref;
+use std::sync::Arc;
+
+use super::license_history::Recall;
+use super::past_hours::PastHours;
+use crate::api::Api;
+
+/// The shared [`Api`] with the state of this subject. Clones are handles to the same state.
+#[derive(Clone)]
+pub struct ReportsApi {
+    api: Api,
+    pub(super) recall: Arc<Recall>,
+    pub(super) past_hours: Arc<PastHours>,
+}
+
+impl ReportsApi {
+    /// Starts with empty caches.
+    pub fn new(api: &Api) -> Self {
+        Self {
+            api: api.clone(),
+            recall: Arc::default(),
+            past_hours: Arc::default(),
+        }
+    }
+}
+
+impl Deref for ReportsApi {
+    type Target = Api;
+
+    fn deref(&self) -> &Api {
+        &self.api
+    }
+}
