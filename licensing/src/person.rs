@@ -102,7 +102,7 @@ impl Person {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Totp {
     /// The secret, encrypted with a key that the ledger does not have.
-    pub sealed: Arc<[u8]>,
+    pub encrypted: Arc<[u8]>,
     /// The time step of the last accepted code; neither it nor an earlier one is accepted again.
     pub last_step: u64,
 }

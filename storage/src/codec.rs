@@ -92,19 +92,19 @@ impl Broken {
 }
 
 /// The size of the envelope with `payload`.
-pub(crate) const fn sealed_len(payload: &[u8]) -> usize {
+pub(crate) const fn wrapped_len(payload: &[u8]) -> usize {
     HEADER + payload.len()
 }
 
 /// Puts `payload` into an envelope.
-pub(crate) fn seal(kind: Kind, key: &[u8], payload: &[u8]) -> Vec<u8> {
-    let mut bytes = vec![0; sealed_len(payload)];
-    seal_into(kind, key, payload, &mut bytes);
+pub(crate) fn wrap(kind: Kind, key: &[u8], payload: &[u8]) -> Vec<u8> {
+    let mut bytes = vec![0; wrapped_len(payload)];
+    wrap_into(kind, key, payload, &mut bytes);
     bytes
 }
 
-/// Writes an envelope to `out`, whose length is [`sealed_len`].
-pub(crate) fn seal_into(kind: Kind, key: &[u8], payload: &[u8], out: &mut [u8]) {
+/// Writes an envelope to `out`, whose length is [`wrapped_len`].
+pub(crate) fn wrap_into(kind: Kind, key: &[u8], payload: &[u8], out: &mut [u8]) {
     let length = u32::try_from(payload.len()).expect("no stored value comes near 4 GiB");
     out[0] = VERSION;
     out[1] = kind as u8;
@@ -138,12 +138,12 @@ pub(crate) fn payload_len(header: &[u8]) -> Option<usize> {
 
 /// Puts `payload` into an envelope of any version and kind.
 #[cfg(feature = "fuzzing")]
-pub(crate) fn seal_as(version_and_kind: [u8; 2], key: &[u8], payload: &[u8]) -> Vec<u8> {
-    let mut sealed = seal(Kind::Row, key, payload);
-    sealed[..2].copy_from_slice(&version_and_kind);
-    let sum = checksum(&sealed[..6], key, payload);
-    sealed[6..HEADER].copy_from_slice(&sum.to_le_bytes());
-    sealed
+pub(crate) fn wrap_as(version_and_kind: [u8; 2], key: &[u8], payload: &[u8]) -> Vec<u8> {
+    let mut wrapped = wrap(Kind::Row, key, payload);
+    wrapped[..2].copy_from_slice(&version_and_kind);
+    let sum = checksum(&wrapped[..6], key, payload);
+    wrapped[6..HEADER].copy_from_slice(&sum.to_le_bytes());
+    wrapped
 }
 
 fn checksum(head: &[u8], key: &[u8], payload: &[u8]) -> u32 {
@@ -160,33 +160,36 @@ mod tests {
 
     #[test]
     fn every_flipped_bit_is_detected() {
-        let sealed = seal(Kind::Row, b"key", b"a payload of some length");
-        for bit in 0..sealed.len() * 8 {
-            let mut flipped = sealed.clone();
+        let wrapped = wrap(Kind::Row, b"key", b"a payload of some length");
+        for bit in 0..wrapped.len() * 8 {
+            let mut flipped = wrapped.clone();
             flipped[bit / 8] ^= 1 << (bit % 8);
             assert!(open(Kind::Row, b"key", &flipped).is_err(), "bit {bit}");
         }
-        assert_eq!(open(Kind::Row, b"key", &sealed), Ok(&b"a payload of some length"[..]));
+        assert_eq!(open(Kind::Row, b"key", &wrapped), Ok(&b"a payload of some length"[..]));
     }
 
     #[test]
     fn a_valid_value_under_another_key_is_rejected() {
-        let sealed = seal(Kind::LogEntry, &7_u64.to_be_bytes(), b"entry");
+        let wrapped = wrap(Kind::LogEntry, &7_u64.to_be_bytes(), b"entry");
         assert_eq!(
-            open(Kind::LogEntry, &8_u64.to_be_bytes(), &sealed),
+            open(Kind::LogEntry, &8_u64.to_be_bytes(), &wrapped),
             Err(Broken::Checksum)
         );
     }
 
     #[test]
     fn a_value_of_another_kind_is_rejected() {
-        let sealed = seal(Kind::Vote, b"", b"vote");
-        assert_eq!(open(Kind::Committed, b"", &sealed), Err(Broken::Kind(Kind::Vote as u8)));
+        let wrapped = wrap(Kind::Vote, b"", b"vote");
+        assert_eq!(
+            open(Kind::Committed, b"", &wrapped),
+            Err(Broken::Kind(Kind::Vote as u8))
+        );
     }
 
     #[test]
     fn a_newer_version_is_not_reported_as_damage() {
-        let mut newer = seal(Kind::Vote, b"", b"vote");
+        let mut newer = wrap(Kind::Vote, b"", b"vote");
         newer[0] = 9;
         let sum = checksum(&newer[..6], b"", b"vote");
         newer[6..HEADER].copy_from_slice(&sum.to_le_bytes());
@@ -198,10 +201,10 @@ mod tests {
 
     #[test]
     fn every_truncated_envelope_is_rejected() {
-        let sealed = seal(Kind::AuditLeaf, b"", b"leaf");
-        for length in 0..sealed.len() {
+        let wrapped = wrap(Kind::AuditLeaf, b"", b"leaf");
+        for length in 0..wrapped.len() {
             assert_eq!(
-                open(Kind::AuditLeaf, b"", &sealed[..length]),
+                open(Kind::AuditLeaf, b"", &wrapped[..length]),
                 Err(Broken::Short),
                 "{length}"
             );
@@ -231,7 +234,7 @@ mod tests {
             (Kind::WalBlock, "0112030000006b3c6e12616263"),
             (Kind::WalCycle, "011303000000abe3e0d3616263"),
         ];
-        let written = frozen.map(|(kind, _)| (kind, hex(&seal(kind, b"key", b"abc"))));
+        let written = frozen.map(|(kind, _)| (kind, hex(&wrap(kind, b"key", b"abc"))));
         assert_eq!(written, frozen.map(|(kind, bytes)| (kind, bytes.to_owned())));
     }
 

@@ -111,14 +111,14 @@ impl Cipher {
     }
 
     /// The next chunk with its length. `None` makes the last one.
-    pub(crate) fn seal(&mut self, part: Option<&[u8]>) -> Result<Vec<u8>, Error> {
+    pub(crate) fn encrypt(&mut self, part: Option<&[u8]>) -> Result<Vec<u8>, Error> {
         if let Some(part) = part.filter(|part| part.len() > PART_BYTES_MAX) {
             return Err(Error::PartTooLarge(part.len()));
         }
         let mut chunk = part.map(block::compress_prepend_size).unwrap_or_default();
         let nonce = self.next_nonce();
-        let sealed = self.key.seal_in_place_append_tag(nonce, Aad::empty(), &mut chunk);
-        sealed.expect("the size of a part is limited");
+        let encrypted = self.key.seal_in_place_append_tag(nonce, Aad::empty(), &mut chunk);
+        encrypted.expect("the size of a part is limited");
         let length = u32::try_from(chunk.len()).expect("the size of a part is limited");
         Ok([&length.to_le_bytes()[..], &chunk].concat())
     }

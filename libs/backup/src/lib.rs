@@ -29,7 +29,7 @@ pub use location::{Location, LocationError};
 pub use manifest::{Manifest, Receipt};
 pub use name::Name;
 pub use pace::Pace;
-pub use reader::{Reader, Sealed};
+pub use reader::{Locked, Reader};
 pub use retention::Retention;
 pub use store::{Listed, Store};
 pub use writer::Writer;

@@ -6,7 +6,7 @@ use crate::format::{CHUNK_BYTES_MAX, Cipher, Header, ends_early};
 use crate::{Error, Location, Manifest, PrivateKey, Store};
 
 /// A backup of which only the manifest can be read.
-pub struct Sealed {
+pub struct Locked {
     store: Store,
     file: String,
     size: u64,
@@ -16,7 +16,7 @@ pub struct Sealed {
     unread: BytesMut,
 }
 
-impl Sealed {
+impl Locked {
     /// Reads the start of a file.
     pub async fn open(store: &Store, file: &str) -> Result<Self, Error> {
         let size = store.size(file).await?;
@@ -82,13 +82,13 @@ impl Sealed {
 
 /// The parts of a backup.
 pub struct Reader {
-    file: Sealed,
+    file: Locked,
     cipher: Cipher,
 }
 
 impl Reader {
     /// The file that is read.
-    pub const fn file(&self) -> &Sealed {
+    pub const fn file(&self) -> &Locked {
         &self.file
     }
 

@@ -6,7 +6,7 @@ use std::ops::Bound::{Excluded, Unbounded};
 
 use jiff::SignedDuration;
 
-use crate::{Error, Listed, Manifest, Name, Receipt, Sealed, Store};
+use crate::{Error, Listed, Locked, Manifest, Name, Receipt, Store};
 
 /// No node is still writing a backup of this age.
 const ABANDONED_AFTER: SignedDuration = SignedDuration::from_hours(24);
@@ -84,7 +84,7 @@ impl Retention {
 
 /// Whether a file without a receipt is of the epoch of `own`, or ends before it says which epoch it is of.
 async fn is_leftover(store: &Store, name: Name, own: &Manifest) -> Result<bool, Error> {
-    match Sealed::open(store, &name.to_string()).await {
+    match Locked::open(store, &name.to_string()).await {
         Ok(file) => Ok(file.manifest().shares_epoch_with(own)),
         Err(Error::NotABackup | Error::Damaged(_)) => Ok(true),
         Err(Error::NewerFormat(_)) => Ok(false),

@@ -39,13 +39,13 @@ impl Writer {
 
     /// Adds a part. A reader gets the same parts in the same order.
     pub async fn write(&mut self, part: &[u8]) -> Result<(), Error> {
-        let chunk = self.cipher.seal(Some(part))?;
+        let chunk = self.cipher.encrypt(Some(part))?;
         self.append(&chunk).await
     }
 
     /// Ends the file, reads it back, and writes its receipt. `progress` gets the bytes that were read back, and their total.
     pub async fn finish(&mut self, progress: impl Fn(u64, u64)) -> Result<Receipt, Error> {
-        let last = self.cipher.seal(None)?;
+        let last = self.cipher.encrypt(None)?;
         self.append(&last).await?;
         let finished = self.sink.finish().await;
         finished.map_err(Error::access("write", &self.location()))?;

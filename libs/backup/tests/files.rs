@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use backup::{Error, Manifest, Name, PrivateKey, PublicKey, Retention, Sealed, Store, Writer};
+use backup::{Error, Locked, Manifest, Name, PrivateKey, PublicKey, Retention, Store, Writer};
 use jiff::Timestamp;
 use licensing::id::ClusterId;
 
@@ -81,7 +81,7 @@ impl Folder {
     }
 
     async fn read(&self, key: &PrivateKey) -> Result<Vec<Vec<u8>>, Error> {
-        let mut reader = Sealed::open(&self.store, &self.name.to_string()).await?.unlock(key)?;
+        let mut reader = Locked::open(&self.store, &self.name.to_string()).await?.unlock(key)?;
         let mut parts = Vec::new();
         while let Some(part) = reader.next().await? {
             parts.push(part);

@@ -235,7 +235,7 @@ impl Ledger {
 /// Checks the terms of a provider that depend on each other.
 fn check_terms(kind: ProviderKind, terms: &ProviderTerms, client_secret: Option<&[u8]>) -> Result<(), Rejection> {
     validate::provider_terms(terms)?;
-    validate::optional(client_secret, validate::sealed_client_secret)?;
+    validate::optional(client_secret, validate::encrypted_client_secret)?;
     let (has_client, has_audience) = (terms.client_id.is_some(), terms.audience.is_some());
     let is_github = kind == ProviderKind::GitHub;
     for (is_wrong, field, problem) in [

@@ -173,12 +173,12 @@ impl Ledger {
         if_version: u32,
         totp: Option<&(Arc<[u8]>, u64)>,
     ) -> Result<Outcome, Rejection> {
-        if let Some((sealed, _)) = totp {
-            validate::sealed_totp(sealed)?;
+        if let Some((encrypted, _)) = totp {
+            validate::encrypted_totp(encrypted)?;
         }
         let mut person = self.person_at(id, Some(if_version))?.clone();
-        person.totp = totp.map(|(sealed, step)| Totp {
-            sealed: Arc::clone(sealed),
+        person.totp = totp.map(|(encrypted, step)| Totp {
+            encrypted: Arc::clone(encrypted),
             last_step: *step,
         });
         Ok(self.put_next(person))

@@ -26,8 +26,8 @@ const CLIENT_CHARS_MAX: usize = 128;
 const KEY_HINT_CHARS_MAX: usize = 16;
 const HOST_CHARS_MAX: usize = 253;
 const PASSWORD_HASH_CHARS_MAX: usize = 256;
-const SEALED_TOTP_BYTES_MAX: usize = 128;
-const SEALED_SECRET_BYTES_MAX: usize = 1_024;
+const ENCRYPTED_TOTP_BYTES_MAX: usize = 128;
+const ENCRYPTED_SECRET_BYTES_MAX: usize = 1_024;
 const ACCOUNT_CHARS_MAX: usize = 255;
 const SCOPES_MAX: usize = 16;
 const SCOPE_CHARS_MAX: usize = 128;
@@ -191,10 +191,12 @@ pub(super) fn password(hash: &str) -> Checked {
 }
 
 /// The encrypted secret of a second factor.
-pub(super) fn sealed_totp(sealed: &[u8]) -> Checked {
-    check((1..=SEALED_TOTP_BYTES_MAX).contains(&sealed.len()), "totp", || {
-        format!("give 1 to {SEALED_TOTP_BYTES_MAX} bytes")
-    })
+pub(super) fn encrypted_totp(encrypted: &[u8]) -> Checked {
+    check(
+        (1..=ENCRYPTED_TOTP_BYTES_MAX).contains(&encrypted.len()),
+        "totp",
+        || format!("give 1 to {ENCRYPTED_TOTP_BYTES_MAX} bytes"),
+    )
 }
 
 /// The URL of an identity provider. Plain http is only for providers on the same machine, which the API checks.
@@ -223,11 +225,11 @@ pub(super) fn provider_terms(terms: &ProviderTerms) -> Checked {
 }
 
 /// The encrypted client secret for an identity provider.
-pub(super) fn sealed_client_secret(sealed: &[u8]) -> Checked {
+pub(super) fn encrypted_client_secret(encrypted: &[u8]) -> Checked {
     check(
-        (1..=SEALED_SECRET_BYTES_MAX).contains(&sealed.len()),
+        (1..=ENCRYPTED_SECRET_BYTES_MAX).contains(&encrypted.len()),
         "client_secret",
-        || format!("give 1 to {SEALED_SECRET_BYTES_MAX} bytes"),
+        || format!("give 1 to {ENCRYPTED_SECRET_BYTES_MAX} bytes"),
     )
 }
 

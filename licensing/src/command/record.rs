@@ -14,25 +14,25 @@ impl Command {
                 *password = Arc::default();
             }
             Self::SetTotp {
-                totp: Some((sealed, _)),
+                totp: Some((encrypted, _)),
                 ..
             }
             | Self::CreateIdentityProvider(CreateIdentityProvider {
-                client_secret: Some(sealed),
+                client_secret: Some(encrypted),
                 ..
             })
             | Self::UpdateIdentityProvider(UpdateIdentityProvider {
-                client_secret: Some(Some(sealed)),
+                client_secret: Some(Some(encrypted)),
                 ..
             })
             | Self::UpdateProviderTrust {
                 update:
                     UpdateIdentityProvider {
-                        client_secret: Some(Some(sealed)),
+                        client_secret: Some(Some(encrypted)),
                         ..
                     },
                 ..
-            } => *sealed = Arc::default(),
+            } => *encrypted = Arc::default(),
             Self::WriteDocuments(write) => (write.writes, write.license) = (Vec::new(), None),
             Self::Tick
             | Self::Acquire(_)

@@ -1083,7 +1083,7 @@ fn people_rows() -> [Row; 4] {
             role: Role::Member(CUSTOMER),
             password: Some(password()),
             totp: Some(Totp {
-                sealed: vec![1, 2, 3].into(),
+                encrypted: vec![1, 2, 3].into(),
                 last_step: 59_844_721,
             }),
             disabled_at: None,

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use backup::{Location, PrivateKey, Reader, Sealed, Store};
+use backup::{Location, Locked, PrivateKey, Reader, Store};
 use licensing::invariant::check_ledger;
 use licensing::version::ClusterVersion;
 use storage::archive::{Import, Imported};
@@ -19,7 +19,7 @@ use crate::signer::Signer;
 pub type Progress<'a> = &'a mut dyn FnMut(&str, u64);
 
 /// Opens the backup at `location`, or the newest good one if it is a folder.
-pub async fn find(location: &Location) -> Result<Sealed> {
+pub async fn find(location: &Location) -> Result<Locked> {
     let (store, file) = if let Some((folder, file)) = location.as_file() {
         (Store::open(&folder)?, file)
     } else {
@@ -27,8 +27,8 @@ pub async fn find(location: &Location) -> Result<Sealed> {
         let file = newest(&store).await?;
         (store, file)
     };
-    let sealed = Sealed::open(&store, &file).await;
-    sealed.with_context(|| store.location().join(&file))
+    let locked = Locked::open(&store, &file).await;
+    locked.with_context(|| store.location().join(&file))
 }
 
 async fn newest(store: &Store) -> Result<String> {
@@ -60,15 +60,15 @@ async fn newest(store: &Store) -> Result<String> {
 pub async fn open(location: &Location, key_file: &Path) -> Result<Reader> {
     let text = pasted::read_file(key_file).context("the recovery key's file")?;
     let key = PrivateKey::from_file(&text).with_context(|| key_file.display().to_string())?;
-    let sealed = find(location).await?;
-    let (manifest, file) = (sealed.manifest(), sealed.location());
+    let locked = find(location).await?;
+    let (manifest, file) = (locked.manifest(), locked.location());
     ensure!(
         manifest.cluster_version <= ClusterVersion::NEWEST.get(),
         "{file} has cluster version {}, which this release does not support; use usher {} or newer",
         manifest.cluster_version,
         manifest.version
     );
-    sealed.unlock(&key).context(file)
+    locked.unlock(&key).context(file)
 }
 
 /// Loads a backup onto an empty disk. Returns the keys of the node that made it, and its ledger.

@@ -12,9 +12,9 @@ use super::settings::OnRefund;
 use super::wanted::State;
 use super::{days, key};
 use crate::documents::Transaction;
+use crate::encrypted::Encrypted;
 use crate::keyed_hash::LookupKey;
 use crate::mail::{self, Mail, Notice};
-use crate::sealed::Sealed;
 use crate::webhooks::{self, Event, EventType};
 
 /// How many days before a yearly renewal the customer is reminded.
@@ -35,7 +35,7 @@ pub(crate) fn key_mail(ledger: &Ledger, lookup: &LookupKey, sale: &Sale, plan: P
         object: sale.name(),
         attempt: 0,
         notice: Notice::Key {
-            key: key.map(|key| Sealed::new(lookup, key.reveal())),
+            key: key.map(|key| Encrypted::new(lookup, key.reveal())),
         },
     }
 }

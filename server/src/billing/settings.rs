@@ -8,8 +8,8 @@ use utoipa::ToSchema;
 use zeroize::Zeroizing;
 
 use crate::documents::{self, Document, ONLY};
+use crate::encrypted::Encrypted;
 use crate::keyed_hash::LookupKey;
-use crate::sealed::Sealed;
 
 /// What a full refund or a lost dispute does to a license.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -56,21 +56,22 @@ impl Default for Policy {
 /// An encrypted API key or webhook secret.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Secret {
-    sealed: Sealed,
+    #[serde(rename = "sealed")]
+    encrypted: Encrypted,
     /// Its last four characters.
     pub(crate) hint: String,
 }
 
 impl Secret {
-    pub(crate) fn seal(lookup: &LookupKey, text: &str) -> Self {
+    pub(crate) fn cipher(lookup: &LookupKey, text: &str) -> Self {
         Self {
-            sealed: Sealed::new(lookup, text),
+            encrypted: Encrypted::new(lookup, text),
             hint: text.chars().skip(text.len().saturating_sub(4)).collect(),
         }
     }
 
-    pub(crate) fn open(&self, lookup: &LookupKey) -> Option<Zeroizing<String>> {
-        self.sealed.open(lookup)
+    pub(crate) fn decrypt(&self, lookup: &LookupKey) -> Option<Zeroizing<String>> {
+        self.encrypted.decrypt(lookup)
     }
 }
 

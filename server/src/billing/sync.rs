@@ -45,7 +45,7 @@ impl Billing {
     /// The vendor's account, if one is connected.
     pub(crate) fn stripe(&self) -> Option<Stripe> {
         Some(Stripe {
-            key: self.cluster.ledger(Settings::of).api_key?.open(&self.lookup)?,
+            key: self.cluster.ledger(Settings::of).api_key?.decrypt(&self.lookup)?,
             url: self.stripe_url.clone()?,
             http: Arc::clone(&self.http),
         })

@@ -17,7 +17,6 @@ pub(crate) mod key_set;
 pub(crate) mod password;
 pub(crate) mod providers;
 pub(crate) mod resets;
-pub(crate) mod seal;
 pub(crate) mod sign_in_flow;
 pub(crate) mod totp;
 pub(crate) mod verified_email;

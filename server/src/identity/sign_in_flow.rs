@@ -8,14 +8,14 @@ use licensing::time::Span;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::seal::{Seal, SealNonce};
+use crate::cipher::{Cipher, CipherNonce};
 use crate::keyed_hash::LookupKey;
 
 /// How long a user may take to sign in at the provider.
 pub(crate) const FLOW_LIFE: Span = Span::from_secs(600);
 
 /// The maximum length of an encrypted flow: cookies have at most 4 KiB.
-const SEALED_CHARS_MAX: usize = 4_096;
+const ENCRYPTED_CHARS_MAX: usize = 4_096;
 
 /// The state of a sign-in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,25 +64,25 @@ impl Flow {
         URL_SAFE_NO_PAD.encode(Sha256::digest(self.verifier.as_bytes()))
     }
 
-    pub(crate) fn seal(&self, lookup: &LookupKey, nonce: SealNonce) -> String {
+    pub(crate) fn encrypt(&self, lookup: &LookupKey, nonce: CipherNonce) -> String {
         let plain = postcard::to_stdvec(self).expect("a flow is texts and numbers, which postcard takes");
-        URL_SAFE_NO_PAD.encode(seal(lookup).seal(b"", &plain, nonce))
+        URL_SAFE_NO_PAD.encode(cipher(lookup).encrypt(b"", &plain, nonce))
     }
 
-    /// Decrypts the result of [`seal`](Self::seal), unless it has expired.
-    pub(crate) fn open(lookup: &LookupKey, sealed: &str, unix_ms: u64) -> Option<Self> {
-        if sealed.len() > SEALED_CHARS_MAX {
+    /// Decrypts the result of [`encrypt`](Self::encrypt), unless it has expired.
+    pub(crate) fn decrypt(lookup: &LookupKey, encrypted: &str, unix_ms: u64) -> Option<Self> {
+        if encrypted.len() > ENCRYPTED_CHARS_MAX {
             return None;
         }
-        let sealed = URL_SAFE_NO_PAD.decode(sealed).ok()?;
-        let plain = seal(lookup).open(b"", &sealed)?;
+        let encrypted = URL_SAFE_NO_PAD.decode(encrypted).ok()?;
+        let plain = cipher(lookup).decrypt(b"", &encrypted)?;
         let flow: Self = postcard::from_bytes(&plain).ok()?;
         (flow.expires_ms > unix_ms).then_some(flow)
     }
 }
 
-fn seal(lookup: &LookupKey) -> Seal {
-    Seal::new(lookup, b"sign-in flow")
+fn cipher(lookup: &LookupKey) -> Cipher {
+    Cipher::new(lookup, b"sign-in flow")
 }
 
 #[cfg(test)]
@@ -103,13 +103,16 @@ mod tests {
             "/seats".to_owned(),
             1_000,
         );
-        let sealed = flow.seal(&key, [6; 12]);
-        assert_eq!(Flow::open(&key, &sealed, 1_000), Some(flow.clone()));
-        assert_eq!(Flow::open(&key, &sealed, 1_000 + FLOW_LIFE.ms()), None);
-        assert_eq!(Flow::open(&LookupKey::from_bytes([9; 32]), &sealed, 1_000), None);
-        assert_eq!(Flow::open(&key, &sealed.replacen(&sealed[..1], "_", 1), 1_000), None);
-        assert_eq!(Flow::open(&key, &"A".repeat(5_000), 1_000), None);
-        assert!(sealed.len() < 800 && !sealed.contains(&flow.state));
+        let encrypted = flow.encrypt(&key, [6; 12]);
+        assert_eq!(Flow::decrypt(&key, &encrypted, 1_000), Some(flow.clone()));
+        assert_eq!(Flow::decrypt(&key, &encrypted, 1_000 + FLOW_LIFE.ms()), None);
+        assert_eq!(Flow::decrypt(&LookupKey::from_bytes([9; 32]), &encrypted, 1_000), None);
+        assert_eq!(
+            Flow::decrypt(&key, &encrypted.replacen(&encrypted[..1], "_", 1), 1_000),
+            None
+        );
+        assert_eq!(Flow::decrypt(&key, &"A".repeat(5_000), 1_000), None);
+        assert!(encrypted.len() < 800 && !encrypted.contains(&flow.state));
     }
 
     /// RFC 7636, appendix B.

@@ -6,7 +6,7 @@ use aws_lc_rs::hmac;
 use licensing::id::PersonId;
 use zeroize::Zeroizing;
 
-use super::seal::{Seal, SealNonce};
+use crate::cipher::{Cipher, CipherNonce};
 use crate::keyed_hash::LookupKey;
 
 /// How long a code is valid.
@@ -83,19 +83,19 @@ impl Secret {
     }
 
     /// Encrypts the secret for this person, so that it cannot be used in another person's row.
-    pub(crate) fn seal(&self, lookup: &LookupKey, person: PersonId, nonce: SealNonce) -> Arc<[u8]> {
-        sealing_key(lookup).seal(person.as_bytes(), &self.0[..], nonce).into()
+    pub(crate) fn encrypt(&self, lookup: &LookupKey, person: PersonId, nonce: CipherNonce) -> Arc<[u8]> {
+        cipher(lookup).encrypt(person.as_bytes(), &self.0[..], nonce).into()
     }
 
-    /// Decrypts the result of [`seal`](Self::seal).
-    pub(crate) fn open(lookup: &LookupKey, person: PersonId, sealed: &[u8]) -> Option<Self> {
-        let bytes = sealing_key(lookup).open(person.as_bytes(), sealed)?;
+    /// Decrypts the result of [`encrypt`](Self::encrypt).
+    pub(crate) fn decrypt(lookup: &LookupKey, person: PersonId, encrypted: &[u8]) -> Option<Self> {
+        let bytes = cipher(lookup).decrypt(person.as_bytes(), encrypted)?;
         Some(Self::new((&**bytes).try_into().ok()?))
     }
 }
 
-fn sealing_key(lookup: &LookupKey) -> Seal {
-    Seal::new(lookup, b"totp seal")
+fn cipher(lookup: &LookupKey) -> Cipher {
+    Cipher::new(lookup, b"totp seal")
 }
 
 #[cfg(test)]
@@ -144,11 +144,11 @@ mod tests {
     fn a_secret_is_decrypted_only_for_its_person_with_its_key() {
         let (one, other) = (PersonId::from_bytes([1; 16]), PersonId::from_bytes([2; 16]));
         let key = LookupKey::from_bytes([3; 32]);
-        let sealed = secret().seal(&key, one, [4; 12]);
-        assert!(!sealed.windows(20).any(|part| part == &secret().0[..]));
-        assert!(Secret::open(&key, one, &sealed).is_some());
-        assert!(Secret::open(&key, other, &sealed).is_none());
-        assert!(Secret::open(&LookupKey::from_bytes([5; 32]), one, &sealed).is_none());
-        assert!(Secret::open(&key, one, &sealed[..11]).is_none());
+        let encrypted = secret().encrypt(&key, one, [4; 12]);
+        assert!(!encrypted.windows(20).any(|part| part == &secret().0[..]));
+        assert!(Secret::decrypt(&key, one, &encrypted).is_some());
+        assert!(Secret::decrypt(&key, other, &encrypted).is_none());
+        assert!(Secret::decrypt(&LookupKey::from_bytes([5; 32]), one, &encrypted).is_none());
+        assert!(Secret::decrypt(&key, one, &encrypted[..11]).is_none());
     }
 }

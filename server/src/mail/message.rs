@@ -11,8 +11,8 @@ use super::kind::Kind;
 use super::settings::can_send;
 use super::template::Template;
 use crate::documents::{self, Document, ONLY, Transaction};
+use crate::encrypted::Encrypted;
 use crate::outbox::{Next, Scheduled, Step, pending};
-use crate::sealed::Sealed;
 
 /// How long a mail is kept, and thus how long a duplicate is recognised.
 const KEPT: Span = Span::from_secs(45 * 86_400);
@@ -96,7 +96,7 @@ pub(crate) struct Message {
     /// The page that its link opens.
     pub(crate) path: String,
     /// The license key, or the part of the link after the `#`.
-    pub(crate) secret: Option<Sealed>,
+    pub(crate) secret: Option<Encrypted>,
     /// Whether it is about a key that the customer already has.
     pub(crate) same_key: bool,
     /// Whether it is a test with example data, which is not retried.
@@ -339,7 +339,7 @@ mod tests {
     fn a_mail_is_retried_for_three_days_and_keeps_its_secret_for_seven() {
         let start = At::from_ms(0);
         let mut message = Message::new(Kind::Invitation, Some("ann@example.com"), "/", start);
-        message.secret = Some(Sealed::new(&LookupKey::from_bytes([1; 32]), "secret"));
+        message.secret = Some(Encrypted::new(&LookupKey::from_bytes([1; 32]), "secret"));
         while message.state == MailState::Queued {
             message.record(Err(Failure::Temporary(String::new())), message.next().at);
         }

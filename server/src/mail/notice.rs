@@ -8,7 +8,7 @@ use licensing::time::At;
 use super::kind::Kind;
 use super::message::Message;
 use crate::documents::Transaction;
-use crate::sealed::Sealed;
+use crate::encrypted::Encrypted;
 
 /// A mail to a customer about a license.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub enum Notice {
     /// The license is ready.
     Key {
         /// Its key; `None` if the customer keeps an earlier one.
-        key: Option<Sealed>,
+        key: Option<Encrypted>,
     },
     /// The trial ends soon.
     TrialEnding {

@@ -71,7 +71,7 @@ async fn send(worker: &Worker, id: DocumentId, deferred: usize) -> Result<(), Co
         .value
         .secret
         .as_ref()
-        .and_then(|sealed| sealed.open(&worker.lookup));
+        .and_then(|encrypted| encrypted.decrypt(&worker.lookup));
     let (secret, claim) = (secret.as_deref().map(String::as_str), worker.random());
     let result = match mail.value.state {
         MailState::Queued if mail.value.is_outdated(worker.now()) => {

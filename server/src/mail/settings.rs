@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::documents::{self, Document, ONLY};
-use crate::sealed::Sealed;
+use crate::encrypted::Encrypted;
 
 /// How the connection to the SMTP server is encrypted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -44,7 +44,7 @@ pub(crate) struct Settings {
     /// The encryption.
     pub(crate) tls: SmtpTls,
     /// The user name and the password.
-    pub(crate) login: Option<(String, Sealed)>,
+    pub(crate) login: Option<(String, Encrypted)>,
     /// The authorities to trust instead of the system's, PEM.
     pub(crate) ca_certificate: Option<String>,
     /// The sender's address.

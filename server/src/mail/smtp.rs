@@ -79,7 +79,7 @@ impl Ready {
         let steps = Box::pin(async {
             let mut connection = connect(settings, &ClientId::Domain(mail.from.domain().to_owned())).await?;
             if let Some((username, password)) = &settings.login {
-                let password = password.open(lookup).unwrap_or_default();
+                let password = password.decrypt(lookup).unwrap_or_default();
                 let credentials = Credentials::new(username.clone(), password.to_string());
                 let answer = connection.auth(DEFAULT_MECHANISMS, &credentials).await;
                 answer.map_err(misconfigured("could not sign in; check the username and the password"))?;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use super::seal_key::SealKey;
-use crate::identity::seal::{Seal, SealNonce};
+use crate::cipher::{Cipher, CipherNonce};
 use crate::keys::Base64;
 
 /// The encrypted keys, and what a node needs until it can decrypt them.
@@ -32,7 +32,7 @@ pub(crate) struct Envelope {
 
 /// A new key for one key file. It is prepared first, so that a missing seal key is noticed before a node is created.
 pub struct DataKey {
-    pub(super) cipher: Seal,
+    pub(super) cipher: Cipher,
     pub(super) seal_key: SealKey,
     pub(super) fingerprint: Option<String>,
     pub(super) key_input: Base64,
@@ -47,7 +47,7 @@ fn context(identity: &Identity) -> Vec<u8> {
 impl Envelope {
     /// Encrypts the private keys of a node. `identity` must have the CA's key.
     pub(crate) fn seal(key: &DataKey, identity: &Identity, private: &[u8]) -> Result<Self> {
-        let (mut nonce, api_key) = (SealNonce::default(), NodeKey::generate()?);
+        let (mut nonce, api_key) = (CipherNonce::default(), NodeKey::generate()?);
         SystemEntropy.fill(&mut nonce);
         let certificate = identity
             .authority
@@ -56,7 +56,7 @@ impl Envelope {
             seal_key: key.seal_key.clone(),
             fingerprint: key.fingerprint.clone(),
             key_input: key.key_input.clone(),
-            ciphertext: Base64::of(&key.cipher.seal(&context(identity), private, nonce)),
+            ciphertext: Base64::of(&key.cipher.encrypt(&context(identity), private, nonce)),
             api_names: key.api_names.clone(),
             api_certificate: Base64::of(&certificate),
             api_key: Base64(api_key.private().into()),
@@ -64,7 +64,7 @@ impl Envelope {
     }
 
     /// The private keys; `None` if the data key is wrong or the file was changed.
-    pub(super) fn open(&self, cipher: &Seal, identity: &Identity) -> Option<Zeroizing<Vec<u8>>> {
-        cipher.open(&context(identity), &self.ciphertext.0)
+    pub(super) fn open(&self, cipher: &Cipher, identity: &Identity) -> Option<Zeroizing<Vec<u8>>> {
+        cipher.decrypt(&context(identity), &self.ciphertext.0)
     }
 }

@@ -13,8 +13,8 @@ use zeroize::Zeroizing;
 use super::envelope::DataKey;
 use super::kms::Kms;
 use super::seal_key::SealKey;
+use crate::cipher::Cipher;
 use crate::config::{Config, TlsMode};
-use crate::identity::seal::Seal;
 use crate::keys::{Base64, KeyFile, Keys};
 use crate::tls::LOCAL_NAME;
 
@@ -49,7 +49,7 @@ pub(super) struct Opened {
 
 /// A possible data key.
 struct Candidate {
-    cipher: Seal,
+    cipher: Cipher,
     /// Whether it comes from the newest version of the seal key.
     is_newest: bool,
     /// For a line of a file: the first digits that `sha256sum` prints for it.
@@ -107,7 +107,7 @@ impl Sealer {
             SealKey::Off => return Ok(None),
             SealKey::GoogleKms(key) => {
                 let encrypted = self.kms(key).encrypt(&key_input).await?;
-                return Ok(Some(data_key(Seal::with_key(&random), None, encrypted)));
+                return Ok(Some(data_key(Cipher::with_key(&random), None, encrypted)));
             }
             SealKey::Passphrase => {
                 let passphrase = self.passphrase.as_ref();
@@ -177,7 +177,7 @@ impl Sealer {
                     .try_into()
                     .context("Cloud KMS returned no data key")?;
                 Ok(vec![Candidate {
-                    cipher: Seal::with_key(key),
+                    cipher: Cipher::with_key(key),
                     is_newest: answer.used_primary,
                     fingerprint: None,
                 }])
@@ -228,7 +228,7 @@ fn from_lines(path: &Path, salt: &Base64) -> Result<Vec<Candidate>> {
         let hash = Sha256::new_with_prefix(line).chain_update("\n").finalize();
         let start = u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]]);
         Candidate {
-            cipher: Seal::with_key(&key),
+            cipher: Cipher::with_key(&key),
             is_newest: position == 0,
             fingerprint: Some(format!("{start:08x}")),
         }
@@ -236,7 +236,7 @@ fn from_lines(path: &Path, salt: &Base64) -> Result<Vec<Candidate>> {
     Ok(lines.into_iter().enumerate().map(derive).collect())
 }
 
-fn stretch(passphrase: &str, salt: &Base64) -> Result<Seal> {
+fn stretch(passphrase: &str, salt: &Base64) -> Result<Cipher> {
     // Terminals differ in how they encode accents.
     let normal = Zeroizing::new(
         ComposingNormalizerBorrowed::new_nfc()
@@ -248,5 +248,5 @@ fn stretch(passphrase: &str, salt: &Base64) -> Result<Seal> {
     Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
         .hash_password_into(normal.as_bytes(), &salt.0, &mut key[..])
         .map_err(|error| anyhow!("key_input in keys.json: {error}"))?;
-    Ok(Seal::with_key(&key))
+    Ok(Cipher::with_key(&key))
 }

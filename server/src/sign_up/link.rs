@@ -12,10 +12,10 @@ use serde::{Deserialize, Serialize};
 use super::confirmed::{Confirmed, mailbox};
 use super::registered::is_replaceable;
 use crate::documents::{self, Document, Stored, Transaction};
+use crate::encrypted::Encrypted;
 use crate::keyed_hash::LookupKey;
 use crate::mail::Kind;
 use crate::mail::message::Message;
-use crate::sealed::Sealed;
 
 /// The lifetime of a link.
 pub(super) const LIFE: Span = Span::from_secs(86_400);
@@ -121,7 +121,7 @@ impl Request<'_> {
         let mut transaction = Transaction::default();
         if let Some(id) = ids.find(|id| !documents::exists::<Message>(ledger, *id)) {
             if kind.has_secret_link() {
-                message.secret = Some(Sealed::new(self.lookup, self.secret));
+                message.secret = Some(Encrypted::new(self.lookup, self.secret));
                 transaction.put(
                     DocumentId::from_bytes(derive(self.lookup, "link", self.secret)),
                     None,

@@ -61,7 +61,7 @@ impl Clients {
     }
 
     async fn post(&self, worker: &Worker, endpoint: &Endpoint, delivery: &Delivery) -> Result<Response> {
-        let url = endpoint.url.open(&worker.lookup).unwrap_or_default();
+        let url = endpoint.url.decrypt(&worker.lookup).unwrap_or_default();
         let url = destination::parse(&url).map_err(Error::msg)?;
         let guard = Guard {
             allowed: self.allowed.clone(),

@@ -15,8 +15,8 @@ use zeroize::Zeroizing;
 
 use super::event::EventType;
 use crate::documents::Document;
+use crate::encrypted::Encrypted;
 use crate::keyed_hash::LookupKey;
-use crate::sealed::Sealed;
 
 /// The maximum number of endpoints.
 pub(crate) const ENDPOINTS_MAX: usize = 10;
@@ -46,13 +46,13 @@ pub(crate) struct Endpoint {
     /// The cluster in which it was enabled.
     pub(crate) cluster: Option<ClusterId>,
     /// Its URL, which may contain a secret.
-    pub(crate) url: Sealed,
+    pub(crate) url: Encrypted,
     /// The types that it receives; all if empty.
     pub(crate) events: BTreeSet<EventType>,
     /// The signing secret.
-    pub(crate) secret: Sealed,
+    pub(crate) secret: Encrypted,
     /// The secret before the last rotation, and until when it also signs.
-    pub(crate) previous: Option<(Sealed, At)>,
+    pub(crate) previous: Option<(Encrypted, At)>,
     /// Why it is disabled.
     pub(crate) disabled: Option<DisabledReason>,
     /// The first failure since the last success.
@@ -70,8 +70,8 @@ impl Document for Endpoint {
 }
 
 impl Endpoint {
-    pub(crate) fn new_secret(lookup: &LookupKey, random: &[u8; 32]) -> Sealed {
-        Sealed::new(
+    pub(crate) fn new_secret(lookup: &LookupKey, random: &[u8; 32]) -> Encrypted {
+        Encrypted::new(
             lookup,
             &Zeroizing::new(format!("{SECRET_PREFIX}{}", STANDARD.encode(random))),
         )
@@ -87,16 +87,16 @@ impl Endpoint {
     }
 
     /// The previous secret and its end, while it still signs.
-    pub(crate) fn previous_at(&self, now: At) -> Option<&(Sealed, At)> {
+    pub(crate) fn previous_at(&self, now: At) -> Option<&(Encrypted, At)> {
         self.previous.as_ref().filter(|(_, until)| now < *until)
     }
 
     /// The header `webhook-signature` for a content: one signature per secret.
     pub(super) fn sign(&self, lookup: &LookupKey, content: &str, now: At) -> String {
-        let sign = |secret: &Sealed| {
+        let sign = |secret: &Encrypted| {
             let key = Zeroizing::new(
                 STANDARD
-                    .decode(secret.open(lookup)?.strip_prefix(SECRET_PREFIX)?)
+                    .decode(secret.decrypt(lookup)?.strip_prefix(SECRET_PREFIX)?)
                     .ok()?,
             );
             let mac = Hmac::<Sha256>::new_from_slice(&key).ok()?.chain_update(content);
@@ -132,7 +132,7 @@ mod tests {
         let day = |day: u64| At::from_ms(day * 86_400_000);
         let mut endpoint = Endpoint {
             cluster: None,
-            url: Sealed::new(&LookupKey::from_bytes([1; 32]), ""),
+            url: Encrypted::new(&LookupKey::from_bytes([1; 32]), ""),
             events: BTreeSet::new(),
             secret: Endpoint::new_secret(&LookupKey::from_bytes([1; 32]), &[2; 32]),
             previous: None,

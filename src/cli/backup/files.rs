@@ -1,6 +1,6 @@
 //! `usher backup list` and `inspect`: what is known about backups without the recovery key.
 
-use backup::{Listed, Location, Sealed, Store};
+use backup::{Listed, Location, Locked, Store};
 use clap::Args;
 use serde_json::{Value, json};
 use usher::backups::load;
@@ -103,7 +103,7 @@ impl Inspect {
     }
 }
 
-pub(super) fn to_json(file: &Sealed) -> Value {
+pub(super) fn to_json(file: &Locked) -> Value {
     let mut backup = json!(file.manifest());
     backup["location"] = json!(file.location().to_string());
     backup["bytes"] = json!(file.size());

@@ -85,8 +85,8 @@ pub(super) fn append(tx: &WriteTransaction, records: &[AuditRecord]) -> Result<(
             check_same(&table, record)?;
             continue;
         }
-        let sealed = codec::seal(Kind::AuditLeaf, &index.to_be_bytes(), leaf);
-        table.insert(index, &sealed[..]).context(FILE, "write")?;
+        let wrapped = codec::wrap(Kind::AuditLeaf, &index.to_be_bytes(), leaf);
+        table.insert(index, &wrapped[..]).context(FILE, "write")?;
         extent.add(*index);
         fresh.push(record);
     }
@@ -99,7 +99,7 @@ pub(super) fn append(tx: &WriteTransaction, records: &[AuditRecord]) -> Result<(
 fn check_same(table: &impl ReadableTable<u64, &'static [u8]>, record: &AuditRecord) -> Result<(), Error> {
     let index = record.index;
     let before = table.get(index).context(FILE, "read")?;
-    let before = before.map(|sealed| Stored::of(index, sealed.value())).transpose()?;
+    let before = before.map(|wrapped| Stored::of(index, wrapped.value())).transpose()?;
     match before.and_then(Stored::leaf) {
         Some(before) if before == *record => Ok(()),
         Some(_) => Err(refused(format!(
@@ -136,10 +136,10 @@ pub(super) fn stored_or_found(tx: &WriteTransaction) -> Result<Extent, Error> {
 }
 
 fn stored(marks: &impl ReadableTable<&'static str, &'static [u8]>) -> Result<Option<Extent>, Error> {
-    let Some(sealed) = marks.get(EXTENT).context(FILE, "read")? else {
+    let Some(wrapped) = marks.get(EXTENT).context(FILE, "read")? else {
         return Ok(None);
     };
-    let payload = codec::open(Kind::AuditExtent, EXTENT.as_bytes(), sealed.value())
+    let payload = codec::open(Kind::AuditExtent, EXTENT.as_bytes(), wrapped.value())
         .map_err(|broken| broken.of(FILE, "the mark of the audit"))?;
     postcard::from_bytes(payload)
         .map(Some)
@@ -148,9 +148,9 @@ fn stored(marks: &impl ReadableTable<&'static str, &'static [u8]>) -> Result<Opt
 
 pub(super) fn store(tx: &WriteTransaction, extent: &Extent) -> Result<(), Error> {
     let payload = postcard::to_stdvec(extent).expect("the extent is plain data, which postcard takes");
-    let sealed = codec::seal(Kind::AuditExtent, EXTENT.as_bytes(), &payload);
+    let wrapped = codec::wrap(Kind::AuditExtent, EXTENT.as_bytes(), &payload);
     let mut marks = tx.open_table(MARKS).context(FILE, "write")?;
-    marks.insert(EXTENT, &sealed[..]).context(FILE, "write")?;
+    marks.insert(EXTENT, &wrapped[..]).context(FILE, "write")?;
     Ok(())
 }
 

@@ -51,12 +51,12 @@ pub(super) fn append<'a>(
     let mut ends = tx.open_table(ENDS).context(FILE, "write")?;
     for (topic, indexes) in fresh {
         let before = ends.get(&topic[..]).context(FILE, "read")?;
-        let mut place = before.map_or(Ok(0), |sealed| number(Kind::TopicEnd, &topic, sealed.value()))?;
+        let mut place = before.map_or(Ok(0), |wrapped| number(Kind::TopicEnd, &topic, wrapped.value()))?;
         for index in indexes {
             write(&mut entries, &key(&topic, index), Place::behind(place))?;
             place += 1;
         }
-        ends.insert(&topic[..], &seal(Kind::TopicEnd, &topic, place)[..])
+        ends.insert(&topic[..], &wrap(Kind::TopicEnd, &topic, place)[..])
             .context(FILE, "write")?;
     }
     Ok(())
@@ -83,14 +83,14 @@ pub(super) fn insert(tx: &WriteTransaction, leaves: &[AuditRecord]) -> Result<()
             next.before
         } else {
             let end = ends.get(&topic[..]).context(FILE, "read")?;
-            end.map_or(Ok(0), |sealed| number(Kind::TopicEnd, &topic, sealed.value()))?
+            end.map_or(Ok(0), |wrapped| number(Kind::TopicEnd, &topic, wrapped.value()))?
         };
         for index in indexes {
             write(&mut entries, &key(&topic, index), Place::behind(place))?;
             (place, last) = (place + 1, index);
         }
         if let Some(end) = link_behind(&mut entries, &topic, last, place)? {
-            ends.insert(&topic[..], &seal(Kind::TopicEnd, &topic, end)[..])
+            ends.insert(&topic[..], &wrap(Kind::TopicEnd, &topic, end)[..])
                 .context(FILE, "write")?;
         }
     }
@@ -123,7 +123,7 @@ type Entries<'tx> = redb::Table<'tx, &'static [u8], &'static [u8]>;
 
 fn write(entries: &mut Entries<'_>, key: &Key, place: Place) -> Result<(), Error> {
     entries
-        .insert(&key[..], &place.seal(key)[..])
+        .insert(&key[..], &place.wrap(key)[..])
         .map(drop)
         .context(FILE, "write")
 }
@@ -140,7 +140,7 @@ pub(super) fn drop_entries(tx: &WriteTransaction, leaves: &[AuditRecord]) -> Res
             let topic = topic.to_bytes();
             let own = key(&topic, *index);
             let taken = entries.remove(&own[..]).context(FILE, "write")?;
-            let before = taken.map(|sealed| Place::open(&own, sealed.value())).transpose()?;
+            let before = taken.map(|wrapped| Place::open(&own, wrapped.value())).transpose()?;
             let before = before.ok_or_else(holed)?.before;
             let next = entry_behind(&entries, &topic, *index)?;
             if let Some((next, place)) = next {
@@ -148,7 +148,7 @@ pub(super) fn drop_entries(tx: &WriteTransaction, leaves: &[AuditRecord]) -> Res
             } else if before == 0 {
                 ends.remove(&topic[..]).context(FILE, "write")?;
             } else {
-                ends.insert(&topic[..], &seal(Kind::TopicEnd, &topic, before)[..])
+                ends.insert(&topic[..], &wrap(Kind::TopicEnd, &topic, before)[..])
                     .context(FILE, "write")?;
             }
         }
@@ -199,12 +199,12 @@ fn key(topic: &TopicKey, index: u64) -> [u8; KEY_BYTES] {
     key
 }
 
-fn seal(kind: Kind, key: &[u8], place: u64) -> Vec<u8> {
-    codec::seal(kind, key, &place.to_le_bytes())
+fn wrap(kind: Kind, key: &[u8], place: u64) -> Vec<u8> {
+    codec::wrap(kind, key, &place.to_le_bytes())
 }
 
-fn number(kind: Kind, key: &[u8], sealed: &[u8]) -> Result<u64, Error> {
-    codec::open(kind, key, sealed)
+fn number(kind: Kind, key: &[u8], wrapped: &[u8]) -> Result<u64, Error> {
+    codec::open(kind, key, wrapped)
         .map_err(|broken| broken.of(FILE, PART))?
         .try_into()
         .map(u64::from_le_bytes)
@@ -228,16 +228,16 @@ impl Place {
         }
     }
 
-    fn seal(self, key: &Key) -> Vec<u8> {
+    fn wrap(self, key: &Key) -> Vec<u8> {
         if self == Self::behind(self.before) {
-            return seal(Kind::TopicEntry, key, self.place);
+            return wrap(Kind::TopicEntry, key, self.place);
         }
         let both = [self.place.to_le_bytes(), self.before.to_le_bytes()].concat();
-        codec::seal(Kind::TopicEntry, key, &both)
+        codec::wrap(Kind::TopicEntry, key, &both)
     }
 
-    fn open(key: &Key, sealed: &[u8]) -> Result<Self, Error> {
-        let payload = codec::open(Kind::TopicEntry, key, sealed).map_err(|broken| broken.of(FILE, PART))?;
+    fn open(key: &Key, wrapped: &[u8]) -> Result<Self, Error> {
+        let payload = codec::open(Kind::TopicEntry, key, wrapped).map_err(|broken| broken.of(FILE, PART))?;
         let (place, before) = payload.split_at_checked(8).ok_or_else(misshapen)?;
         let place = place.try_into().map(u64::from_le_bytes).map_err(|_| misshapen())?;
         let before = match before {
@@ -272,13 +272,13 @@ type Entry<'a> = (
 /// The index and the position of an entry, whose key must be in the given range. On a damaged page, redb may return an
 /// entry outside of it.
 fn within(entry: &Entry<'_>, from: &Key, before: &Key) -> Result<(u64, Place), Error> {
-    let (key, sealed) = entry;
+    let (key, wrapped) = entry;
     let key: &Key = key.value().try_into().map_err(|_| holed())?;
     if key < from || key >= before {
         return Err(holed());
     }
     let index = u64::from_be_bytes(key[Topic::BYTES..].try_into().map_err(|_| holed())?);
-    Ok((index, Place::open(key, sealed.value())?))
+    Ok((index, Place::open(key, wrapped.value())?))
 }
 
 /// The entries of one topic in a range, in one direction.
@@ -351,7 +351,7 @@ fn places_before(entries: &Bytes, ends: &Bytes, topic: &TopicKey, index: u64) ->
         None => ends
             .get(&topic[..])
             .context(FILE, "read")?
-            .map_or(Ok(0), |sealed| number(Kind::TopicEnd, topic, sealed.value()))?,
+            .map_or(Ok(0), |wrapped| number(Kind::TopicEnd, topic, wrapped.value()))?,
     };
     if before == behind { Ok(before) } else { Err(holed()) }
 }
@@ -390,9 +390,9 @@ impl View {
             if found.last().is_some_and(|record| record.index == index) {
                 continue;
             }
-            let sealed = leaves.get(index).context(FILE, "read")?;
-            let sealed = sealed.ok_or_else(|| Error::corrupt(FILE, format!("audit leaf {index} is missing")))?;
-            found.push(opened(index, sealed.value())?);
+            let wrapped = leaves.get(index).context(FILE, "read")?;
+            let wrapped = wrapped.ok_or_else(|| Error::corrupt(FILE, format!("audit leaf {index} is missing")))?;
+            found.push(opened(index, wrapped.value())?);
         }
         Ok(found)
     }

@@ -31,8 +31,8 @@ impl Segment {
 
     /// Encodes it: each index with the value in its envelope. Backups contain this format, so it is never changed.
     pub fn to_bytes(&self) -> Vec<u8> {
-        let sealed: Vec<_> = self.0.iter().map(|stored| (stored.first(), stored.seal())).collect();
-        postcard::to_stdvec(&sealed).expect("numbers and bytes are plain data, which postcard takes")
+        let wrapped: Vec<_> = self.0.iter().map(|stored| (stored.first(), stored.wrap())).collect();
+        postcard::to_stdvec(&wrapped).expect("numbers and bytes are plain data, which postcard takes")
     }
 
     /// Decodes it and checks every checksum.
@@ -41,14 +41,14 @@ impl Segment {
     ///
     /// [`Error::Corrupt`] if it is damaged.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, Error> {
-        let sealed: Vec<(u64, &[u8])> =
+        let wrapped: Vec<(u64, &[u8])> =
             postcard::from_bytes(bytes).map_err(|error| Error::corrupt(NAME, error.to_string()))?;
-        let open = |(index, sealed): (u64, &[u8])| {
+        let open = |(index, wrapped): (u64, &[u8])| {
             // No audit log is that long, and the end of a higher index could overflow.
-            let stored = Stored::of(index, sealed).ok().filter(|_| index < 1 << 63);
+            let stored = Stored::of(index, wrapped).ok().filter(|_| index < 1 << 63);
             stored.ok_or_else(|| Error::corrupt(NAME, format!("record {index} cannot be read")))
         };
-        let values = sealed.into_iter().map(open).collect::<Result<Vec<_>, _>>()?;
+        let values = wrapped.into_iter().map(open).collect::<Result<Vec<_>, _>>()?;
         if values.windows(2).any(|pair| pair[0].end() != pair[1].first()) {
             return Err(Error::corrupt(NAME, "its records are not consecutive"));
         }
@@ -119,7 +119,7 @@ pub(super) fn fill(tx: &WriteTransaction, segment: Segment, size: u64) -> Result
             dropped.extend(replace_with_hash(&mut table, gone)?);
         } else {
             table
-                .insert(stored.first(), &stored.seal()[..])
+                .insert(stored.first(), &stored.wrap()[..])
                 .context(FILE, "write")?;
             fresh.extend(stored.leaf());
         }

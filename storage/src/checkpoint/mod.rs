@@ -47,7 +47,7 @@ pub(crate) use load::ledger;
 pub use pruned_hashes::Gone;
 pub(crate) use section::Section;
 use table::StateTables;
-pub(crate) use view::{FILE, Mark, SealedRows, View};
+pub(crate) use view::{FILE, Mark, View, WrappedRows};
 
 /// A file up to this length is checked completely when it is opened. Half of it takes 0.3 s of CPU time.
 const CHECKED_BYTES_MAX: u64 = 1 << 30;
@@ -207,7 +207,7 @@ impl StateFile {
     pub(crate) async fn replace(
         &self,
         mark: Mark,
-        rows: impl Iterator<Item = Result<SealedRows, Error>> + Send + 'static,
+        rows: impl Iterator<Item = Result<WrappedRows, Error>> + Send + 'static,
     ) -> Result<(), Error> {
         self.change(Some(mark.applied_index), move |shared| {
             shared.tables.replace(rows, &mark)?;

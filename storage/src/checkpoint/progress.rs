@@ -14,11 +14,11 @@ pub(super) const LEAVES_AT_ONCE: usize = 1_000;
 /// The progress stored under a name, if there is any.
 pub(super) fn stored<T: DeserializeOwned>(tx: &WriteTransaction, name: &str) -> Result<Option<T>, Error> {
     let marks = tx.open_table(MARKS).context(FILE, "read")?;
-    let Some(sealed) = marks.get(name).context(FILE, "read")? else {
+    let Some(wrapped) = marks.get(name).context(FILE, "read")? else {
         return Ok(None);
     };
     let part = "the mark of what was dropped";
-    let payload = codec::open(Kind::Dropping, name.as_bytes(), sealed.value());
+    let payload = codec::open(Kind::Dropping, name.as_bytes(), wrapped.value());
     postcard::from_bytes(payload.map_err(|broken| broken.of(FILE, part))?)
         .map(Some)
         .map_err(|error| Error::corrupt(FILE, format!("{part}: {error}")))
@@ -26,9 +26,9 @@ pub(super) fn stored<T: DeserializeOwned>(tx: &WriteTransaction, name: &str) -> 
 
 pub(super) fn store<T: Serialize>(tx: &WriteTransaction, name: &str, mark: &T) -> Result<(), Error> {
     let payload = postcard::to_stdvec(mark).expect("the mark is plain data, which postcard takes");
-    let sealed = codec::seal(Kind::Dropping, name.as_bytes(), &payload);
+    let wrapped = codec::wrap(Kind::Dropping, name.as_bytes(), &payload);
     let mut marks = tx.open_table(MARKS).context(FILE, "write")?;
-    marks.insert(name, &sealed[..]).context(FILE, "write")?;
+    marks.insert(name, &wrapped[..]).context(FILE, "write")?;
     Ok(())
 }
 

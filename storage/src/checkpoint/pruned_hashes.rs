@@ -34,14 +34,14 @@ impl Gone {
         self.first ^ (1 << self.level)
     }
 
-    fn seal(&self) -> Vec<u8> {
+    fn wrap(&self) -> Vec<u8> {
         let payload = [&[self.level][..], self.hash.as_bytes()].concat();
-        codec::seal(Kind::AuditGone, &self.first.to_be_bytes(), &payload)
+        codec::wrap(Kind::AuditGone, &self.first.to_be_bytes(), &payload)
     }
 
-    fn open(first: u64, sealed: &[u8]) -> Result<Self, Error> {
+    fn open(first: u64, wrapped: &[u8]) -> Result<Self, Error> {
         let part = || format!("the hash of dropped audit leaf {first}");
-        let payload = codec::open(Kind::AuditGone, &first.to_be_bytes(), sealed);
+        let payload = codec::open(Kind::AuditGone, &first.to_be_bytes(), wrapped);
         let payload = payload.map_err(|broken| broken.of(FILE, &part()))?;
         let read = || {
             let (level, hash) = payload.split_first()?;
@@ -62,23 +62,23 @@ pub(super) enum Stored {
 }
 
 impl Stored {
-    pub(super) fn open((index, sealed): &(AccessGuard<'_, u64>, AccessGuard<'_, &[u8]>)) -> Result<Self, Error> {
-        Self::of(index.value(), sealed.value())
+    pub(super) fn open((index, wrapped): &(AccessGuard<'_, u64>, AccessGuard<'_, &[u8]>)) -> Result<Self, Error> {
+        Self::of(index.value(), wrapped.value())
     }
 
-    pub(super) fn of(index: u64, sealed: &[u8]) -> Result<Self, Error> {
-        if sealed.get(1) == Some(&(Kind::AuditGone as u8)) {
-            Gone::open(index, sealed).map(Self::Gone)
+    pub(super) fn of(index: u64, wrapped: &[u8]) -> Result<Self, Error> {
+        if wrapped.get(1) == Some(&(Kind::AuditGone as u8)) {
+            Gone::open(index, wrapped).map(Self::Gone)
         } else {
-            opened(index, sealed).map(Self::Leaf)
+            opened(index, wrapped).map(Self::Leaf)
         }
     }
 
     /// The value in its envelope.
-    pub(super) fn seal(&self) -> Vec<u8> {
+    pub(super) fn wrap(&self) -> Vec<u8> {
         match self {
-            Self::Leaf(record) => codec::seal(Kind::AuditLeaf, &record.index.to_be_bytes(), &record.leaf),
-            Self::Gone(gone) => gone.seal(),
+            Self::Leaf(record) => codec::wrap(Kind::AuditLeaf, &record.index.to_be_bytes(), &record.leaf),
+            Self::Gone(gone) => gone.wrap(),
         }
     }
 
@@ -108,8 +108,8 @@ impl Stored {
 }
 
 /// The leaf in its envelope.
-pub(super) fn opened(index: u64, sealed: &[u8]) -> Result<AuditRecord, Error> {
-    let leaf = codec::open(Kind::AuditLeaf, &index.to_be_bytes(), sealed)
+pub(super) fn opened(index: u64, wrapped: &[u8]) -> Result<AuditRecord, Error> {
+    let leaf = codec::open(Kind::AuditLeaf, &index.to_be_bytes(), wrapped)
         .map_err(|broken| broken.of(FILE, &format!("audit leaf {index}")))?;
     Ok(AuditRecord {
         index,
@@ -149,15 +149,15 @@ pub(super) fn put(table: &mut Table<'_, u64, &'static [u8]>, mut gone: Gone) -> 
             hash: TreeHash::node(left.hash, right.hash),
         };
     }
-    table.insert(gone.first, &gone.seal()[..]).context(FILE, "write")?;
+    table.insert(gone.first, &gone.wrap()[..]).context(FILE, "write")?;
     Ok(())
 }
 
 fn gone_at(table: &Table<'_, u64, &'static [u8]>, index: u64) -> Result<Option<Gone>, Error> {
-    let Some(sealed) = table.get(index).context(FILE, "read")? else {
+    let Some(wrapped) = table.get(index).context(FILE, "read")? else {
         return Ok(None);
     };
-    match Stored::of(index, sealed.value())? {
+    match Stored::of(index, wrapped.value())? {
         Stored::Gone(gone) => Ok(Some(gone)),
         Stored::Leaf(_) => Ok(None),
     }
@@ -174,12 +174,12 @@ mod tests {
             level: 3,
             hash: TreeHash::from_bytes([7; 32]),
         };
-        let sealed = gone.seal();
-        let payload = codec::open(Kind::AuditGone, &8_u64.to_be_bytes(), &sealed);
+        let wrapped = gone.wrap();
+        let payload = codec::open(Kind::AuditGone, &8_u64.to_be_bytes(), &wrapped);
         assert_eq!(payload, Ok(&[&[3_u8][..], &[7; 32]].concat()[..]));
-        assert_eq!(Gone::open(8, &sealed).expect("it is sound"), gone);
-        assert!(matches!(Gone::open(16, &sealed), Err(Error::Corrupt { .. })));
+        assert_eq!(Gone::open(8, &wrapped).expect("it is sound"), gone);
+        assert!(matches!(Gone::open(16, &wrapped), Err(Error::Corrupt { .. })));
         let misplaced = Gone { level: 4, ..gone };
-        assert!(matches!(Gone::open(8, &misplaced.seal()), Err(Error::Corrupt { .. })));
+        assert!(matches!(Gone::open(8, &misplaced.wrap()), Err(Error::Corrupt { .. })));
     }
 }

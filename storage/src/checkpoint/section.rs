@@ -65,18 +65,18 @@ impl Section {
     }
 
     /// Puts a row into its envelope.
-    pub(crate) fn seal(self, key: &[u8], row: &[u8]) -> Vec<u8> {
-        codec::seal(self.kind(), &self.stored_under(key), row)
+    pub(crate) fn wrap(self, key: &[u8], row: &[u8]) -> Vec<u8> {
+        codec::wrap(self.kind(), &self.stored_under(key), row)
     }
 
     /// Takes a row out of its envelope.
-    pub(crate) fn open<'a>(self, file: &str, key: &[u8], sealed: &'a [u8]) -> Result<&'a [u8], Error> {
-        codec::open(self.kind(), &self.stored_under(key), sealed).map_err(|broken| broken.of(file, &self.name_of(key)))
+    pub(crate) fn open<'a>(self, file: &str, key: &[u8], wrapped: &'a [u8]) -> Result<&'a [u8], Error> {
+        codec::open(self.kind(), &self.stored_under(key), wrapped).map_err(|broken| broken.of(file, &self.name_of(key)))
     }
 
     /// Decodes a row from its envelope.
-    pub(crate) fn read(self, file: &str, key: &[u8], sealed: &[u8]) -> Result<Row, Error> {
-        let bytes = self.open(file, key, sealed)?;
+    pub(crate) fn read(self, file: &str, key: &[u8], wrapped: &[u8]) -> Result<Row, Error> {
+        let bytes = self.open(file, key, wrapped)?;
         let row = Row::decode(self.rows_of(), bytes).map_err(|error| self.unreadable(file, key, &error))?;
         if row.key().to_bytes()[..] != *key {
             return Err(Error::corrupt(
@@ -139,8 +139,8 @@ impl fmt::Display for Section {
 pub(crate) fn closed(hour: &UsageHour) -> (Vec<u8>, Vec<u8>) {
     let row = Row::UsageHour(hour.clone());
     let key = row.key().to_bytes().to_vec();
-    let sealed = Section::ClosedUsage.seal(&key, &row.encode());
-    (key, sealed)
+    let wrapped = Section::ClosedUsage.wrap(&key, &row.encode());
+    (key, wrapped)
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use redb::{Database, ReadableDatabase, TableHandle, WriteTransaction};
 use super::audit_segment::{self, Segment};
 use super::paced::Paced;
 use super::section::{Section, closed};
-use super::view::{FILE, MARK, MARKS, Mark, SealedRows, View, seal_mark};
+use super::view::{FILE, MARK, MARKS, Mark, View, WrappedRows, wrap_mark};
 use super::{audit, audit_index, audit_leaves, dropping, unfinished_sessions, usage};
 use crate::disk::{Backend, File, guarded};
 use crate::error::{Context, Error};
@@ -102,7 +102,7 @@ impl StateTables {
     /// Replaces all rows. The audit records remain, because snapshots do not contain them.
     pub(super) fn replace(
         &self,
-        rows: impl Iterator<Item = Result<SealedRows, Error>>,
+        rows: impl Iterator<Item = Result<WrappedRows, Error>>,
         mark: &Mark,
     ) -> Result<(), Error> {
         self.transact(|tx| {
@@ -113,7 +113,7 @@ impl StateTables {
                 tx.open_table(section.table()).context(FILE, "write")?;
             }
             tx.delete_table(usage::INDEX).context(FILE, "write")?;
-            write_sealed(tx, rows)?;
+            write_wrapped(tx, rows)?;
             dropping::usage_was_replaced(tx)?;
             unfinished_sessions::note_live(tx)?;
             write_mark(tx, mark)
@@ -193,7 +193,7 @@ fn write_rows(tx: &WriteTransaction, changes: &Changes) -> Result<(), Error> {
         for (key, row) in run {
             let key = key.to_bytes();
             match row {
-                Some(row) => table.insert(&key[..], &section.seal(&key, &row.encode())[..]),
+                Some(row) => table.insert(&key[..], &section.wrap(&key, &row.encode())[..]),
                 None => table.remove(&key[..]),
             }
             .context(FILE, "write")?;
@@ -202,13 +202,13 @@ fn write_rows(tx: &WriteTransaction, changes: &Changes) -> Result<(), Error> {
     Ok(())
 }
 
-fn write_sealed(tx: &WriteTransaction, parts: impl Iterator<Item = Result<SealedRows, Error>>) -> Result<(), Error> {
+fn write_wrapped(tx: &WriteTransaction, parts: impl Iterator<Item = Result<WrappedRows, Error>>) -> Result<(), Error> {
     let mut index = usage::Index::open(tx)?;
     for part in parts {
-        let SealedRows { section, rows } = part?;
+        let WrappedRows { section, rows } = part?;
         let mut table = tx.open_table(section.table()).context(FILE, "write")?;
-        for (key, sealed) in rows {
-            table.insert(&key[..], &sealed[..]).context(FILE, "write")?;
+        for (key, wrapped) in rows {
+            table.insert(&key[..], &wrapped[..]).context(FILE, "write")?;
             if section == Section::ClosedUsage {
                 index.note(&key)?;
             }
@@ -221,16 +221,16 @@ fn write_usage(tx: &WriteTransaction, hours: &[UsageHour]) -> Result<(), Error> 
     let mut table = tx.open_table(Section::ClosedUsage.table()).context(FILE, "write")?;
     let mut index = usage::Index::open(tx)?;
     for hour in hours {
-        let (key, sealed) = closed(hour);
-        table.insert(&key[..], &sealed[..]).context(FILE, "write")?;
+        let (key, wrapped) = closed(hour);
+        table.insert(&key[..], &wrapped[..]).context(FILE, "write")?;
         index.note(&key)?;
     }
     index.finish()
 }
 
 fn write_mark(tx: &WriteTransaction, mark: &Mark) -> Result<(), Error> {
-    let sealed = seal_mark(mark);
+    let wrapped = wrap_mark(mark);
     let mut marks = tx.open_table(MARKS).context(FILE, "write")?;
-    marks.insert(MARK, &sealed[..]).context(FILE, "write")?;
+    marks.insert(MARK, &wrapped[..]).context(FILE, "write")?;
     Ok(())
 }

@@ -50,7 +50,7 @@ impl<'tx> Index<'tx> {
         if self.chunk.as_ref().is_none_or(|(current, _)| *current != key) {
             self.write_chunk()?;
             let before = self.table.get(&key.to_bytes()[..]).context(FILE, "read")?;
-            let bits = before.map_or(Ok([0; _]), |sealed| bits(&key.to_bytes(), sealed.value()))?;
+            let bits = before.map_or(Ok([0; _]), |wrapped| bits(&key.to_bytes(), wrapped.value()))?;
             self.chunk = Some((key, bits));
         }
         if let Some((_, bits)) = &mut self.chunk {
@@ -72,8 +72,8 @@ impl<'tx> Index<'tx> {
                 self.table.remove(&key[..]).context(FILE, "write")?;
                 return Ok(());
             }
-            let sealed = codec::seal(Kind::UsageIndex, &key, &bits);
-            self.table.insert(&key[..], &sealed[..]).context(FILE, "write")?;
+            let wrapped = codec::wrap(Kind::UsageIndex, &key, &bits);
+            self.table.insert(&key[..], &wrapped[..]).context(FILE, "write")?;
         }
         Ok(())
     }
@@ -167,8 +167,8 @@ impl View {
         let rows = table.range::<&[u8]>(&from[..]..&to[..]).context(FILE, "read")?;
         let mut found = Vec::new();
         for row in rows.take(limit) {
-            let (key, sealed) = row.context(FILE, "read")?;
-            match Section::ClosedUsage.read(FILE, key.value(), sealed.value())? {
+            let (key, wrapped) = row.context(FILE, "read")?;
+            match Section::ClosedUsage.read(FILE, key.value(), wrapped.value())? {
                 Row::UsageHour(hour) => found.push(hour),
                 _ => unreachable!("the section's rows are read as usage hours"),
             }
@@ -192,8 +192,8 @@ impl View {
         let (from, to) = (key(hours.start.get()), key(hours.end.get() - 1));
         let mut noted = Vec::new();
         for row in table.range::<&[u8]>(&from[..]..=&to[..]).context(FILE, "read")? {
-            let (key, sealed) = row.context(FILE, "read")?;
-            let (bits, (_, chunk)) = (bits(key.value(), sealed.value())?, parse(key.value())?);
+            let (key, wrapped) = row.context(FILE, "read")?;
+            let (bits, (_, chunk)) = (bits(key.value(), wrapped.value())?, parse(key.value())?);
             let set = (0..CHUNK_HOURS).filter(|bit| bits[*bit as usize / 8] & (1 << (bit % 8)) != 0);
             let there = set.map(|bit| chunk * CHUNK_HOURS + bit);
             noted.extend(there.filter(|hour| hours.contains(&Hour::new(*hour))));
@@ -220,8 +220,8 @@ fn parse(key: &[u8]) -> Result<(LicenseId, u32), Error> {
     }
 }
 
-fn bits(key: &[u8], sealed: &[u8]) -> Result<Bits, Error> {
-    codec::open(Kind::UsageIndex, key, sealed)
+fn bits(key: &[u8], wrapped: &[u8]) -> Result<Bits, Error> {
+    codec::open(Kind::UsageIndex, key, wrapped)
         .map_err(|broken| broken.of(FILE, "the index of the closed usage hours"))?
         .try_into()
         .map_err(|_| {

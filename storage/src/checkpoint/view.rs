@@ -33,14 +33,14 @@ pub(crate) struct Mark {
 
 /// Some rows of a section in key order, each in its envelope.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct SealedRows {
+pub(crate) struct WrappedRows {
     pub(crate) section: Section,
     pub(crate) rows: Vec<(Vec<u8>, Vec<u8>)>,
 }
 
-pub(super) fn seal_mark(mark: &Mark) -> Vec<u8> {
+pub(super) fn wrap_mark(mark: &Mark) -> Vec<u8> {
     let payload = postcard::to_stdvec(mark).expect("the mark is plain data of known lengths, which postcard takes");
-    codec::seal(Kind::Checkpoint, MARK.as_bytes(), &payload)
+    codec::wrap(Kind::Checkpoint, MARK.as_bytes(), &payload)
 }
 
 /// A table with bytes as keys and values.
@@ -55,10 +55,10 @@ impl View {
     /// The position of the rows. `None` if there is no checkpoint.
     pub(crate) fn mark(&self) -> Result<Option<Mark>, Error> {
         let marks = self.tx.open_table(MARKS).context(FILE, "read")?;
-        let Some(sealed) = marks.get(MARK).context(FILE, "read")? else {
+        let Some(wrapped) = marks.get(MARK).context(FILE, "read")? else {
             return Ok(None);
         };
-        let payload = codec::open(Kind::Checkpoint, MARK.as_bytes(), sealed.value())
+        let payload = codec::open(Kind::Checkpoint, MARK.as_bytes(), wrapped.value())
             .map_err(|broken| broken.of(FILE, "the checkpoint's mark"))?;
         postcard::from_bytes(payload)
             .map(Some)
@@ -73,9 +73,9 @@ impl View {
 
     /// The rows of a section after a key, each checked: about `bytes_max` bytes of them, and at least one if there is
     /// one.
-    pub(crate) fn rows(&self, section: Section, after: Option<&[u8]>, bytes_max: usize) -> Result<SealedRows, Error> {
+    pub(crate) fn rows(&self, section: Section, after: Option<&[u8]>, bytes_max: usize) -> Result<WrappedRows, Error> {
         let Some(table) = self.section(section)? else {
-            return Ok(SealedRows {
+            return Ok(WrappedRows {
                 section,
                 rows: Vec::new(),
             });
@@ -83,15 +83,15 @@ impl View {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
         let (mut rows, mut bytes) = (Vec::new(), 0);
         for row in table.range::<&[u8]>((from, Bound::Unbounded)).context(FILE, "read")? {
-            let (key, sealed) = row.context(FILE, "read")?;
-            section.open(FILE, key.value(), sealed.value())?;
-            bytes += key.value().len() + sealed.value().len();
-            rows.push((key.value().to_vec(), sealed.value().to_vec()));
+            let (key, wrapped) = row.context(FILE, "read")?;
+            section.open(FILE, key.value(), wrapped.value())?;
+            bytes += key.value().len() + wrapped.value().len();
+            rows.push((key.value().to_vec(), wrapped.value().to_vec()));
             if bytes >= bytes_max {
                 break;
             }
         }
-        Ok(SealedRows { section, rows })
+        Ok(WrappedRows { section, rows })
     }
 
     /// The ledger's row about itself. `None` if nothing was applied.
@@ -115,7 +115,7 @@ impl View {
         let section = Section::Ledger(table);
         let rows = self.rows(section, None, usize::MAX)?.rows;
         rows.iter()
-            .map(|(key, sealed)| section.read(FILE, key, sealed))
+            .map(|(key, wrapped)| section.read(FILE, key, wrapped))
             .collect()
     }
 
@@ -126,8 +126,8 @@ impl View {
             let Some(table) = self.section(section)? else { continue };
             let range = table.range::<&[u8]>(..).context(FILE, "read")?;
             rows.push(range.map(move |row| {
-                let (key, sealed) = row.context(FILE, "read")?;
-                section.read(FILE, key.value(), sealed.value())
+                let (key, wrapped) = row.context(FILE, "read")?;
+                section.read(FILE, key.value(), wrapped.value())
             }));
         }
         Ok(rows.into_iter().flatten())
@@ -167,7 +167,7 @@ mod tests {
             membership: vec![3],
             digest: [4; 32],
         };
-        let written = seal_mark(&mark)
+        let written = wrap_mark(&mark)
             .iter()
             .fold(String::new(), |text, byte| text + &format!("{byte:02x}"));
         let digest = "04".repeat(32);

@@ -54,13 +54,13 @@ impl Value {
     }
 
     /// Takes a payload out of its envelope.
-    pub fn open(self, key: &[u8], sealed: &[u8]) -> Option<Vec<u8>> {
-        codec::open(self.kind(), key, sealed).ok().map(<[u8]>::to_vec)
+    pub fn open(self, key: &[u8], wrapped: &[u8]) -> Option<Vec<u8>> {
+        codec::open(self.kind(), key, wrapped).ok().map(<[u8]>::to_vec)
     }
 
     /// Puts a payload into an envelope.
-    pub fn seal(self, key: &[u8], payload: &[u8]) -> Vec<u8> {
-        codec::seal(self.kind(), key, payload)
+    pub fn wrap(self, key: &[u8], payload: &[u8]) -> Vec<u8> {
+        codec::wrap(self.kind(), key, payload)
     }
 
     /// Decodes a payload, and encodes it again.
@@ -75,7 +75,7 @@ impl Value {
             Self::Row => {
                 let (section, key) = key.split_first()?;
                 let section = Section::from_number(*section)?;
-                let row = section.read("state", key, &section.seal(key, payload)).ok()?;
+                let row = section.read("state", key, &section.wrap(key, payload)).ok()?;
                 Some(row.encode())
             }
         }

@@ -189,8 +189,8 @@ impl View {
         range: Range<u64>,
     ) -> Result<impl Iterator<Item = Result<(u64, Vec<u8>), Error>>, Error> {
         Ok(self.0.range(range).context(FILE, "read")?.map(|row| {
-            let (index, sealed) = row.context(FILE, "read")?;
-            Ok((index.value(), entry(index.value(), sealed.value())?.to_vec()))
+            let (index, wrapped) = row.context(FILE, "read")?;
+            Ok((index.value(), entry(index.value(), wrapped.value())?.to_vec()))
         }))
     }
 }
@@ -205,9 +205,9 @@ fn apply(change: &Change, entries: &mut Entries<'_>, tx: &WriteTransaction) -> R
         Change::Append(new) => {
             for (index, bytes) in new {
                 let mut place = entries
-                    .insert_reserve(index, codec::sealed_len(bytes))
+                    .insert_reserve(index, codec::wrapped_len(bytes))
                     .context(FILE, "write")?;
-                codec::seal_into(Kind::LogEntry, &index.to_be_bytes(), bytes, place.as_mut());
+                codec::wrap_into(Kind::LogEntry, &index.to_be_bytes(), bytes, place.as_mut());
             }
             Ok(())
         }
@@ -236,22 +236,22 @@ fn purge(index: u64, id: &[u8], entries: &mut Entries<'_>, marks: &mut Marks<'_>
     set(marks, PURGED, &purged(index, id))
 }
 
-fn entry(index: u64, sealed: &[u8]) -> Result<&[u8], Error> {
-    codec::open(Kind::LogEntry, &index.to_be_bytes(), sealed)
+fn entry(index: u64, wrapped: &[u8]) -> Result<&[u8], Error> {
+    codec::open(Kind::LogEntry, &index.to_be_bytes(), wrapped)
         .map_err(|broken| broken.of(FILE, &format!("log entry {index}")))
 }
 
 fn set(marks: &mut Marks<'_>, mark: Mark, payload: &[u8]) -> Result<(), Error> {
-    let sealed = codec::seal(mark.kind, mark.name.as_bytes(), payload);
-    marks.insert(mark.name, &sealed[..]).context(FILE, "write")?;
+    let wrapped = codec::wrap(mark.kind, mark.name.as_bytes(), payload);
+    marks.insert(mark.name, &wrapped[..]).context(FILE, "write")?;
     Ok(())
 }
 
 fn mark(marks: &impl ReadableTable<&'static str, &'static [u8]>, mark: Mark) -> Result<Option<Vec<u8>>, Error> {
-    let Some(sealed) = marks.get(mark.name).context(FILE, "read")? else {
+    let Some(wrapped) = marks.get(mark.name).context(FILE, "read")? else {
         return Ok(None);
     };
-    codec::open(mark.kind, mark.name.as_bytes(), sealed.value())
+    codec::open(mark.kind, mark.name.as_bytes(), wrapped.value())
         .map(|payload| Some(payload.to_vec()))
         .map_err(|broken| broken.of(FILE, mark.name))
 }

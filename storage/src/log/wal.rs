@@ -142,7 +142,7 @@ fn encode_blocks(cycle: u64, first: usize, record: &[u8]) -> Vec<u8> {
         let part = parts.next().unwrap_or_default();
         payload[..HEADER_BYTES].copy_from_slice(&header);
         payload[HEADER_BYTES..][..part.len()].copy_from_slice(part);
-        codec::seal_into(Kind::WalBlock, &key(number), &payload, block);
+        codec::wrap_into(Kind::WalBlock, &key(number), &payload, block);
     }
     blocks
 }

@@ -32,11 +32,11 @@ impl Snapshots {
         while let Some(offset) = next {
             let (file, name) = (Arc::clone(&file), Arc::clone(&name));
             (frames, next) = run(&self.shared.disk, Lane::Snapshot, &unfinished.name, move || {
-                let Some(sealed) = frames.read()? else {
+                let Some(wrapped) = frames.read()? else {
                     file.sync().context(&name, "sync")?;
                     return Ok((frames, None));
                 };
-                Ok((frames, Some(append(&*file, &name, offset, &sealed)?)))
+                Ok((frames, Some(append(&*file, &name, offset, &wrapped)?)))
             })
             .await?;
         }

@@ -7,7 +7,7 @@ use licensing::ledger::Ledger;
 use licensing::row::Row;
 
 use super::format::{Frame, Header, Position};
-use crate::checkpoint::{self, SealedRows, Section};
+use crate::checkpoint::{self, Section, WrappedRows};
 use crate::disk::File;
 use crate::error::Error;
 
@@ -55,7 +55,7 @@ impl CheckedRows {
         &self.header
     }
 
-    fn next_rows(&mut self) -> Result<Option<SealedRows>, Error> {
+    fn next_rows(&mut self) -> Result<Option<WrappedRows>, Error> {
         match self.position.read(&*self.file, &self.name)? {
             (Frame::Rows(rows), _) => {
                 self.count(&rows)?;
@@ -66,9 +66,9 @@ impl CheckedRows {
         }
     }
 
-    fn count(&mut self, SealedRows { section, rows }: &SealedRows) -> Result<(), Error> {
-        for (key, sealed) in rows {
-            section.open(&self.name, key, sealed)?;
+    fn count(&mut self, WrappedRows { section, rows }: &WrappedRows) -> Result<(), Error> {
+        for (key, wrapped) in rows {
+            section.open(&self.name, key, wrapped)?;
             let place = (*section, key.clone());
             if self.last.as_ref().is_some_and(|last| *last >= place) {
                 return Err(self.corrupt("its rows are not in order"));
@@ -105,7 +105,7 @@ impl CheckedRows {
 }
 
 impl Iterator for CheckedRows {
-    type Item = Result<SealedRows, Error>;
+    type Item = Result<WrappedRows, Error>;
 
     fn next(&mut self) -> Option<Self::Item> {
         if self.finished {
@@ -139,9 +139,9 @@ pub(super) fn ledger(file: Arc<dyn File>, name: &str) -> Result<Ledger, Error> {
     checkpoint::ledger(name, &mark, rows)
 }
 
-fn decoded(name: &str, SealedRows { section, rows }: SealedRows) -> Vec<Result<Row, Error>> {
+fn decoded(name: &str, WrappedRows { section, rows }: WrappedRows) -> Vec<Result<Row, Error>> {
     rows.iter()
-        .map(|(key, sealed)| section.read(name, key, sealed))
+        .map(|(key, wrapped)| section.read(name, key, wrapped))
         .filter(|row| row.is_err() || matches!(section, Section::Ledger(_)))
         .collect()
 }

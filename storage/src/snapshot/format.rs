@@ -14,7 +14,7 @@ use licensing::digest::Digest;
 use licensing::id::ClusterId;
 use serde::{Deserialize, Serialize};
 
-use crate::checkpoint::{Mark, SealedRows, Section};
+use crate::checkpoint::{Mark, Section, WrappedRows};
 use crate::codec::{self, HEADER, Kind};
 use crate::disk::File;
 use crate::error::{Context, Error};
@@ -46,7 +46,7 @@ impl Header {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Frame {
     Header(Header),
-    Rows(SealedRows),
+    Rows(WrappedRows),
     End {
         /// The number of frames before this one.
         frames: u64,
@@ -55,7 +55,7 @@ pub(super) enum Frame {
 
 impl Frame {
     /// Encodes the frame with this position in the stream.
-    pub(super) fn seal(&self, number: u64) -> Vec<u8> {
+    pub(super) fn wrap(&self, number: u64) -> Vec<u8> {
         let (kind, payload) = match self {
             Self::Header(header) => {
                 let payload = postcard::to_stdvec(header);
@@ -67,15 +67,15 @@ impl Frame {
             Self::Rows(rows) => (Kind::SnapshotRows, encode_rows(rows)),
             Self::End { frames } => (Kind::SnapshotEnd, frames.to_le_bytes().to_vec()),
         };
-        codec::seal(kind, &number.to_be_bytes(), &payload)
+        codec::wrap(kind, &number.to_be_bytes(), &payload)
     }
 
     /// Decodes the frame at this position in the stream.
-    fn open(file: &str, number: u64, sealed: &[u8]) -> Result<Self, Error> {
+    fn open(file: &str, number: u64, wrapped: &[u8]) -> Result<Self, Error> {
         let part = format!("frame {number}");
         let malformed = || Error::corrupt(file, format!("{part} is malformed"));
-        let open = |kind| codec::open(kind, &number.to_be_bytes(), sealed).map_err(|broken| broken.of(file, &part));
-        match sealed.get(1) {
+        let open = |kind| codec::open(kind, &number.to_be_bytes(), wrapped).map_err(|broken| broken.of(file, &part));
+        match wrapped.get(1) {
             Some(kind) if *kind == Kind::SnapshotHeader as u8 => {
                 let payload = open(Kind::SnapshotHeader)?;
                 postcard::from_bytes(payload).map(Self::Header).map_err(|_| malformed())
@@ -93,7 +93,7 @@ impl Frame {
     }
 }
 
-pub(super) fn encode_rows(SealedRows { section, rows }: &SealedRows) -> Vec<u8> {
+pub(super) fn encode_rows(WrappedRows { section, rows }: &WrappedRows) -> Vec<u8> {
     let count = u32::try_from(rows.len()).expect("a frame has far fewer rows than 4 billion");
     let mut payload = vec![section.number()];
     payload.extend(count.to_le_bytes());
@@ -106,7 +106,7 @@ pub(super) fn encode_rows(SealedRows { section, rows }: &SealedRows) -> Vec<u8> 
     payload
 }
 
-pub(super) fn decode_rows(mut payload: &[u8]) -> Option<SealedRows> {
+pub(super) fn decode_rows(mut payload: &[u8]) -> Option<WrappedRows> {
     let section = Section::from_number(take_byte(&mut payload)?)?;
     let count = take_length(&mut payload)?;
     let mut rows = Vec::new();
@@ -116,7 +116,7 @@ pub(super) fn decode_rows(mut payload: &[u8]) -> Option<SealedRows> {
         let row = take_length(&mut payload)?;
         rows.push((key, take(&mut payload, row)?.to_vec()));
     }
-    payload.is_empty().then_some(SealedRows { section, rows })
+    payload.is_empty().then_some(WrappedRows { section, rows })
 }
 
 fn take<'a>(bytes: &mut &'a [u8], length: usize) -> Option<&'a [u8]> {
@@ -155,12 +155,12 @@ impl Position {
         if length > FRAME_BYTES_MAX || length as u64 > left {
             return Err(cut_short());
         }
-        let mut sealed = vec![0; length];
-        file.read_at(self.offset, &mut sealed).context(name, "read")?;
-        let frame = Frame::open(name, self.number, &sealed)?;
+        let mut wrapped = vec![0; length];
+        file.read_at(self.offset, &mut wrapped).context(name, "read")?;
+        let frame = Frame::open(name, self.number, &wrapped)?;
         self.offset += length as u64;
         self.number += 1;
-        Ok((frame, sealed))
+        Ok((frame, wrapped))
     }
 }
 
@@ -193,7 +193,7 @@ mod tests {
                 mark,
                 counts: vec![(0, 1), (128, 300)],
             }),
-            Frame::Rows(SealedRows {
+            Frame::Rows(WrappedRows {
                 section: Section::Ledger(Table::Nodes),
                 rows,
             }),
@@ -211,7 +211,7 @@ mod tests {
         ];
         let written = frames().map(|frame| {
             frame
-                .seal(1)
+                .wrap(1)
                 .iter()
                 .fold(String::new(), |text, byte| text + &format!("{byte:02x}"))
         });
@@ -221,15 +221,15 @@ mod tests {
     #[test]
     fn a_frame_is_valid_only_at_its_position() {
         for frame in frames() {
-            let sealed = frame.seal(3);
-            assert_eq!(Frame::open("snap", 3, &sealed).expect("it is sound"), frame);
-            assert!(matches!(Frame::open("snap", 4, &sealed), Err(Error::Corrupt { .. })));
+            let wrapped = frame.wrap(3);
+            assert_eq!(Frame::open("snap", 3, &wrapped).expect("it is sound"), frame);
+            assert!(matches!(Frame::open("snap", 4, &wrapped), Err(Error::Corrupt { .. })));
         }
     }
 
     #[test]
     fn rows_that_are_shorter_than_their_stated_length_are_rejected() {
-        let payload = encode_rows(&SealedRows {
+        let payload = encode_rows(&WrappedRows {
             section: Section::ClosedUsage,
             rows: vec![(vec![1], vec![2])],
         });

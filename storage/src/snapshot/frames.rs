@@ -45,9 +45,9 @@ impl Frames {
 
     /// Reads and encodes the next frame; `None` after the last one.
     pub(crate) fn read(&mut self) -> Result<Option<Vec<u8>>, Error> {
-        let sealed = self.frame()?.map(|frame| frame.seal(self.number));
+        let wrapped = self.frame()?.map(|frame| frame.wrap(self.number));
         self.number += 1;
-        Ok(sealed)
+        Ok(wrapped)
     }
 
     fn frame(&mut self) -> Result<Option<Frame>, Error> {

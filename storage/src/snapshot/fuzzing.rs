@@ -7,7 +7,7 @@ use licensing::ledger::Ledger;
 
 use super::check;
 use super::format::{Header, Position, decode_rows, encode_rows};
-use crate::checkpoint::{SealedRows, Section};
+use crate::checkpoint::{Section, WrappedRows};
 use crate::codec::{self, HEADER};
 use crate::disk::File;
 use crate::error::Error;
@@ -34,7 +34,7 @@ pub fn receive(stream: &[u8]) -> Result<Received, Error> {
     while position.offset < stream.len() as u64 {
         let number = position.number;
         let (frame, _) = position.read(&*file, NAME)?;
-        again.extend(frame.seal(number));
+        again.extend(frame.wrap(number));
     }
     Ok(Received {
         again,
@@ -55,8 +55,8 @@ pub fn mend(stream: &[u8]) -> Vec<u8> {
             .find(|(number, _)| *number == rows.section.number())
             .expect("every section is counted");
         found.1 += rows.rows.len() as u64;
-        ledger.extend(rows.rows.iter().filter_map(|(key, sealed)| {
-            let row = rows.section.read(NAME, key, sealed).ok()?;
+        ledger.extend(rows.rows.iter().filter_map(|(key, wrapped)| {
+            let row = rows.section.read(NAME, key, wrapped).ok()?;
             matches!(rows.section, Section::Ledger(_)).then_some(row)
         }));
     }
@@ -71,12 +71,12 @@ pub fn mend(stream: &[u8]) -> Vec<u8> {
             }
             _ => payload,
         };
-        mended.extend(codec::seal_as(head, &(number as u64).to_be_bytes(), &fitting));
+        mended.extend(codec::wrap_as(head, &(number as u64).to_be_bytes(), &fitting));
     }
     mended
 }
 
-/// The frames of a stream, as far as their lengths are valid: version and kind, and the payload with every row sealed.
+/// The frames of a stream, as far as their lengths are valid: version and kind, and the payload with every row wrapped.
 fn frames(stream: &[u8]) -> Vec<([u8; 2], Vec<u8>)> {
     let (mut frames, mut rest) = (Vec::new(), stream);
     while let Some((header, behind)) = rest.split_at_checked(HEADER) {
@@ -84,23 +84,23 @@ fn frames(stream: &[u8]) -> Vec<([u8; 2], Vec<u8>)> {
         let Some((payload, next)) = behind.split_at_checked(length) else {
             break;
         };
-        let sealed = decode_rows(payload).map(|rows| encode_rows(&seal_rows(rows)));
-        frames.push(([header[0], header[1]], sealed.unwrap_or_else(|| payload.to_vec())));
+        let wrapped = decode_rows(payload).map(|rows| encode_rows(&wrap_rows(rows)));
+        frames.push(([header[0], header[1]], wrapped.unwrap_or_else(|| payload.to_vec())));
         rest = next;
     }
     frames
 }
 
-fn seal_rows(SealedRows { section, rows }: SealedRows) -> SealedRows {
-    let seal = |(key, sealed): (Vec<u8>, Vec<u8>)| match sealed.get(HEADER..) {
+fn wrap_rows(WrappedRows { section, rows }: WrappedRows) -> WrappedRows {
+    let wrap = |(key, wrapped): (Vec<u8>, Vec<u8>)| match wrapped.get(HEADER..) {
         Some(row) if key.len() <= 32 => {
-            let row = section.seal(&key, row);
+            let row = section.wrap(&key, row);
             (key, row)
         }
-        _ => (key, sealed),
+        _ => (key, wrapped),
     };
-    let rows = rows.into_iter().map(seal).collect();
-    SealedRows { section, rows }
+    let rows = rows.into_iter().map(wrap).collect();
+    WrappedRows { section, rows }
 }
 
 /// Decodes a snapshot's header, and encodes the result.

@@ -248,14 +248,14 @@ impl SnapshotReader {
             self.snapshot.name.clone(),
             self.position,
         );
-        let (frame, sealed, position) = run(&self.snapshot.disk, Lane::Read, &self.snapshot.name, move || {
-            let (frame, sealed) = position.read(&*file, &name)?;
-            Ok((frame, sealed, position))
+        let (frame, wrapped, position) = run(&self.snapshot.disk, Lane::Read, &self.snapshot.name, move || {
+            let (frame, wrapped) = position.read(&*file, &name)?;
+            Ok((frame, wrapped, position))
         })
         .await?;
         self.position = position;
         self.finished = matches!(frame, Frame::End { .. });
-        Ok(Some(sealed))
+        Ok(Some(wrapped))
     }
 }
 

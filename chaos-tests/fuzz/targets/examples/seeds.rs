@@ -349,12 +349,12 @@ fn stored() -> Vec<Seed> {
     let value = |kind: StoredValue, name: &str, key: &[u8], payload: &[u8]| -> Vec<Seed> {
         let length = u8::try_from(key.len()).expect("a key is short");
         let of = |rest: &[u8]| chosen(&StoredValue::ALL, &kind, &[&[length], key, rest].concat());
-        let sealed = kind.seal(key, payload);
-        let mut flipped = sealed.clone();
+        let wrapped = kind.wrap(key, payload);
+        let mut flipped = wrapped.clone();
         *flipped.last_mut().expect("an envelope is not empty") ^= 1;
         vec![
             ("stored_value", name.to_owned(), of(payload)),
-            ("stored_value", format!("{name}-sealed"), of(&sealed)),
+            ("stored_value", format!("{name}-sealed"), of(&wrapped)),
             ("stored_value", format!("{name}-flipped"), of(&flipped)),
         ]
     };
@@ -468,7 +468,7 @@ fn with_another_digest(stream: &[u8]) -> Vec<u8> {
     let mut header = header.to_vec();
     // The digest follows after about twenty bytes for cluster, index, log id and membership.
     header[40] ^= 1;
-    [&StoredValue::SnapshotHeader.seal(&0_u64.to_be_bytes(), &header), rest].concat()
+    [&StoredValue::SnapshotHeader.wrap(&0_u64.to_be_bytes(), &header), rest].concat()
 }
 
 async fn snapshot(entries: &[Entry]) -> Vec<u8> {

@@ -1,7 +1,7 @@
 //! The envelope of every stored value, and its contents. The first byte selects the kind, the second is the length of
 //! the key; then follow the key and the value. A first byte beyond the known kinds is followed by a `FORMAT` file.
 //!
-//! Property: an accepted envelope is the one that sealing its payload produces, so each value has exactly one envelope
+//! Property: an accepted envelope is the one that wrapping its payload produces, so each value has exactly one envelope
 //! in each place. Reading and writing preserve the payload.
 
 use storage::fuzzing::{Value, format_file};
@@ -21,9 +21,9 @@ pub fn check(bytes: &[u8]) {
         return;
     };
     if let Some(opened) = bounded(bytes, || value.open(key, payload)) {
-        assert_eq!(value.seal(key, &opened), payload, "two envelopes hold the same");
+        assert_eq!(value.wrap(key, &opened), payload, "two envelopes hold the same");
     }
-    assert_eq!(value.open(key, &value.seal(key, payload)).as_deref(), Some(payload));
+    assert_eq!(value.open(key, &value.wrap(key, payload)).as_deref(), Some(payload));
     if let Some(again) = bounded(bytes, || value.again(key, payload)) {
         assert_eq!(value.again(key, &again).as_ref(), Some(&again));
     }

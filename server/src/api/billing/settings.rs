@@ -155,7 +155,7 @@ pub(crate) struct BillingSettingsChange {
 
 impl BillingSettingsChange {
     fn set_credentials(&self, api: &Api, settings: &mut Settings) -> Result<(), ApiError> {
-        let seal = |text: &ClientSecretText| Secret::seal(api.lookup(), &text.0);
+        let encrypt = |text: &ClientSecretText| Secret::encrypt(api.lookup(), &text.0);
         if let Some(key) = &self.api_key {
             settings.live = match key.0.get(..8) {
                 Some("rk_live_" | "sk_live_") => true,
@@ -167,7 +167,7 @@ impl BillingSettingsChange {
                     ));
                 }
             };
-            settings.api_key = Some(seal(key));
+            settings.api_key = Some(cipher(key));
         }
         if let Some(secrets) = &self.webhook_secrets {
             let is_secret =
@@ -176,7 +176,7 @@ impl BillingSettingsChange {
                 let problem = format!("expected at most {WEBHOOK_SECRETS_MAX} signing secrets (whsec_…)");
                 return Err(ApiError::field("webhook_secrets", problem));
             }
-            settings.webhook_secrets = secrets.iter().map(seal).collect();
+            settings.webhook_secrets = secrets.iter().map(encrypt).collect();
         }
         Ok(())
     }

@@ -77,7 +77,7 @@ async fn verified(api: &BillingApi, request: Request) -> Result<Event, Refusal> 
     let secrets: Vec<_> = settings
         .webhook_secrets
         .iter()
-        .filter_map(|secret| secret.open(api.lookup()))
+        .filter_map(|secret| secret.decrypt(api.lookup()))
         .collect();
     let forged = || {
         let problem = format!(

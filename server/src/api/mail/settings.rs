@@ -20,11 +20,11 @@ use crate::api::http::request_body::Nothing;
 use crate::api::http::resource::{SeenVersion, Shown};
 use crate::api::http::text::{CertificatesPem, HttpUrl, SmtpCredential, SmtpHost};
 use crate::documents::{ONLY, Transaction};
+use crate::encrypted::Encrypted;
 use crate::identity::http_client::Address;
 use crate::mail::settings::{Settings, SmtpTls};
 use crate::mail::{can_send, public_url, smtp};
 use crate::outbox::read;
-use crate::sealed::Sealed;
 
 /// How mail is sent.
 #[derive(Serialize, ToSchema)]
@@ -124,7 +124,7 @@ impl NewSmtpServer {
             version: before.map_or(0, |before| before.version) + 1,
         };
         if let Some(username) = self.username.as_deref() {
-            let given = self.password.as_deref().map(|text| Sealed::new(api.lookup(), text));
+            let given = self.password.as_deref().map(|text| Encrypted::new(api.lookup(), text));
             let password = given.or_else(|| kept_password(before?, &settings, username));
             let missing = || ApiError::field("password", "missing; it is required for a new server or username");
             settings.login = Some((username.to_owned(), password.ok_or_else(missing)?));
@@ -134,7 +134,7 @@ impl NewSmtpServer {
 }
 
 /// The stored password. It is never sent to another server, which could reveal it.
-fn kept_password(before: &Settings, new: &Settings, username: &str) -> Option<Sealed> {
+fn kept_password(before: &Settings, new: &Settings, username: &str) -> Option<Encrypted> {
     let [old_server, new_server] = [before, new].map(|of| (&of.host, of.port, of.tls, &of.ca_certificate));
     let (name, password) = before.login.as_ref()?;
     (old_server == new_server && name == username).then(|| password.clone())

@@ -30,11 +30,11 @@ use crate::api::http::secret_text::{ClientSecretText, KeySetText};
 use crate::api::http::text::{Audience, ClientId, IssuerUrl, Name, ScopeName};
 use crate::api::http::time::Timestamp;
 use crate::api::people::state::PeopleApi;
+use crate::cipher::Cipher;
 use crate::identity::github::GITHUB;
 use crate::identity::http_client::Address;
 use crate::identity::issuer::GOOGLE;
 use crate::identity::providers::DISCOVERY;
-use crate::identity::seal::Seal;
 use crate::keyed_hash::LookupKey;
 
 /// The protocol of a provider.
@@ -241,13 +241,15 @@ pub(crate) struct IdentityProviderQuery {
 }
 
 /// The encryption of client secrets.
-pub(crate) fn secret_seal(lookup: &LookupKey) -> Seal {
-    Seal::new(lookup, b"client secret")
+pub(crate) fn secret_cipher(lookup: &LookupKey) -> Cipher {
+    Cipher::new(lookup, b"client secret")
 }
 
-fn sealed(api: &Api, provider: ProviderId, secret: &ClientSecretText) -> Arc<[u8]> {
-    let seal = secret_seal(api.lookup());
-    seal.seal(provider.as_bytes(), secret.0.as_bytes(), api.draw()).into()
+fn encrypt_secret(api: &Api, provider: ProviderId, secret: &ClientSecretText) -> Arc<[u8]> {
+    let cipher = secret_cipher(api.lookup());
+    cipher
+        .encrypt(provider.as_bytes(), secret.0.as_bytes(), api.draw())
+        .into()
 }
 
 /// Finds a provider by id or name. Includes everything that was acknowledged before the call.
@@ -379,7 +381,7 @@ pub(crate) async fn create_identity_provider(
             audience: new.audience.map(Into::into),
             keys: new.keys.map(Into::into),
         },
-        client_secret: new.client_secret.map(|secret| sealed(&api, id, &secret)),
+        client_secret: new.client_secret.map(|secret| encrypt_secret(&api, id, &secret)),
     });
     caller.change(&api, &request.bytes, command).await?;
     Ok(shown(&api, id)?.created(&format!("/identity-providers/{id}")))
@@ -425,7 +427,7 @@ pub(crate) async fn change_identity_provider(
         client_secret: match &change.client_secret {
             Edit::Keep => None,
             Edit::Clear => Some(None),
-            Edit::Set(secret) => Some(Some(sealed(&api, provider.id, secret))),
+            Edit::Set(secret) => Some(Some(encrypt_secret(&api, provider.id, secret))),
         },
         terms: Some(change.apply(provider.terms)),
     };

@@ -6,9 +6,9 @@ use licensing::ledger::Ledger;
 use crate::api::auth::caller::Caller;
 use crate::api::people::state::PeopleApi;
 use crate::documents::Transaction;
+use crate::encrypted::Encrypted;
 use crate::mail::Kind;
 use crate::mail::message::Message;
-use crate::sealed::Sealed;
 
 /// Queues the mail once per link, and returns whether it will be sent. A failure is not an error: the caller gets the
 /// link too.
@@ -20,7 +20,7 @@ pub(super) async fn queue(api: &PeopleApi, caller: &Caller, person: PersonId, se
         let message = Message {
             customer: person.role.customer(),
             date: ledger.invited_until(person.id),
-            secret: Some(Sealed::new(api.lookup(), secret)),
+            secret: Some(Encrypted::new(api.lookup(), secret)),
             ..Message::new(Kind::Invitation, Some(&person.email), "/setup", ledger.at())
         };
         Some(message.queue(ledger, &mut transaction, id))

@@ -344,7 +344,7 @@ fn second_factor(api: &Api, person: &Person, code: Option<Code6>) -> Result<Show
     let Some(code) = code else {
         return Ok(Shown::Missing);
     };
-    let secret = Secret::open(api.lookup(), person.id, &totp.sealed)
+    let secret = Secret::decrypt(api.lookup(), person.id, &totp.encrypted)
         .ok_or_else(|| ApiError::internal("could not decrypt the secret of a second factor"))?;
     let step = secret
         .step_of(&code, api.unix_ms())

@@ -254,11 +254,11 @@ pub(crate) async fn set_up_totp(
     let code = code.ok_or_else(|| ApiError::field("code", "missing; send a code from the authenticator app"))?;
     let step = secret.0.step_of(&code, api.unix_ms());
     let step = step.ok_or_else(|| ApiError::field("code", "wrong code; check the clock of the device"))?;
-    let sealed = secret.0.seal(api.lookup(), own.person, api.draw());
+    let encrypted = secret.0.encrypt(api.lookup(), own.person, api.draw());
     let command = Command::SetTotp {
         person: own.person,
         if_version: person.version,
-        totp: Some((sealed, step)),
+        totp: Some((encrypted, step)),
     };
     own.call.change(&api, &request.bytes, command).await?;
     Ok(Shown::plain(TotpSetup {

@@ -21,7 +21,7 @@ use utoipa::{IntoParams, ToSchema};
 use zeroize::Zeroizing;
 
 use super::browser::{Browser, redirect};
-use super::identity_providers::{IdentityProviderKind, secret_seal};
+use super::identity_providers::{IdentityProviderKind, secret_cipher};
 use super::logins::LIFE;
 use super::provider_sign_up::{invited_member, is_foreign_choice, join_or_leave, mark_as_registered};
 use super::sign_in_error::{Failed, error_page};
@@ -164,7 +164,7 @@ pub(crate) async fn start_sign_in(
     );
     match authorization(&api, &provider, &flow).await {
         Ok(location) => {
-            let cookie = Cookie::SIGN_IN.set(&api, &flow.seal(api.lookup(), api.draw()), FLOW_LIFE)?;
+            let cookie = Cookie::SIGN_IN.set(&api, &flow.encrypt(api.lookup(), api.draw()), FLOW_LIFE)?;
             redirect(&location, [cookie])
         }
         Err(cause) => {
@@ -220,8 +220,8 @@ pub(crate) async fn finish_sign_in(
 }
 
 async fn signed_in(api: &PeopleApi, browser: &Browser, back: Back) -> Result<(String, HeaderValue), Failed> {
-    let sealed = Cookie::SIGN_IN.read(api, &browser.headers).ok_or(Failed::Stale)?;
-    let flow = Flow::open(api.lookup(), sealed, api.unix_ms()).ok_or(Failed::Stale)?;
+    let encrypted = Cookie::SIGN_IN.read(api, &browser.headers).ok_or(Failed::Stale)?;
+    let flow = Flow::decrypt(api.lookup(), encrypted, api.unix_ms()).ok_or(Failed::Stale)?;
     if back.state.as_deref() != Some(&*flow.state) {
         return Err(Failed::Stale);
     }
@@ -300,8 +300,8 @@ async fn account(
 }
 
 fn client_secret(api: &Api, provider: &IdentityProvider) -> Option<Zeroizing<String>> {
-    let sealed = provider.client_secret.as_ref()?;
-    let opened = secret_seal(api.lookup()).open(provider.id.as_bytes(), sealed)?;
+    let encrypted = provider.client_secret.as_ref()?;
+    let opened = secret_cipher(api.lookup()).decrypt(provider.id.as_bytes(), encrypted)?;
     String::from_utf8(opened.to_vec()).ok().map(Zeroizing::new)
 }
 

@@ -30,8 +30,8 @@ use crate::api::http::secret_text::{LoginCode, Verifier};
 use crate::api::http::text::Challenge;
 use crate::api::http::time::Timestamp;
 use crate::api::people::state::PeopleApi;
+use crate::cipher::Cipher;
 use crate::identity::resets::Resets;
-use crate::identity::seal::Seal;
 
 /// The default lifetime of a user token.
 const LIFE: Span = Span::from_secs(30 * 86_400);
@@ -89,13 +89,13 @@ pub(crate) struct RedeemedCode {
 
 /// The encrypted content of a code. The person's [`Resets`] follow it, except in codes of release 0.2.0.
 #[derive(Serialize, Deserialize)]
-struct Sealed {
+struct CodeContent {
     person: [u8; PersonId::BYTES],
     expires_at_ms: u64,
 }
 
-fn seal(api: &Api) -> Seal {
-    Seal::new(api.lookup(), b"login code")
+fn cipher(api: &Api) -> Cipher {
+    Cipher::new(api.lookup(), b"login code")
 }
 
 /// Create a user token for yourself. Applications send it as `jwt_token`.
@@ -139,14 +139,14 @@ pub(crate) async fn create_login_code(
     request: Json<NewLoginCode>,
 ) -> Result<Shown<MadeLoginCode>, ApiError> {
     let expires_at = api.cluster().ledger(Ledger::at).after(CODE_LIFE);
-    let sealed = Sealed {
+    let content = CodeContent {
         person: *own.person.as_bytes(),
         expires_at_ms: expires_at.ms(),
     };
-    let plain = postcard::to_stdvec(&(sealed, resets_of(&api, &own)?)).map_err(ApiError::internal)?;
+    let plain = postcard::to_stdvec(&(content, resets_of(&api, &own)?)).map_err(ApiError::internal)?;
     let allow = allowed(own.person, UserTokenStep::CodeGiven, expires_at, &visitor);
     record(&api, allow).await?.map_err(ApiError::from)?;
-    let code = seal(&api).seal(request.value.challenge.as_bytes(), &plain, api.draw());
+    let code = cipher(&api).encrypt(request.value.challenge.as_bytes(), &plain, api.draw());
     Ok(Shown::plain(MadeLoginCode {
         code: URL_SAFE_NO_PAD.encode(code),
         expires_at: Timestamp(expires_at),
@@ -222,12 +222,12 @@ async fn record(api: &Api, allow: AllowUserToken) -> Result<Result<At, Rejection
 fn opened(api: &Api, code: &str, verifier: &str) -> Option<(PersonId, u32)> {
     let challenge = URL_SAFE_NO_PAD.encode(Sha256::digest(verifier));
     let code = URL_SAFE_NO_PAD.decode(code).ok()?;
-    let plain = seal(api).open(challenge.as_bytes(), &code)?;
-    let (sealed, rest): (Sealed, _) = postcard::take_from_bytes(&plain).ok()?;
-    let is_good = At::from_ms(sealed.expires_at_ms) > api.cluster().ledger(Ledger::at);
+    let plain = cipher(api).decrypt(challenge.as_bytes(), &code)?;
+    let (content, rest): (CodeContent, _) = postcard::take_from_bytes(&plain).ok()?;
+    let is_good = At::from_ms(content.expires_at_ms) > api.cluster().ledger(Ledger::at);
     is_good.then(|| {
         (
-            PersonId::from_bytes(sealed.person),
+            PersonId::from_bytes(content.person),
             postcard::from_bytes(rest).unwrap_or(0),
         )
     })

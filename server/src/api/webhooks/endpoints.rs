@@ -22,7 +22,7 @@ use crate::api::http::resource::{SeenVersion, Shown, given};
 use crate::api::http::text::HttpUrl;
 use crate::api::http::time::Timestamp;
 use crate::documents::{self, Stored, Transaction};
-use crate::sealed::Sealed;
+use crate::encrypted::Encrypted;
 use crate::webhooks::endpoint::{DisabledReason, ENDPOINTS_MAX, Endpoint};
 use crate::webhooks::{EventType, destination};
 
@@ -126,17 +126,17 @@ fn shown(api: &Api, caller: &Caller, id: &str) -> Result<Shown<Webhook>, ApiErro
 fn shown_with_secret(api: &Api, caller: &Caller, id: &str) -> Result<Shown<Webhook>, ApiError> {
     let endpoint = find(api, id)?;
     let mut webhook = view(api, caller, &endpoint);
-    webhook.secret = endpoint.value.secret.open(api.lookup()).map(|text| text.to_string());
+    webhook.secret = endpoint.value.secret.decrypt(api.lookup()).map(|text| text.to_string());
     Ok(Shown::at_version(webhook, endpoint.value.version))
 }
 
-fn checked(api: &Api, url: &HttpUrl) -> Result<Sealed, ApiError> {
+fn checked(api: &Api, url: &HttpUrl) -> Result<Encrypted, ApiError> {
     let url = destination::parse(url).map_err(|problem| ApiError::field("url", problem))?;
-    Ok(Sealed::new(api.lookup(), url.as_str()))
+    Ok(Encrypted::new(api.lookup(), url.as_str()))
 }
 
 fn visible_url(api: &Api, caller: &Caller, endpoint: &Endpoint) -> Option<String> {
-    let url = destination::parse(&endpoint.url.open(api.lookup())?).ok()?;
+    let url = destination::parse(&endpoint.url.decrypt(api.lookup())?).ok()?;
     Some(match caller.role() {
         Role::Owner => url.into(),
         _ => format!("{}/…", url.origin().ascii_serialization()),

@@ -5,27 +5,27 @@ use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-use crate::identity::seal::Seal;
+use crate::cipher::Cipher;
 use crate::keyed_hash::LookupKey;
 
 const PURPOSE: &[u8] = b"sealed text";
 
 /// A secret that only a node with the lookup key can read.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Sealed(String);
+pub struct Encrypted(String);
 
-impl Sealed {
+impl Encrypted {
     /// Encrypts a text. The nonce is a keyed hash of the text, so pure functions can call this, and the result reveals
     /// only whether two texts are equal.
     pub fn new(lookup: &LookupKey, text: &str) -> Self {
         let hash = lookup.derive("nonce", PURPOSE, text);
-        let sealed = Seal::new(lookup, PURPOSE).seal(b"", text.as_bytes(), std::array::from_fn(|at| hash[at]));
-        Self(STANDARD.encode(sealed))
+        let encrypted = Cipher::new(lookup, PURPOSE).encrypt(b"", text.as_bytes(), std::array::from_fn(|at| hash[at]));
+        Self(STANDARD.encode(encrypted))
     }
 
     /// Decrypts the text; `None` if it was encrypted with another key.
-    pub fn open(&self, lookup: &LookupKey) -> Option<Zeroizing<String>> {
-        let bytes = Seal::new(lookup, PURPOSE).open(b"", &STANDARD.decode(&self.0).ok()?)?;
+    pub fn decrypt(&self, lookup: &LookupKey) -> Option<Zeroizing<String>> {
+        let bytes = Cipher::new(lookup, PURPOSE).decrypt(b"", &STANDARD.decode(&self.0).ok()?)?;
         Some(Zeroizing::new(std::str::from_utf8(&bytes).ok()?.to_owned()))
     }
 }

@@ -7,12 +7,12 @@ use zeroize::Zeroizing;
 use crate::keyed_hash::LookupKey;
 
 /// A nonce, random for each encryption.
-pub(crate) type SealNonce = [u8; NONCE_LEN];
+pub(crate) type CipherNonce = [u8; NONCE_LEN];
 
 /// An encryption key for one purpose.
-pub(crate) struct Seal(LessSafeKey);
+pub(crate) struct Cipher(LessSafeKey);
 
-impl Seal {
+impl Cipher {
     pub(crate) fn new(lookup: &LookupKey, purpose: &[u8]) -> Self {
         Self::with_key(&lookup.purpose(purpose))
     }
@@ -23,18 +23,18 @@ impl Seal {
     }
 
     /// Encrypts `plain` for the context `what`. Returns the nonce, the ciphertext and the tag.
-    pub(crate) fn seal(&self, what: &[u8], plain: &[u8], nonce: SealNonce) -> Vec<u8> {
-        let mut sealed = plain.to_vec();
+    pub(crate) fn encrypt(&self, what: &[u8], plain: &[u8], nonce: CipherNonce) -> Vec<u8> {
+        let mut encrypted = plain.to_vec();
         self.0
-            .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(what), &mut sealed)
+            .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(what), &mut encrypted)
             .expect("the plaintext is far below the cipher's limit of 64 GiB");
-        [&nonce[..], &sealed].concat()
+        [&nonce[..], &encrypted].concat()
     }
 
     /// Decrypts a value of this key for the context `what`.
-    pub(crate) fn open(&self, what: &[u8], sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
-        let (nonce, sealed) = sealed.split_first_chunk()?;
-        let mut bytes = Zeroizing::new(sealed.to_vec());
+    pub(crate) fn decrypt(&self, what: &[u8], encrypted: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
+        let (nonce, encrypted) = encrypted.split_first_chunk()?;
+        let mut bytes = Zeroizing::new(encrypted.to_vec());
         let nonce = Nonce::assume_unique_for_key(*nonce);
         let opened = self.0.open_in_place(nonce, Aad::from(what), &mut bytes).ok()?.len();
         bytes.truncate(opened);
@@ -50,13 +50,17 @@ mod tests {
 
     #[test]
     fn decryption_needs_the_same_key_purpose_and_context() {
-        let seal = |key, purpose: &[u8]| Seal::new(&LookupKey::from_bytes([key; 32]), purpose);
-        let sealed = seal(1, b"one").seal(b"thing", b"secret", [7; NONCE_LEN]);
-        assert!(!sealed.windows(6).any(|part| part == b"secret"));
-        assert_eq!(&**seal(1, b"one").open(b"thing", &sealed).unwrap(), b"secret");
+        let cipher = |key, purpose: &[u8]| Cipher::new(&LookupKey::from_bytes([key; 32]), purpose);
+        let encrypted = cipher(1, b"one").encrypt(b"thing", b"secret", [7; NONCE_LEN]);
+        assert!(!encrypted.windows(6).any(|part| part == b"secret"));
+        assert_eq!(&**cipher(1, b"one").decrypt(b"thing", &encrypted).unwrap(), b"secret");
         for (key, purpose, what) in [(2, "one", "thing"), (1, "other", "thing"), (1, "one", "other")] {
-            assert!(seal(key, purpose.as_bytes()).open(what.as_bytes(), &sealed).is_none());
+            assert!(
+                cipher(key, purpose.as_bytes())
+                    .decrypt(what.as_bytes(), &encrypted)
+                    .is_none()
+            );
         }
-        assert!(seal(1, b"one").open(b"thing", &sealed[..11]).is_none());
+        assert!(cipher(1, b"one").decrypt(b"thing", &encrypted[..11]).is_none());
     }
 }
