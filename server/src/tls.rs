@@ -49,7 +49,7 @@ pub enum TlsError {
 /// TLS for the API listener.
 pub struct ApiTls {
     acceptor: TlsAcceptor,
-    shown: Arc<Shown>,
+    shown: Arc<Current>,
     source: Source,
 }
 
@@ -73,19 +73,19 @@ struct Issuer {
 }
 
 /// The current certificate. A reload changes it for new connections.
-struct Shown {
+struct Current {
     current: RwLock<Arc<CertifiedKey>>,
     /// The certificate for [`LOCAL_NAME`].
     local: OnceLock<Arc<CertifiedKey>>,
 }
 
-impl Shown {
+impl Current {
     fn current(&self) -> Arc<CertifiedKey> {
         Arc::clone(&self.current.read().unwrap_or_else(PoisonError::into_inner))
     }
 }
 
-impl fmt::Debug for Shown {
+impl fmt::Debug for Current {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Shown")
     }
@@ -100,7 +100,7 @@ impl fmt::Debug for ApiTls {
     }
 }
 
-impl ResolvesServerCert for Shown {
+impl ResolvesServerCert for Current {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let local = self.local.get().filter(|_| hello.server_name() == Some(LOCAL_NAME));
         Some(local.map_or_else(|| self.current(), Arc::clone))
@@ -138,7 +138,7 @@ impl ApiTls {
     }
 
     fn showing(pair: CertifiedKey, source: Source) -> Self {
-        let shown = Arc::new(Shown {
+        let shown = Arc::new(Current {
             current: RwLock::new(Arc::new(pair)),
             local: OnceLock::new(),
         });

@@ -6,7 +6,7 @@ use anyhow::Context;
 use backup::Environment;
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use usher::config::{Config, Resolved, Shown, template};
+use usher::config::{Config, Resolved, SettingValue, template};
 use usher::sealing::SealKey;
 
 use super::Answered;
@@ -108,13 +108,13 @@ fn init(path: &std::path::Path) -> Answered {
 }
 
 fn show(output: Output, resolved: &Resolved, origin: bool) -> Answered {
-    let member = |shown: &Shown| {
+    let member = |shown: &SettingValue| {
         let value = json!({"value": shown.value, "origin": shown.origin.to_string()});
         (shown.key.clone(), if origin { value } else { value["value"].clone() })
     };
     let answer = Value::Object(resolved.shown.iter().map(member).collect::<Map<_, _>>());
     output.answer(&answer, |page| {
-        let row = |shown: &Shown| {
+        let row = |shown: &SettingValue| {
             let value = if shown.value.is_empty() {
                 "(not set)"
             } else {

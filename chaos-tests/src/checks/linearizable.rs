@@ -25,7 +25,7 @@ struct Op {
     by: Us,
     what: What,
     /// The answer, if it is known and must be explained.
-    told: Option<Said>,
+    told: Option<Reply>,
 }
 
 /// Holders, requests and sessions as numbers. A session has the number of its request.
@@ -37,7 +37,7 @@ enum What {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Said {
+enum Reply {
     Held,
     NoSeat,
     /// The session has ended, with any code.
@@ -151,16 +151,16 @@ impl Search<'_> {
         let may = |said| op.told.is_none_or(|told| told == said);
         let mut states = Vec::new();
         if state.refused.contains(&request) {
-            if may(Said::NoSeat) {
+            if may(Reply::NoSeat) {
                 states.push(state.clone());
             }
             return states;
         }
-        if state.live.contains_key(&request) && may(Said::Held) {
+        if state.live.contains_key(&request) && may(Reply::Held) {
             states.push(self.kept(op, holder, request, state));
         }
         if over_by(state, request, by) {
-            if may(Said::Over) {
+            if may(Reply::Over) {
                 states.push(ended(state, request));
             }
             return states;
@@ -171,10 +171,10 @@ impl Search<'_> {
         for without in Self::with_some_expired(by, state) {
             let holders: BTreeSet<usize> = without.live.values().map(|(holder, _)| *holder).collect();
             if holders.contains(&holder) || holders.len() < self.seats {
-                if may(Said::Held) {
+                if may(Reply::Held) {
                     states.push(self.kept(op, holder, request, &without));
                 }
-            } else if may(Said::NoSeat) {
+            } else if may(Reply::NoSeat) {
                 let mut next = without;
                 next.refused.insert(request);
                 states.push(next);
@@ -187,11 +187,11 @@ impl Search<'_> {
         let may = |said| op.told.is_none_or(|told| told == said);
         let mut states = Vec::new();
         if let Some((holder, _)) = state.live.get(&request)
-            && may(Said::Held)
+            && may(Reply::Held)
         {
             states.push(self.kept(op, *holder, request, state));
         }
-        if over_by(state, request, by) && may(Said::Over) {
+        if over_by(state, request, by) && may(Reply::Over) {
             states.push(ended(state, request));
         }
         states
@@ -221,10 +221,10 @@ fn given_back(op: &Op, request: usize, by: Us, state: &State) -> Vec<State> {
     let may = |said| op.told.is_none_or(|told| told == said);
     let mut states = Vec::new();
     // A node that repeated the request may find the result of its first attempt.
-    if state.live.contains_key(&request) && (may(Said::ReleasedByThis) || may(Said::ReleasedBefore)) {
+    if state.live.contains_key(&request) && (may(Reply::ReleasedByThis) || may(Reply::ReleasedBefore)) {
         states.push(ended(state, request));
     }
-    if over_by(state, request, by) && (may(Said::ReleasedBefore) || may(Said::Over)) {
+    if over_by(state, request, by) && (may(Reply::ReleasedBefore) || may(Reply::Over)) {
         states.push(ended(state, request));
     }
     states
@@ -280,11 +280,11 @@ fn operations(history: &History, ttl: Us) -> Vec<Op> {
         };
         let answered = call.answered.filter(|answered| *answered < cut);
         let told = answered.and_then(|_| match &call.told {
-            Told::Held { .. } => Some(Said::Held),
-            Told::Released { by_this: true } => Some(Said::ReleasedByThis),
-            Told::Released { by_this: false } => Some(Said::ReleasedBefore),
-            Told::Refused { code } if code == "SEAT_LIMIT_REACHED" => Some(Said::NoSeat),
-            Told::Refused { .. } => Some(Said::Over),
+            Told::Held { .. } => Some(Reply::Held),
+            Told::Released { by_this: true } => Some(Reply::ReleasedByThis),
+            Told::Released { by_this: false } => Some(Reply::ReleasedBefore),
+            Told::Refused { code } if code == "SEAT_LIMIT_REACHED" => Some(Reply::NoSeat),
+            Told::Refused { .. } => Some(Reply::Over),
             Told::Unknown | Told::NotDone => None,
         });
         // While the cluster is unavailable, its requests may wait.
@@ -301,7 +301,7 @@ fn operations(history: &History, ttl: Us) -> Vec<Op> {
             });
         };
         // A node that repeated the request may find that the session of its first attempt has ended.
-        if matches!(what, What::Acquire { .. }) && told == Some(Said::Over) && by - call.begun >= ttl {
+        if matches!(what, What::Acquire { .. }) && told == Some(Reply::Over) && by - call.begun >= ttl {
             happened(None);
         }
         happened(told);

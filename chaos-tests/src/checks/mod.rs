@@ -20,7 +20,7 @@ pub use exactly_once::exactly_once;
 pub use honest_denial::honest_denial;
 pub use in_order::in_order;
 pub use linearizable::linearizable;
-pub use named_seats::{Change, Said, named_seats};
+pub use named_seats::{Change, Reply, named_seats};
 pub use never_expired_early::never_expired_early;
 pub use never_oversold::never_oversold;
 pub use one_seat_per_holder::one_seat_per_holder;

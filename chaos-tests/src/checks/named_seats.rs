@@ -16,12 +16,12 @@ pub struct Change {
     /// Whether it is an assignment.
     pub assigns: bool,
     /// The answer.
-    pub said: Said,
+    pub said: Reply,
 }
 
 /// The answer to a [`Change`].
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Said {
+pub enum Reply {
     /// It is done.
     Done,
     /// All seats are assigned to other addresses.
@@ -38,7 +38,7 @@ pub enum Said {
 
 impl Change {
     fn is_done(&self) -> bool {
-        self.said == Said::Done
+        self.said == Reply::Done
     }
 
     /// The latest time at which it was done, if it was done at all.
@@ -47,7 +47,7 @@ impl Change {
     }
 
     fn may_be_done(&self) -> bool {
-        matches!(self.said, Said::Done | Said::Unknown)
+        matches!(self.said, Reply::Done | Reply::Unknown)
     }
 }
 
@@ -69,10 +69,10 @@ pub fn named_seats(changes: &[Change], seats: usize, at_the_end: &BTreeSet<Strin
         }
         let is_certain = seen.is_certain(&change.address, change.begun, answered);
         let has_no_reason = match &change.said {
-            Said::AllAssigned => !change.assigns || is_certain || possible.into_iter().filter(others).count() < seats,
-            Said::HasNone => change.assigns || is_certain,
-            Said::Odd(_) => true,
-            Said::Done | Said::Unknown | Said::NotDone => false,
+            Reply::AllAssigned => !change.assigns || is_certain || possible.into_iter().filter(others).count() < seats,
+            Reply::HasNone => change.assigns || is_certain,
+            Reply::Odd(_) => true,
+            Reply::Done | Reply::Unknown | Reply::NotDone => false,
         };
         if has_no_reason {
             broken.push(format!("HonestDenial: there is no reason for {change:?}"));
@@ -147,7 +147,7 @@ impl<'a> Seen<'a> {
     fn is_taken_away(&self, assigned: &Change, before: Us) -> bool {
         let by = assigned.done_by(self.history);
         self.of(&assigned.address, false).any(|taken| {
-            let is_gone = matches!(taken.said, Said::Done | Said::HasNone);
+            let is_gone = matches!(taken.said, Reply::Done | Reply::HasNone);
             is_gone && taken.begun >= by && taken.answered.is_some_and(|answered| answered <= before)
         })
     }
@@ -157,10 +157,10 @@ impl<'a> Seen<'a> {
 mod tests {
     use super::*;
 
-    fn change(times: (Us, Us), address: &str, assigns: bool, said: Said) -> Change {
+    fn change(times: (Us, Us), address: &str, assigns: bool, said: Reply) -> Change {
         Change {
             begun: times.0,
-            answered: (said != Said::Unknown).then_some(times.1),
+            answered: (said != Reply::Unknown).then_some(times.1),
             address: address.to_owned(),
             assigns,
             said,
@@ -175,16 +175,16 @@ mod tests {
     #[test]
     fn a_seat_too_many_is_noticed() {
         let both = [
-            change((0, 10), "ann", true, Said::Done),
-            change((20, 30), "bob", true, Said::Done),
+            change((0, 10), "ann", true, Reply::Done),
+            change((20, 30), "bob", true, Reply::Done),
         ];
         // At its answer, and at the end.
         let broken_by_both = broken(&both, &["ann", "bob"]);
         assert!(broken_by_both.iter().all(|law| law.starts_with("NeverOversold")) && broken_by_both.len() == 2);
         let one_after_the_other = [
-            change((0, 10), "ann", true, Said::Done),
-            change((12, 18), "ann", false, Said::Done),
-            change((20, 30), "bob", true, Said::Done),
+            change((0, 10), "ann", true, Reply::Done),
+            change((12, 18), "ann", false, Reply::Done),
+            change((20, 30), "bob", true, Reply::Done),
         ];
         assert!(broken(&one_after_the_other, &["bob"]).is_empty());
     }
@@ -192,8 +192,8 @@ mod tests {
     #[test]
     fn a_seat_too_many_that_nobody_was_told_of_is_noticed() {
         let late = [
-            change((0, 10), "ann", true, Said::Done),
-            change((20, 0), "bob", true, Said::Unknown),
+            change((0, 10), "ann", true, Reply::Done),
+            change((20, 0), "bob", true, Reply::Unknown),
         ];
         assert_eq!(broken(&late, &["ann", "bob"]).len(), 1);
         assert!(broken(&late, &["ann"]).is_empty());
@@ -201,11 +201,11 @@ mod tests {
 
     #[test]
     fn an_answer_to_another_question_is_noticed() {
-        let known = change((0, 10), "ann", true, Said::Done);
+        let known = change((0, 10), "ann", true, Reply::Done);
         for (assigns, said) in [
-            (true, Said::HasNone),
-            (false, Said::AllAssigned),
-            (true, Said::Odd("LICENSE_NOT_FOUND".to_owned())),
+            (true, Reply::HasNone),
+            (false, Reply::AllAssigned),
+            (true, Reply::Odd("LICENSE_NOT_FOUND".to_owned())),
         ] {
             let odd = change((20, 30), "bob", assigns, said);
             assert_eq!(broken(&[known.clone(), odd], &["ann"]).len(), 1);
@@ -214,28 +214,28 @@ mod tests {
 
     #[test]
     fn a_refusal_without_a_reason_is_noticed() {
-        let free = [change((0, 10), "ann", true, Said::AllAssigned)];
+        let free = [change((0, 10), "ann", true, Reply::AllAssigned)];
         assert_eq!(broken(&free, &[]).len(), 1);
         let held = [
-            change((0, 10), "ann", true, Said::Done),
-            change((20, 30), "bob", true, Said::AllAssigned),
+            change((0, 10), "ann", true, Reply::Done),
+            change((20, 30), "bob", true, Reply::AllAssigned),
         ];
         assert!(broken(&held, &["ann"]).is_empty());
         let had = [
-            change((0, 10), "ann", true, Said::Done),
-            change((20, 30), "ann", false, Said::HasNone),
+            change((0, 10), "ann", true, Reply::Done),
+            change((20, 30), "ann", false, Reply::HasNone),
         ];
         assert!(broken(&had, &["ann"])[0].starts_with("HonestDenial"));
     }
 
     #[test]
     fn what_was_answered_must_be_so_at_the_end() {
-        let assigned = [change((0, 10), "ann", true, Said::Done)];
+        let assigned = [change((0, 10), "ann", true, Reply::Done)];
         assert_eq!(broken(&assigned, &[]).len(), 1);
         assert!(broken(&assigned, &["ann"]).is_empty());
         let taken = [
-            change((0, 10), "ann", true, Said::Done),
-            change((20, 30), "ann", false, Said::Done),
+            change((0, 10), "ann", true, Reply::Done),
+            change((20, 30), "ann", false, Reply::Done),
         ];
         assert_eq!(broken(&taken, &["ann"]).len(), 1);
     }
@@ -243,10 +243,10 @@ mod tests {
     #[test]
     fn what_was_not_answered_may_be_done_later() {
         let late = [
-            change((0, 10), "ann", true, Said::Done),
-            change((20, 0), "ann", false, Said::Unknown),
-            change((30, 40), "ann", false, Said::Done),
-            change((50, 60), "ann", true, Said::Done),
+            change((0, 10), "ann", true, Reply::Done),
+            change((20, 0), "ann", false, Reply::Unknown),
+            change((30, 40), "ann", false, Reply::Done),
+            change((50, 60), "ann", true, Reply::Done),
         ];
         assert!(broken(&late, &[]).is_empty());
         assert!(broken(&late, &["ann"]).is_empty());

@@ -12,7 +12,7 @@ use tokio::time::{sleep, timeout};
 use super::http::{http, now};
 use super::setup::Made;
 use super::world::{Trace, World};
-use crate::checks::{Change, Said};
+use crate::checks::{Change, Reply};
 use crate::client;
 use crate::history::Told;
 
@@ -60,19 +60,19 @@ impl Office {
                 answered: None,
                 address: address.clone(),
                 assigns,
-                said: Said::Unknown,
+                said: Reply::Unknown,
             });
             let answer = self.ask(Method::POST, &path, &json!({ "email": address })).await;
-            let said = answer.map_or(Said::Unknown, |(success, value)| read(success, &value));
+            let said = answer.map_or(Reply::Unknown, |(success, value)| read(success, &value));
             if let Some(change) = self.changes.borrow_mut().last_mut() {
-                change.answered = (said != Said::Unknown).then(now);
+                change.answered = (said != Reply::Unknown).then(now);
                 change.said = said.clone();
                 self.world.note(Trace::Events, format!("{change:?}").as_bytes());
             }
             match said {
-                Said::Done => return self.world.count("seats assigned or taken away by name"),
-                Said::AllAssigned | Said::HasNone | Said::Odd(_) => return self.world.count("assignments refused"),
-                Said::Unknown | Said::NotDone => sleep(Duration::from_millis(20 + self.world.below(200))).await,
+                Reply::Done => return self.world.count("seats assigned or taken away by name"),
+                Reply::AllAssigned | Reply::HasNone | Reply::Odd(_) => return self.world.count("assignments refused"),
+                Reply::Unknown | Reply::NotDone => sleep(Duration::from_millis(20 + self.world.below(200))).await,
             }
         }
     }
@@ -93,17 +93,17 @@ impl Office {
     }
 }
 
-fn read(success: bool, answer: &Value) -> Said {
+fn read(success: bool, answer: &Value) -> Reply {
     if success {
-        return Said::Done;
+        return Reply::Done;
     }
     match client::read(success, answer) {
-        Told::NotDone => Said::NotDone,
-        Told::Refused { code } if code == "SEATS_ALL_ASSIGNED" => Said::AllAssigned,
-        Told::Refused { code } if code == "NOT_FOUND" => Said::HasNone,
+        Told::NotDone => Reply::NotDone,
+        Told::Refused { code } if code == "SEATS_ALL_ASSIGNED" => Reply::AllAssigned,
+        Told::Refused { code } if code == "NOT_FOUND" => Reply::HasNone,
         // It was done, and then reverted by an earlier request without an answer.
-        Told::Refused { code } if code == "CONFLICT" => Said::Unknown,
-        Told::Refused { code } => Said::Odd(code),
-        Told::Unknown | Told::Held { .. } | Told::Released { .. } => Said::Unknown,
+        Told::Refused { code } if code == "CONFLICT" => Reply::Unknown,
+        Told::Refused { code } => Reply::Odd(code),
+        Told::Unknown | Told::Held { .. } | Told::Released { .. } => Reply::Unknown,
     }
 }

@@ -85,7 +85,7 @@ impl Ledger {
     fn claim(&self, terms: Terms<'_>, asked: Asked<'_>) -> Result<Claim, Rejection> {
         let ask = asked.ask;
         let policy = terms.plan.terms.holder;
-        let holder = asked.holder(policy).ok_or_else(|| self.why_nobody(terms, asked))?;
+        let holder = asked.holder(policy).ok_or_else(|| self.why_no_holder(terms, asked))?;
         if policy == HolderPolicy::NamedUser && self.assignments.get(ask.license, holder).is_none() {
             return Err(self.not_assigned(terms, asked));
         }
@@ -100,7 +100,7 @@ impl Ledger {
     }
 
     /// Why an acquire has no holder. For named seats, the user's token may lack a verified address.
-    fn why_nobody(&self, terms: Terms<'_>, asked: Asked<'_>) -> Rejection {
+    fn why_no_holder(&self, terms: Terms<'_>, asked: Asked<'_>) -> Rejection {
         match asked.user {
             Some(_) => self.not_assigned(terms, asked),
             None => Rejection::UserRequired,

@@ -137,7 +137,7 @@ impl AuditEvent {
     /// Whether it records an action that changed nothing else: a rejected acquire, or a sign-in. It is kept as long as
     /// [`History::Sessions`]. Sessions are kept by their end. The permission for a user token is kept forever, because
     /// it is the only record of that token.
-    pub fn is_a_visit(&self) -> bool {
+    pub fn is_refusal_or_sign_in(&self) -> bool {
         match self {
             Self::Refused { license, .. } => license.is_some(),
             Self::Changed { command } => matches!(

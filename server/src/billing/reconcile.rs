@@ -279,8 +279,9 @@ pub(crate) fn same_product(ledger: &Ledger, one: PlanId, other: PlanId) -> bool 
 
 /// The next change that brings a license closer to `terms`. It is noted in `sale`.
 fn next_change(ledger: &Ledger, lookup: &LookupKey, sale: &mut Sale, terms: Terms) -> Option<LicenseChange> {
-    let plan = Some(terms.plan).filter(|plan| sale.plan.replace(*plan) != Some(*plan));
-    let seats = Some(terms.seats).filter(|seats| sale.seats.replace(*seats) != Some(*seats));
+    let plan = (sale.plan != Some(terms.plan)).then_some(terms.plan);
+    let seats = (sale.seats != Some(terms.seats)).then_some(terms.seats);
+    (sale.plan, sale.seats) = (Some(terms.plan), Some(terms.seats));
     let Some(license) = ledger.license(sale.license) else {
         sale.end = Some(terms.end);
         let license = key::new_license(lookup, ledger, sale.license, terms.plan, terms.customer);
@@ -314,10 +315,14 @@ fn next_change(ledger: &Ledger, lookup: &LookupKey, sale: &mut Sale, terms: Term
 }
 
 fn move_end(license: &License, sale: &mut Sale, end: At, now: At) -> Option<LicenseAction> {
+    if sale.end == Some(end) {
+        return None;
+    }
+    sale.end = Some(end);
     // An end in the past would deny that the license has worked until now.
     let worked_until = license.expires_at.unwrap_or(now).min(now);
     let earliest = worked_until.max(license.starts_at.after(Span::from_ms(1)));
-    (sale.end.replace(end) != Some(end)).then(|| LicenseAction::Extend(Some(end.max(earliest))))
+    Some(LicenseAction::Extend(Some(end.max(earliest))))
 }
 
 fn change_block(license: &License, sale: &mut Sale, wanted: Option<Block>) -> Option<LicenseAction> {

@@ -20,6 +20,6 @@ pub use given::Origin;
 pub use settings::{
     Api, Backup, Bootstrap, Config, Limits, Log, Node, Ops, Peer, Raft, Restore, Signing, Upgrade, host_name, variables,
 };
-pub use sources::{DEFAULT_FILE, FileSource, Flag, Resolved, Shown, Sources};
+pub use sources::{DEFAULT_FILE, FileSource, Flag, Resolved, SettingValue, Sources};
 pub use template::template;
 pub use values::{Count, FinishMode, List, LogFormat, LogLevel, Maybe, Millis, NodeName, Path, TlsMode};

@@ -45,7 +45,7 @@ pub struct Sources {
 
 /// A setting with its value and the value's source.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Shown {
+pub struct SettingValue {
     /// The setting.
     pub key: String,
     /// Its value; empty if it is not set.
@@ -60,7 +60,7 @@ pub struct Resolved {
     /// The configuration.
     pub config: Config,
     /// Every setting, in the order of the template.
-    pub shown: Vec<Shown>,
+    pub shown: Vec<SettingValue>,
 }
 
 impl Sources {
@@ -95,7 +95,7 @@ impl Sources {
             let value = given
                 .get(&key)
                 .map_or_else(setting.default, |(value, _)| (setting.normal)(value));
-            Shown {
+            SettingValue {
                 origin: given.origin(&key),
                 value,
                 key,

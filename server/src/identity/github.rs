@@ -3,7 +3,7 @@
 
 use serde::Deserialize;
 
-use super::http_client::{Address, CallFailed, Said, Shown};
+use super::http_client::{Address, CallFailed, Credentials, Explanation};
 use super::providers::{Account, Providers, Redeemed};
 use crate::email;
 
@@ -16,7 +16,7 @@ const GITHUB_API: &str = "https://api.github.com";
 struct Tokens {
     access_token: Option<String>,
     #[serde(flatten)]
-    said: Said,
+    explanation: Explanation,
 }
 
 #[derive(Deserialize)]
@@ -70,18 +70,18 @@ impl Providers {
             ("redirect_uri", redeemed.redirect_uri),
             ("code_verifier", redeemed.verifier),
         ];
-        let tokens: Tokens = self.outgoing.post_form(&place, Shown::Nothing, &form).await?;
+        let tokens: Tokens = self.outgoing.post_form(&place, Credentials::Nothing, &form).await?;
         let token = tokens.access_token.ok_or_else(|| CallFailed::Unreadable {
             url: place.as_str().to_owned(),
-            why: format!("no access token{}", tokens.said),
+            why: format!("no access token{}", tokens.explanation),
         })?;
         let user: User = self
             .outgoing
-            .get_json(&api(issuer, "/user")?, Shown::Bearer(&token))
+            .get_json(&api(issuer, "/user")?, Credentials::Bearer(&token))
             .await?;
         let emails: Vec<Email> = self
             .outgoing
-            .get_json(&api(issuer, "/user/emails?per_page=100")?, Shown::Bearer(&token))
+            .get_json(&api(issuer, "/user/emails?per_page=100")?, Credentials::Bearer(&token))
             .await?;
         let primary = emails.iter().find(|email| email.primary);
         let claimed_email = primary.and_then(|email| email::parse(&email.address));

@@ -30,8 +30,12 @@ pub(crate) enum CallFailed {
     Address(String),
     #[error("{url} did not respond: {why}")]
     NoAnswer { url: String, why: String },
-    #[error("{url} returned status {status}{said}")]
-    Status { url: String, status: u16, said: Said },
+    #[error("{url} returned status {status}{explanation}")]
+    Status {
+        url: String,
+        status: u16,
+        explanation: Explanation,
+    },
     #[error("{url} returned more than {ANSWER_BYTES_MAX} bytes")]
     TooLong { url: String },
     #[error("{url} returned an unreadable response: {why}")]
@@ -40,19 +44,19 @@ pub(crate) enum CallFailed {
 
 /// A provider's own explanation of an error: `error` and `error_description` of OAuth 2, or `message` of GitHub's API.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
-pub(crate) struct Said {
+pub(crate) struct Explanation {
     error: Option<String>,
     error_description: Option<String>,
     message: Option<String>,
 }
 
-impl Said {
+impl Explanation {
     fn read(body: &[u8]) -> Self {
         serde_json::from_slice(body).unwrap_or_default()
     }
 }
 
-impl fmt::Display for Said {
+impl fmt::Display for Explanation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let parts = [&self.error, &self.error_description, &self.message];
         parts
@@ -128,7 +132,7 @@ pub(crate) struct Outgoing {
 }
 
 /// How a call authenticates.
-pub(crate) enum Shown<'a> {
+pub(crate) enum Credentials<'a> {
     Nothing,
     Bearer(&'a str),
     Basic { id: &'a str, secret: &'a str },
@@ -136,7 +140,7 @@ pub(crate) enum Shown<'a> {
 
 impl Outgoing {
     /// Sends a GET request.
-    pub(crate) async fn get(&self, address: &Address, shown: Shown<'_>) -> Result<Vec<u8>, CallFailed> {
+    pub(crate) async fn get(&self, address: &Address, shown: Credentials<'_>) -> Result<Vec<u8>, CallFailed> {
         let request = self.client(address)?.get(address.0.clone());
         send(address, show(request, &shown)).await
     }
@@ -145,7 +149,7 @@ impl Outgoing {
     pub(crate) async fn get_json<T: DeserializeOwned>(
         &self,
         address: &Address,
-        shown: Shown<'_>,
+        shown: Credentials<'_>,
     ) -> Result<T, CallFailed> {
         read(address, &self.get(address, shown).await?)
     }
@@ -154,7 +158,7 @@ impl Outgoing {
     pub(crate) async fn post_form<T: DeserializeOwned>(
         &self,
         address: &Address,
-        shown: Shown<'_>,
+        shown: Credentials<'_>,
         form: &[(&str, &str)],
     ) -> Result<T, CallFailed> {
         let body = form_urlencoded::Serializer::new(String::new())
@@ -188,12 +192,12 @@ impl Outgoing {
     }
 }
 
-fn show(request: RequestBuilder, shown: &Shown<'_>) -> RequestBuilder {
+fn show(request: RequestBuilder, shown: &Credentials<'_>) -> RequestBuilder {
     match shown {
-        Shown::Nothing => request,
-        Shown::Bearer(token) => request.bearer_auth(token),
+        Credentials::Nothing => request,
+        Credentials::Bearer(token) => request.bearer_auth(token),
         // RFC 6749, section 2.3.1: both are form-encoded first.
-        Shown::Basic { id, secret } => {
+        Credentials::Basic { id, secret } => {
             let encoded = |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
             request.basic_auth(encoded(id), Some(encoded(secret)))
         }
@@ -210,7 +214,7 @@ async fn send(address: &Address, request: RequestBuilder) -> Result<Vec<u8>, Cal
         return Err(CallFailed::Status {
             url: url(address),
             status: status.as_u16(),
-            said: Said::read(&bytes),
+            explanation: Explanation::read(&bytes),
         });
     }
     Ok(bytes)

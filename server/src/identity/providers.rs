@@ -12,7 +12,7 @@ use raft::seams::Clock;
 use serde::Deserialize;
 
 use super::cached::Cached;
-use super::http_client::{Address, CallFailed, Outgoing, Shown};
+use super::http_client::{Address, CallFailed, Credentials, Outgoing};
 use super::issuer::is_issuer;
 use super::jwt::{Claims, Expected, Profile, Refused, Unverified};
 use super::key_set::KeySet;
@@ -145,7 +145,7 @@ impl Providers {
         let fetch = || async {
             let issuer = Address::parse(&provider.issuer)?;
             let place = Address::parse(&format!("{}{DISCOVERY}", provider.issuer.trim_end_matches('/')))?;
-            let document: Document = self.outgoing.get_json(&place, Shown::Nothing).await?;
+            let document: Document = self.outgoing.get_json(&place, Credentials::Nothing).await?;
             Discovered::read(document, provider, &issuer, place.as_str())
         };
         known.discovered.get(|| self.now_ms(), fetch).await
@@ -153,7 +153,7 @@ impl Providers {
 
     async fn fetch_keys(&self, known: &Known, provider: &IdentityProvider) -> Result<KeySet, CallFailed> {
         let discovered = self.discovered_by(known, provider).await?;
-        let text = self.outgoing.get(&discovered.keys, Shown::Nothing).await?;
+        let text = self.outgoing.get(&discovered.keys, Credentials::Nothing).await?;
         KeySet::parse(&text).map_err(|error| CallFailed::Unreadable {
             url: discovered.keys.as_str().to_owned(),
             why: error.to_string(),
@@ -247,11 +247,11 @@ impl Providers {
             ("code_verifier", redeemed.verifier),
         ];
         let shown = match redeemed.client_secret {
-            Some(secret) if !discovered.secret_in_form => Shown::Basic { id: client_id, secret },
+            Some(secret) if !discovered.secret_in_form => Credentials::Basic { id: client_id, secret },
             secret => {
                 form.push(("client_id", client_id));
                 form.extend(secret.map(|secret| ("client_secret", secret)));
-                Shown::Nothing
+                Credentials::Nothing
             }
         };
         self.outgoing.post_form(place, shown, &form).await
@@ -290,7 +290,7 @@ impl Providers {
             #[serde(flatten)]
             profile: Profile,
         }
-        let info: UserInfo = self.outgoing.get_json(place, Shown::Bearer(access_token)).await?;
+        let info: UserInfo = self.outgoing.get_json(place, Credentials::Bearer(access_token)).await?;
         if info.sub == subject {
             Ok(info.profile)
         } else {

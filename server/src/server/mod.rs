@@ -291,7 +291,7 @@ impl Server {
             let parts = (cluster.clone(), Arc::clone(&metrics));
             background.start("cluster-log", &parts, cluster_log::run);
             background.start("session-metrics", &parts, session_watch::run);
-            let looks = Ops {
+            let state = Ops {
                 cluster,
                 seams: seams.clone(),
                 signer: Arc::clone(&signer),
@@ -303,7 +303,7 @@ impl Server {
             let ops = serve(
                 listener,
                 Transport::Plain,
-                ops::router(looks),
+                ops::router(state),
                 ops_limits(config.serve_limits),
                 metrics,
                 until_stopped(stopped),

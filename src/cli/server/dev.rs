@@ -28,7 +28,7 @@ const REMEMBERED: &str = "dev.json";
 
 /// The secrets that a development server prints. They are valid only on this server.
 #[derive(Debug, Serialize, Deserialize)]
-struct Shown {
+struct DevSecrets {
     admin_token: String,
     license_key: String,
 }
@@ -69,31 +69,31 @@ async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals
     server_config.advertise = None;
     let mut server = Running::start(server_config, &keys, surroundings).await?;
     let url = format!("http://{}", server.api_address());
-    let shown = if let Some(shown) = remembered {
-        shown
+    let secrets = if let Some(secrets) = remembered {
+        secrets
     } else {
         let token = founding::found(server.node(), &founding_of(&server, &url), &keys, &SystemEntropy).await?;
         let client = Client::new(Target::with_token(vec![url.clone()], &token))?;
         let license_key = sample::create(&client, seats).await?;
-        let shown = Shown {
+        let secrets = DevSecrets {
             admin_token: token.to_string(),
             license_key,
         };
-        place.remember(&shown)?;
-        shown
+        place.remember(&secrets)?;
+        secrets
     };
     let ops = server.ops_address().map(|address| format!("http://{address}"));
     let answer = json!({
         "url": url,
         "ops_url": ops,
-        "admin_token": shown.admin_token,
-        "license_key": shown.license_key,
+        "admin_token": secrets.admin_token,
+        "license_key": secrets.license_key,
         "root_file": root_file,
         "data_dir": place.data,
         "pid": std::process::id(),
     });
     output.answer(&answer, |page| {
-        welcome(*page, &url, &shown, &root_file, place.data.as_deref())
+        welcome(*page, &url, &secrets, &root_file, place.data.as_deref())
     })?;
     serve(&mut server, &mut signals, place.data.as_deref(), None).await?;
     stop(server, signals).await
@@ -188,7 +188,7 @@ impl Place {
         Ok(Self { data: None, files })
     }
 
-    fn remembered(&self) -> anyhow::Result<Option<Shown>> {
+    fn remembered(&self) -> anyhow::Result<Option<DevSecrets>> {
         let path = self.files.join(REMEMBERED);
         if !path.exists() {
             return Ok(None);
@@ -203,10 +203,10 @@ impl Place {
         serde_json::from_slice(&text).map(Some).with_context(wrong)
     }
 
-    fn remember(&self, shown: &Shown) -> anyhow::Result<()> {
+    fn remember(&self, secrets: &DevSecrets) -> anyhow::Result<()> {
         if self.data.is_some() {
             let path = self.files.join(REMEMBERED);
-            let written = private_files::write(&path, &serde_json::to_vec_pretty(shown)?);
+            let written = private_files::write(&path, &serde_json::to_vec_pretty(secrets)?);
             written.with_context(|| format!("{} cannot be written", path.display()))?;
         }
         Ok(())
@@ -242,11 +242,11 @@ impl Place {
     }
 }
 
-fn welcome(page: Page, url: &str, shown: &Shown, root_file: &Path, data: Option<&Path>) -> String {
-    let Shown {
+fn welcome(page: Page, url: &str, secrets: &DevSecrets, root_file: &Path, data: Option<&Path>) -> String {
+    let DevSecrets {
         admin_token,
         license_key,
-    } = shown;
+    } = secrets;
     let root = root_file.display();
     let kept = data.map_or_else(
         || "All data is in memory and is lost when the server stops.".to_owned(),

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use clap::Args;
 use serde_json::json;
-use usher::config::Shown;
+use usher::config::SettingValue;
 use usher::keys::Keys;
 use usher::private_files;
 
@@ -105,9 +105,9 @@ impl SupportBundle {
     }
 }
 
-async fn of_node(machine: Machine, settings: &[Shown]) -> Vec<Part> {
+async fn of_node(machine: Machine, settings: &[SettingValue]) -> Vec<Part> {
     let report = doctor::examine(&machine, &[]).await.in_words(Page::plain());
-    let line = |shown: &Shown| format!("{} = {}  ({})", shown.key, shown.value, shown.origin);
+    let line = |shown: &SettingValue| format!("{} = {}  ({})", shown.key, shown.value, shown.origin);
     let settings: Vec<String> = settings.iter().map(line).collect();
     let files = system::list(&machine.config.data_dir()).unwrap_or_else(|error| error.to_string());
     let mut parts = vec![

@@ -154,10 +154,10 @@ impl Record {
             before: None,
             leaf,
         };
-        bare.telling(event)
+        bare.with_event(event)
     }
 
-    fn telling(self, event: AuditEvent) -> Self {
+    fn with_event(self, event: AuditEvent) -> Self {
         match event {
             AuditEvent::Granted {
                 license,
@@ -242,7 +242,7 @@ impl Record {
     }
 }
 
-/// The name of a change. Changes of documents bring theirs.
+/// The name of a change. For documents, it is in the command's note.
 pub(super) fn action(command: &Command) -> &str {
     match command {
         Command::WriteDocuments(write) => write.note.as_ref().map_or(command.name(), |note| &note.action),

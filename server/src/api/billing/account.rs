@@ -19,7 +19,7 @@ use crate::api::http::extract::MaybeJson;
 use crate::api::http::id::{CustomerId, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::billing::record::Record;
 use crate::billing::settings::Settings;
 use crate::billing::stripe::client::{Form, Stripe, StripeError};
@@ -179,7 +179,7 @@ pub(crate) async fn open_billing_portal(
     State(api): State<BillingApi>,
     caller: Caller,
     request: MaybeJson<BillingPortalRequest>,
-) -> Result<Shown<BillingPortal>, ApiError> {
+) -> Result<Resource<BillingPortal>, ApiError> {
     let customer = buyer(&api, &caller, request.value.customer_id)?;
     let stripe = api.stripe(&caller)?;
     let account = Account::open(&api, &caller, &stripe, customer).await?;
@@ -192,7 +192,7 @@ pub(crate) async fn open_billing_portal(
     )
     .await?;
     let form = Form::of("customer", account.value.payer).with("return_url", api.return_url("/portal/billing"));
-    Ok(Shown::plain(
+    Ok(Resource::plain(
         stripe.post("billing_portal/sessions", form, &api.draw_name()).await?,
     ))
 }

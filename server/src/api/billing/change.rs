@@ -19,7 +19,7 @@ use crate::api::http::extract::{InPath, Json, MaybeJson};
 use crate::api::http::id::{Id, PlanId};
 use crate::api::http::page::ROWS_PER_LOCK;
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::text::Handle;
 use crate::billing::offer::{Offer, OfferKind, Price, plan_of};
 use crate::billing::reconcile::same_product;
@@ -217,7 +217,7 @@ pub(crate) async fn preview_subscription_change(
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<ChangePreviewRequest>,
-) -> Result<Shown<ChangePreview>, ApiError> {
+) -> Result<Resource<ChangePreview>, ApiError> {
     let call = Subscribed::of(&api, caller, &text).await?;
     let Subscribed {
         api,
@@ -243,7 +243,7 @@ pub(crate) async fn preview_subscription_change(
         description: line.description.unwrap_or_default(),
         amount: line.amount,
     });
-    Ok(Shown::plain(ChangePreview {
+    Ok(Resource::plain(ChangePreview {
         losses: api
             .cluster()
             .ledger(|ledger| ChangeLosses::of(ledger, license, &target))
@@ -294,7 +294,7 @@ pub(crate) async fn change_subscription(
     caller: Caller,
     InPath(text): InPath,
     request: Json<SubscriptionChange>,
-) -> Result<Shown<SubscriptionChanged>, ApiError> {
+) -> Result<Resource<SubscriptionChanged>, ApiError> {
     let call = Subscribed::of(&api, caller, &text).await?;
     let api = &call.api;
     let SubscriptionChange {
@@ -319,7 +319,7 @@ pub(crate) async fn change_subscription(
     } else {
         call.stripe.invoices(&record.id).await?
     };
-    Ok(Shown::plain(SubscriptionChanged {
+    Ok(Resource::plain(SubscriptionChanged {
         applied,
         payment_url: invoices
             .into_iter()

@@ -13,7 +13,7 @@ use crate::api::auth::caller::Caller;
 use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::Query;
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::{Timestamp, end};
 use crate::billing::figures::{Money, Sales, SubscriptionCount, TrialFigures};
 use crate::billing::history::{Summary, kept_from};
@@ -86,8 +86,8 @@ pub(crate) async fn get_sales_figures(
     State(api): State<BillingApi>,
     _: Caller,
     Query(query): Query<SalesQuery>,
-) -> Result<Shown<SalesFigures>, ApiError> {
-    tokio::task::spawn_blocking(move || Shown::plain(calculate(&api, query.at)))
+) -> Result<Resource<SalesFigures>, ApiError> {
+    tokio::task::spawn_blocking(move || Resource::plain(calculate(&api, query.at)))
         .await
         .map_err(ApiError::internal)
 }

@@ -18,7 +18,7 @@ use crate::api::http::extract::{InPath, MaybeJson};
 use crate::api::http::page::Page;
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::Timestamp;
 use crate::api::licenses::view::named;
 use crate::billing::key;
@@ -116,8 +116,8 @@ pub(crate) async fn get_license_billing(
     State(api): State<BillingApi>,
     caller: Caller,
     InPath(text): InPath,
-) -> Result<Shown<LicenseBilling>, ApiError> {
-    Ok(Shown::plain(LicenseBilling::of(
+) -> Result<Resource<LicenseBilling>, ApiError> {
+    Ok(Resource::plain(LicenseBilling::of(
         &api,
         named(&api, &caller, &text).await?,
     )))
@@ -140,14 +140,14 @@ pub(crate) async fn show_license_key(
     caller: Caller,
     InPath(text): InPath,
     _: MaybeJson<Nothing>,
-) -> Result<Shown<ShownKey>, ApiError> {
+) -> Result<Resource<ShownKey>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let key = api
         .cluster()
         .ledger(|ledger| key::current(api.lookup(), ledger, license));
     let key = key.ok_or_else(|| conflict("This key was shown only once. Rotate it to get a new one."))?;
     note(&api, &caller, "show_license_key", &license.to_string(), b"").await?;
-    Ok(Shown::plain(ShownKey {
+    Ok(Resource::plain(ShownKey {
         key: key.reveal().to_owned(),
     }))
 }
@@ -217,7 +217,7 @@ impl Subscribed {
 pub(crate) async fn cancel_subscription(
     call: Subscribed,
     _: MaybeJson<Nothing>,
-) -> Result<Shown<LicenseBilling>, ApiError> {
+) -> Result<Resource<LicenseBilling>, ApiError> {
     call.note("cancel_subscription", b"").await?;
     let status = call.fetch().await?.status;
     if matches!(&*status, "active" | "trialing") {
@@ -225,7 +225,7 @@ pub(crate) async fn cancel_subscription(
     } else if !objects::is_final(&status) {
         call.stripe.cancel(&call.record.id).await?;
     }
-    call.synced().await.map(Shown::plain)
+    call.synced().await.map(Resource::plain)
 }
 
 /// Withdraw a cancellation that has not taken effect yet.
@@ -237,7 +237,7 @@ pub(crate) async fn cancel_subscription(
 pub(crate) async fn resume_subscription(
     call: Subscribed,
     _: MaybeJson<Nothing>,
-) -> Result<Shown<LicenseBilling>, ApiError> {
+) -> Result<Resource<LicenseBilling>, ApiError> {
     let subscription = call.fetch().await?;
     if objects::is_final(&subscription.status) {
         return Err(conflict(
@@ -250,7 +250,7 @@ pub(crate) async fn resume_subscription(
     } else if subscription.cancel_at.is_some() {
         call.update(Form::of("cancel_at", "")).await?;
     }
-    call.synced().await.map(Shown::plain)
+    call.synced().await.map(Resource::plain)
 }
 
 /// Charge the open invoices of a subscription now. A new card alone does not pay them.
@@ -262,7 +262,7 @@ pub(crate) async fn resume_subscription(
 pub(crate) async fn pay_open_invoices(
     call: Subscribed,
     _: MaybeJson<Nothing>,
-) -> Result<Shown<LicenseBilling>, ApiError> {
+) -> Result<Resource<LicenseBilling>, ApiError> {
     call.api.count_payment(&call.caller)?;
     call.note("pay_open_invoices", b"").await?;
     let mut invoices = call.stripe.invoices(&call.record.id).await?;
@@ -282,7 +282,7 @@ pub(crate) async fn pay_open_invoices(
                 .await?;
         }
     }
-    call.synced().await.map(Shown::plain)
+    call.synced().await.map(Resource::plain)
 }
 
 /// An invoice at Stripe.
@@ -308,7 +308,7 @@ pub(crate) struct Invoice {
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The invoices.", body = Page<Invoice>)),
 )]
-pub(crate) async fn list_invoices(call: Subscribed) -> Result<Shown<Page<Invoice>>, ApiError> {
+pub(crate) async fn list_invoices(call: Subscribed) -> Result<Resource<Page<Invoice>>, ApiError> {
     let invoices = call.stripe.invoices(&call.record.id).await?.into_iter();
     let items = invoices
         .filter(|invoice| invoice.status != "draft")
@@ -323,5 +323,5 @@ pub(crate) async fn list_invoices(call: Subscribed) -> Result<Shown<Page<Invoice
             url: invoice.url,
             pdf_url: invoice.pdf_url,
         });
-    Ok(Shown::plain(Page::whole(items.collect())))
+    Ok(Resource::plain(Page::whole(items.collect())))
 }

@@ -17,7 +17,7 @@ use crate::api::http::id::{Id, PlanId, ProductId};
 use crate::api::http::page::Page;
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::text::{Handle, Name};
 use crate::billing::offer::{Mapping, Offer, OfferKind, Price, SEATS_MAX, plan_of};
 use crate::billing::queue::Task;
@@ -78,11 +78,11 @@ impl OfferView {
     }
 }
 
-fn shown(api: &Api, plan: id::PlanId) -> Result<Shown<OfferView>, ApiError> {
+fn shown(api: &Api, plan: id::PlanId) -> Result<Resource<OfferView>, ApiError> {
     let view = api
         .cluster()
         .ledger(|ledger| OfferView::of(ledger, Offer::of(ledger, plan)));
-    view.map(Shown::plain).ok_or_else(|| not_found(Kind::Plan))
+    view.map(Resource::plain).ok_or_else(|| not_found(Kind::Plan))
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -101,14 +101,14 @@ pub(crate) struct OfferQuery {
 pub(crate) async fn list_offers(
     State(api): State<BillingApi>,
     Query(query): Query<OfferQuery>,
-) -> Shown<Page<OfferView>> {
+) -> Resource<Page<OfferView>> {
     let offers = api.cluster().ledger(documents::all::<Offer>);
     let mut items: Vec<_> = offers
         .filter_map(|offer| api.cluster().ledger(|ledger| OfferView::of(ledger, offer.value)))
         .filter(|offer| query.product.as_deref().is_none_or(|code| code == offer.product_code))
         .collect();
     items.sort_by(|a, b| (a.position, &a.plan_code).cmp(&(b.position, &b.plan_code)));
-    Shown::plain(Page::whole(items))
+    Resource::plain(Page::whole(items))
 }
 
 /// Get the offer of a plan.
@@ -121,7 +121,7 @@ pub(crate) async fn get_offer(
     State(api): State<BillingApi>,
     _: Caller,
     InPath(text): InPath,
-) -> Result<Shown<OfferView>, ApiError> {
+) -> Result<Resource<OfferView>, ApiError> {
     shown(&api, named(&api, &text).await?)
 }
 
@@ -261,7 +261,7 @@ pub(crate) async fn set_offer(
     caller: Caller,
     InPath(text): InPath,
     request: Json<NewOffer>,
-) -> Result<Shown<OfferView>, ApiError> {
+) -> Result<Resource<OfferView>, ApiError> {
     let plan = named(&api, &text).await?;
     let mut offer = request.value.checked(plan)?;
     for id in &request.value.prices {
@@ -300,7 +300,7 @@ pub(crate) async fn list_prices(
     State(api): State<BillingApi>,
     caller: Caller,
     _: NoQuery,
-) -> Result<Shown<Page<StripePrice>>, ApiError> {
+) -> Result<Resource<Page<StripePrice>>, ApiError> {
     let filter = Form::of("active", true)
         .with("type", "recurring")
         .with("expand[]", "data.product");
@@ -313,5 +313,7 @@ pub(crate) async fn list_prices(
             nickname: price.nickname,
         })
     };
-    Ok(Shown::plain(Page::whole(prices.into_iter().filter_map(view).collect())))
+    Ok(Resource::plain(Page::whole(
+        prices.into_iter().filter_map(view).collect(),
+    )))
 }

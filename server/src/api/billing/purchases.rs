@@ -24,7 +24,7 @@ use crate::api::http::id::Id;
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::billing::offer::{Offer, OfferKind, SEATS_MAX};
 use crate::billing::reconcile::same_product;
 use crate::billing::record::Record;
@@ -48,7 +48,7 @@ pub(crate) async fn start_purchase(
     State(api): State<BillingApi>,
     caller: Caller,
     request: Json<NewPurchase>,
-) -> Result<Shown<Purchase>, ApiError> {
+) -> Result<Resource<Purchase>, ApiError> {
     let buying = Buying {
         customer: buyer(&api, &caller, request.value.customer_id)?,
         offer: api
@@ -69,7 +69,7 @@ pub(crate) async fn start_purchase(
         OfferKind::Subscription => buying.by_checkout().await?,
         OfferKind::Invoice => buying.by_invoice().await?,
     };
-    Ok(Shown::plain(purchase))
+    Ok(Resource::plain(purchase))
 }
 
 struct Buying {
@@ -361,7 +361,7 @@ pub(crate) async fn complete_purchase(
     caller: Caller,
     InPath(id): InPath,
     _: MaybeJson<Nothing>,
-) -> Result<Shown<Purchase>, ApiError> {
+) -> Result<Resource<Purchase>, ApiError> {
     let missing = || {
         ApiError::new(
             Code::NotFound,
@@ -384,7 +384,7 @@ pub(crate) async fn complete_purchase(
         check(session.client_reference_id.as_deref().and_then(|id| id.parse().ok()))?;
         match session.subscription {
             Some(subscription) => subscription,
-            None => return Ok(Shown::plain(Purchase::unpaid(session))),
+            None => return Ok(Resource::plain(Purchase::unpaid(session))),
         }
     };
     let record = api.billing().sync(&stripe, &subscription).await?;
@@ -392,5 +392,5 @@ pub(crate) async fn complete_purchase(
     if let Some(license) = record.license {
         note(&api, &caller, "show_license_key", &license.to_string(), b"").await?;
     }
-    Ok(Shown::plain(Purchase::of(&api, id, &record)))
+    Ok(Resource::plain(Purchase::of(&api, id, &record)))
 }

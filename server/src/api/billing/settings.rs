@@ -11,7 +11,7 @@ use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::{Json, MaybeJson, NoQuery};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::{Edit, Shown, given};
+use crate::api::http::resource::{Edit, Resource, given};
 use crate::api::http::secret_text::ClientSecretText;
 use crate::api::http::time::Timestamp;
 use crate::api::{Api, BASE};
@@ -75,12 +75,12 @@ pub(crate) struct BillingSettings {
     pending: usize,
 }
 
-fn view(api: &BillingApi) -> Shown<BillingSettings> {
+fn view(api: &BillingApi) -> Resource<BillingSettings> {
     let (settings, progress) = api
         .cluster()
         .ledger(|ledger| (Settings::of(ledger), Progress::of(ledger)));
     let jobs: Vec<Job> = api.cluster().ledger(documents::all).map(|job| job.value).collect();
-    Shown::plain(BillingSettings {
+    Resource::plain(BillingSettings {
         connected: settings.api_key.is_some(),
         mode: settings.api_key.is_some().then_some(settings.mode()),
         api_key_hint: settings.api_key.map(|key| key.hint),
@@ -111,7 +111,7 @@ pub(crate) async fn get_billing_settings(
     State(api): State<BillingApi>,
     _: Caller,
     _: NoQuery,
-) -> Shown<BillingSettings> {
+) -> Resource<BillingSettings> {
     view(&api)
 }
 
@@ -216,7 +216,7 @@ pub(crate) async fn change_billing_settings(
     State(api): State<BillingApi>,
     caller: Caller,
     request: Json<BillingSettingsChange>,
-) -> Result<Shown<BillingSettings>, ApiError> {
+) -> Result<Resource<BillingSettings>, ApiError> {
     let (mut settings, read) = api.cluster().ledger(Settings::with_revision);
     let (policy, has_new_key) = (settings.policy, request.value.api_key.is_some());
     request.value.set_credentials(&api, &mut settings)?;
@@ -276,7 +276,7 @@ pub(crate) async fn sync_with_stripe(
     State(api): State<BillingApi>,
     caller: Caller,
     request: MaybeJson<BillingSync>,
-) -> Result<(StatusCode, Shown<BillingSettings>), ApiError> {
+) -> Result<(StatusCode, Resource<BillingSettings>), ApiError> {
     api.stripe(&caller)?;
     let mut transaction = Transaction::default();
     queue_sync(&api, transaction.audit("sync_with_stripe", None), request.value.full);
@@ -320,7 +320,7 @@ pub(crate) async fn test_stripe(
     State(api): State<BillingApi>,
     caller: Caller,
     _: MaybeJson<Nothing>,
-) -> Result<Shown<StripeTest>, ApiError> {
+) -> Result<Resource<StripeTest>, ApiError> {
     let stripe = &api.stripe(&caller)?;
     let has_any = |collection| async move { stripe.has_any(collection).await.map_err(|error| error.to_string()) };
     let (read, portal) = tokio::join!(
@@ -339,7 +339,7 @@ pub(crate) async fn test_stripe(
         "Add a webhook endpoint at Stripe, and enter its signing secret.",
     );
     checks.push(StripeCheck::new("webhook secret", secret));
-    Ok(Shown::plain(StripeTest {
+    Ok(Resource::plain(StripeTest {
         ok: checks.iter().all(|check| check.ok),
         checks,
     }))

@@ -14,7 +14,7 @@ use crate::api::http::extract::Query;
 use crate::api::http::id::{CustomerId, Id, LicenseId, PlanId};
 use crate::api::http::page::{Limit, Page, read_cursor};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::Timestamp;
 use crate::billing::offer::Price;
 use crate::billing::queue::Progress;
@@ -116,7 +116,7 @@ pub(crate) async fn list_subscriptions(
     State(api): State<BillingApi>,
     caller: Caller,
     Query(query): Query<SubscriptionQuery>,
-) -> Result<Shown<Page<Subscription>>, ApiError> {
+) -> Result<Resource<Page<Subscription>>, ApiError> {
     let mut page = Page::<Subscription>::whole(Vec::new());
     for record in records(&api, read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?) {
         let is_visible = caller.customer().is_none() || caller.customer() == record.customer;
@@ -130,7 +130,7 @@ pub(crate) async fn list_subscriptions(
         }
         consume_budget().await;
     }
-    Ok(Shown::plain(page))
+    Ok(Resource::plain(page))
 }
 
 pub(super) async fn has_subscription(

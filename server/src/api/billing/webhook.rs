@@ -12,7 +12,7 @@ use super::connection::not_connected;
 use crate::api::billing::state::BillingApi;
 use crate::api::http::extract::{NoQuery, read_body};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::billing::settings::Settings;
 use crate::billing::stripe::event::{Event, TOLERANCE_SECONDS, signed_at};
 
@@ -59,7 +59,7 @@ pub(crate) async fn receive_stripe_event(
     State(api): State<BillingApi>,
     _: NoQuery,
     request: Request,
-) -> Result<Shown<StripeEventReceipt>, ApiError> {
+) -> Result<Resource<StripeEventReceipt>, ApiError> {
     let result = match verified(&api, request).await {
         Ok(event) => store(&api, event).await,
         Err(refusal) => Err(refusal),
@@ -67,7 +67,7 @@ pub(crate) async fn receive_stripe_event(
     let (Ok(label) | Err((label, _))) = &result;
     api.metrics().billing().webhook(label);
     result
-        .map(|result| Shown::plain(StripeEventReceipt { result }))
+        .map(|result| Resource::plain(StripeEventReceipt { result }))
         .map_err(|(_, error)| error)
 }
 

@@ -20,7 +20,7 @@ use crate::api::http::id::{self, Id};
 use crate::api::http::page::{Limit, Page, contains};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::{Edit, SeenVersion, Shown};
+use crate::api::http::resource::{Edit, Resource, SeenVersion};
 use crate::api::http::sorted_page::{Order, SortBy, SortKey, list_by};
 use crate::api::http::text::{Handle, Name, Reference, Search};
 use crate::api::http::time::Timestamp;
@@ -184,12 +184,12 @@ pub(crate) fn customer_id(ledger: &Ledger, text: &str) -> Option<CustomerId> {
     by_id().or_else(by_reference).map(|customer| customer.id)
 }
 
-fn shown(api: &Api, id: CustomerId) -> Result<Shown<Customer>, ApiError> {
+fn shown(api: &Api, id: CustomerId) -> Result<Resource<Customer>, ApiError> {
     let look = |ledger: &Ledger| ledger.customer(id).map(|customer| Customer::of(ledger, customer));
     let customer = api.cluster().ledger(look);
     let customer = customer.ok_or_else(|| not_found(Kind::Customer))?;
     let version = customer.version;
-    Ok(Shown::at_version(customer, version))
+    Ok(Resource::at_version(customer, version))
 }
 
 /// Finds a customer by its id or reference, if the caller may see it.
@@ -226,7 +226,7 @@ pub(crate) async fn create_customer(
     State(api): State<Api>,
     caller: Caller,
     request: Json<NewCustomer>,
-) -> Result<Shown<Customer>, ApiError> {
+) -> Result<Resource<Customer>, ApiError> {
     let id = CustomerId::from_bytes(caller.derive(&api, "id"));
     let new = request.value;
     let command = Command::CreateCustomer(CreateCustomer {
@@ -249,7 +249,7 @@ pub(crate) async fn get_customer(
     State(api): State<Api>,
     caller: Caller,
     InPath(text): InPath,
-) -> Result<Shown<Customer>, ApiError> {
+) -> Result<Resource<Customer>, ApiError> {
     let id = named(&api, &caller, &text).await?;
     shown(&api, id)
 }
@@ -266,7 +266,7 @@ pub(crate) async fn change_customer(
     seen: SeenVersion,
     InPath(text): InPath,
     request: Json<CustomerChange>,
-) -> Result<Shown<Customer>, ApiError> {
+) -> Result<Resource<Customer>, ApiError> {
     let id = named(&api, &caller, &text).await?;
     let change = request.value;
     let command = Command::UpdateCustomer(UpdateCustomer {

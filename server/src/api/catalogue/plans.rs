@@ -22,7 +22,7 @@ use crate::api::http::id::{self, Id};
 use crate::api::http::page::{Limit, Page, contains, list};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::{Edit, SeenVersion, Shown};
+use crate::api::http::resource::{Edit, Resource, SeenVersion};
 use crate::api::http::text::{Handle, Name, Search, ShortName};
 use crate::api::http::time::Timestamp;
 
@@ -233,13 +233,13 @@ pub(crate) fn plan_of_request(ledger: &Ledger, plan: &Handle) -> Result<PlanId, 
     find(ledger, plan).map_err(Missing::of_request)
 }
 
-fn shown(api: &Api, id: PlanId) -> Result<Shown<Plan>, ApiError> {
+fn shown(api: &Api, id: PlanId) -> Result<Resource<Plan>, ApiError> {
     let plan = api
         .cluster()
         .ledger(|ledger| ledger.plan(id).map(|plan| Plan::of(ledger, plan)));
     let plan = plan.ok_or_else(|| not_found(Kind::Plan))?;
     let version = plan.version;
-    Ok(Shown::at_version(plan, version))
+    Ok(Resource::at_version(plan, version))
 }
 
 pub(crate) async fn named(api: &Api, text: &str) -> Result<PlanId, ApiError> {
@@ -281,7 +281,7 @@ pub(crate) async fn create_plan(
     State(api): State<Api>,
     caller: Caller,
     request: Json<NewPlan>,
-) -> Result<Shown<Plan>, ApiError> {
+) -> Result<Resource<Plan>, ApiError> {
     let id = PlanId::from_bytes(caller.derive(&api, "id"));
     let terms = request.value.terms().make();
     check_field(&terms.entitlements, &Entitlements::new())?;
@@ -306,7 +306,11 @@ pub(crate) async fn create_plan(
     params(("id" = String, Path, description = "The plan's id, `product:plan`, or a unique code.")),
     responses((status = 200, description = "The plan.", body = Plan)),
 )]
-pub(crate) async fn get_plan(State(api): State<Api>, _: Caller, InPath(text): InPath) -> Result<Shown<Plan>, ApiError> {
+pub(crate) async fn get_plan(
+    State(api): State<Api>,
+    _: Caller,
+    InPath(text): InPath,
+) -> Result<Resource<Plan>, ApiError> {
     let id = named(&api, &text).await?;
     shown(&api, id)
 }
@@ -323,7 +327,7 @@ pub(crate) async fn change_plan(
     seen: SeenVersion,
     InPath(text): InPath,
     request: Json<PlanChange>,
-) -> Result<Shown<Plan>, ApiError> {
+) -> Result<Resource<Plan>, ApiError> {
     let id = named(&api, &text).await?;
     let if_version = seen.or(request.value.if_version);
     let change = request.value.terms();

@@ -17,7 +17,7 @@ use crate::api::http::id::{self, Id};
 use crate::api::http::page::{Limit, Page, contains, list};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::{Edit, SeenVersion, Shown};
+use crate::api::http::resource::{Edit, Resource, SeenVersion};
 use crate::api::http::text::{KeyPrefix, Name, Search, ShortName, WebAddress};
 use crate::api::http::time::Timestamp;
 
@@ -97,11 +97,11 @@ pub(crate) fn product_id(ledger: &Ledger, text: &str) -> Option<ProductId> {
     by_id.or_else(|| ledger.product_by_code(text)).map(|product| product.id)
 }
 
-fn shown(api: &Api, id: ProductId) -> Result<Shown<Product>, ApiError> {
+fn shown(api: &Api, id: ProductId) -> Result<Resource<Product>, ApiError> {
     let product = api.cluster().ledger(|ledger| ledger.product(id).map(Product::of));
     let product = product.ok_or_else(|| not_found(Kind::Product))?;
     let version = product.version;
-    Ok(Shown::at_version(product, version))
+    Ok(Resource::at_version(product, version))
 }
 
 async fn named(api: &Api, text: &str) -> Result<ProductId, ApiError> {
@@ -139,7 +139,7 @@ pub(crate) async fn create_product(
     State(api): State<Api>,
     caller: Caller,
     request: Json<NewProduct>,
-) -> Result<Shown<Product>, ApiError> {
+) -> Result<Resource<Product>, ApiError> {
     let id = ProductId::from_bytes(caller.derive(&api, "id"));
     let new = request.value;
     let command = Command::CreateProduct(CreateProduct {
@@ -163,7 +163,7 @@ pub(crate) async fn get_product(
     State(api): State<Api>,
     _: Caller,
     InPath(text): InPath,
-) -> Result<Shown<Product>, ApiError> {
+) -> Result<Resource<Product>, ApiError> {
     let id = named(&api, &text).await?;
     shown(&api, id)
 }
@@ -180,7 +180,7 @@ pub(crate) async fn change_product(
     seen: SeenVersion,
     InPath(text): InPath,
     request: Json<ProductChange>,
-) -> Result<Shown<Product>, ApiError> {
+) -> Result<Resource<Product>, ApiError> {
     let id = named(&api, &text).await?;
     let change = request.value;
     let command = Command::UpdateProduct(UpdateProduct {

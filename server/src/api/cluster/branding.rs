@@ -11,7 +11,7 @@ use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::http::extract::{MaybeJson, NoQuery};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::{SeenVersion, Shown};
+use crate::api::http::resource::{Resource, SeenVersion};
 use crate::api::http::text::{Colour, Name, Support};
 
 /// The vendor's branding on the sign-in page and in the customer portal.
@@ -49,10 +49,10 @@ pub(crate) struct NewBranding {
     support: Option<Support>,
 }
 
-fn shown(api: &Api) -> Shown<Branding> {
+fn shown(api: &Api) -> Resource<Branding> {
     let branding = Branding::of(&api.cluster().ledger(Ledger::branding));
     let version = branding.version;
-    Shown::at_version(branding, version)
+    Resource::at_version(branding, version)
 }
 
 /// Get the branding. Requires no authentication, and works without a quorum.
@@ -60,7 +60,7 @@ fn shown(api: &Api) -> Shown<Branding> {
     get, path = "/branding", tag = "meta",
     responses((status = 200, description = "The branding.", body = Branding)),
 )]
-pub(crate) async fn get_branding(State(api): State<Api>, _: NoQuery) -> Shown<Branding> {
+pub(crate) async fn get_branding(State(api): State<Api>, _: NoQuery) -> Resource<Branding> {
     shown(&api)
 }
 
@@ -74,7 +74,7 @@ pub(crate) async fn set_branding(
     caller: Caller,
     seen: SeenVersion,
     request: MaybeJson<NewBranding>,
-) -> Result<Shown<Branding>, ApiError> {
+) -> Result<Resource<Branding>, ApiError> {
     let new = request.value;
     let command = Command::SetBranding(SetBranding {
         if_version: seen.or(new.if_version),

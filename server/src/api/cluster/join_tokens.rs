@@ -18,7 +18,7 @@ use crate::api::http::id::{self, Id};
 use crate::api::http::page::{Limit, Page, list};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::Timestamp;
 
 /// The default validity of a join token in seconds.
@@ -109,7 +109,7 @@ pub(crate) async fn create_join_token(
     State(api): State<Api>,
     caller: Caller,
     request: MaybeJson<NewJoinToken>,
-) -> Result<Shown<JoinTokenWithSecret>, ApiError> {
+) -> Result<Resource<JoinTokenWithSecret>, ApiError> {
     let valid = request.value.expires_seconds.unwrap_or(VALID_DEFAULT);
     if !(1..=VALID_MAX).contains(&valid) {
         return Err(ApiError::field(
@@ -133,7 +133,7 @@ pub(crate) async fn create_join_token(
         .cluster()
         .ledger(|ledger| ledger.join_token(token.id).map(JoinToken::of));
     let facts = facts.ok_or_else(|| not_found(Kind::JoinToken))?;
-    Ok(Shown::plain(JoinTokenWithSecret {
+    Ok(Resource::plain(JoinTokenWithSecret {
         token: token.to_string(),
         facts,
     })

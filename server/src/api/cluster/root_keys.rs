@@ -9,7 +9,7 @@ use crate::api::Api;
 use crate::api::auth::caller::Caller;
 use crate::api::http::extract::NoQuery;
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 
 /// The vendor's public root keys as a JSON Web Key Set: the content of `vendor-root.json`.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
@@ -25,7 +25,11 @@ pub(crate) struct RootKeys {
     get, path = "/root-keys", tag = "meta", security(("api_token" = [])),
     responses((status = 200, description = "The keys.", body = RootKeys)),
 )]
-pub(crate) async fn get_root_keys(State(api): State<Api>, _: Caller, _: NoQuery) -> Result<Shown<RootKeys>, ApiError> {
+pub(crate) async fn get_root_keys(
+    State(api): State<Api>,
+    _: Caller,
+    _: NoQuery,
+) -> Result<Resource<RootKeys>, ApiError> {
     let keys = serde_json::from_str(&api.config().roots.to_json()).map_err(ApiError::internal)?;
-    Ok(Shown::plain(keys))
+    Ok(Resource::plain(keys))
 }

@@ -44,7 +44,7 @@ const KEPT_MAX: usize = 8;
 
 /// Caches the latest histories.
 #[derive(Debug, Default)]
-pub(crate) struct Recall {
+pub(crate) struct HistoryCache {
     kept: Mutex<Vec<(Key, Arc<History>)>>,
 }
 
@@ -54,7 +54,7 @@ struct Key {
     license: LicenseId,
     asked: (Option<At>, Option<At>),
     /// The current hour, and the number of records about the license in it.
-    news: (u32, u64),
+    activity: (u32, u64),
     /// The hour of the reading, for periods that end now.
     hour: u32,
     versions: (u32, u32),
@@ -65,7 +65,7 @@ struct Key {
 }
 
 /// A consistent snapshot of the ledger's data for a reading.
-struct Glimpse {
+struct LedgerFacts {
     key: Key,
     at: At,
     audit_size: u64,
@@ -74,7 +74,7 @@ struct Glimpse {
     live: Vec<Held>,
 }
 
-impl Recall {
+impl HistoryCache {
     fn find(&self, key: &Key) -> Option<Arc<History>> {
         let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         kept.iter()
@@ -122,42 +122,42 @@ async fn history(
     asked: (Option<At>, Option<At>),
 ) -> Result<Arc<History>, ApiError> {
     loop {
-        let glimpse = glimpse(api, license, asked)?;
-        if let Some(history) = api.recall.find(&glimpse.key) {
+        let facts = ledger_facts(api, license, asked)?;
+        if let Some(history) = api.histories.find(&facts.key) {
             // The cached period ends at the time of the reading. Without a requested end, extend it to now.
             let mut history = history;
             if asked.1.is_none() {
-                Arc::make_mut(&mut history).period.to = now_behind(glimpse.at);
+                Arc::make_mut(&mut history).period.to = end_including(facts.at);
             }
             return Ok(history);
         }
-        let history = Arc::new(read(api, &glimpse, asked).await?);
+        let history = Arc::new(read(api, &facts, asked).await?);
         // Retention may have deleted a part of the history while it was read.
-        if api.cluster().ledger(|ledger| ledger.kept_from().sessions) == glimpse.key.kept_from {
-            api.recall.keep(glimpse.key, &history);
+        if api.cluster().ledger(|ledger| ledger.kept_from().sessions) == facts.key.kept_from {
+            api.histories.keep(facts.key, &history);
             return Ok(history);
         }
     }
 }
 
 /// The exclusive end of a period that includes the present.
-fn now_behind(at: At) -> At {
+fn end_including(at: At) -> At {
     at.after(Span::from_ms(1))
 }
 
-fn glimpse(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) -> Result<Glimpse, ApiError> {
+fn ledger_facts(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) -> Result<LedgerFacts, ApiError> {
     let look = |ledger: &Ledger| {
         let row = ledger.license(license)?;
         let plan = ledger.plan(row.plan)?;
-        let news = ledger.usage_open(license).map_or((0, 0), |hour| {
+        let activity = ledger.usage_open(license).map_or((0, 0), |hour| {
             let counts = hour.grants + hour.releases + hour.expiries + hour.revocations;
             (hour.hour.get(), counts + hour.refusals.values().sum::<u64>())
         });
-        Some(Glimpse {
+        Some(LedgerFacts {
             key: Key {
                 license,
                 asked,
-                news,
+                activity,
                 hour: Hour::of(ledger.at()).get(),
                 versions: (row.version, plan.version),
                 kept_from: ledger.kept_from().sessions,
@@ -182,10 +182,10 @@ pub(super) fn live(ledger: &Ledger, license: LicenseId) -> Vec<Held> {
     ledger.sessions_of(license, None).map(held).collect()
 }
 
-async fn read(api: &Api, glimpse: &Glimpse, (from, to): (Option<At>, Option<At>)) -> Result<History, ApiError> {
-    let license = glimpse.key.license;
+async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At>)) -> Result<History, ApiError> {
+    let license = facts.key.license;
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
-    let end = now_behind(glimpse.at);
+    let end = end_including(facts.at);
     let to = to.unwrap_or(end).min(end);
     let from = from.unwrap_or_else(|| At::from_ms(to.ms().saturating_sub(PERIOD_DEFAULT.ms())));
     if from >= to {
@@ -196,8 +196,8 @@ async fn read(api: &Api, glimpse: &Glimpse, (from, to): (Option<At>, Option<At>)
     }
     // The period must not start before the license: until then there were no seats, which is different from unused
     // seats.
-    let wanted = from.max(glimpse.created_at.min(to));
-    let kept_from = glimpse.key.kept_from;
+    let wanted = from.max(facts.created_at.min(to));
+    let kept_from = facts.key.kept_from;
     let kept = Period {
         from: wanted.max(kept_from.min(to)),
         to,
@@ -205,8 +205,8 @@ async fn read(api: &Api, glimpse: &Glimpse, (from, to): (Option<At>, Option<At>)
     let (period, has_rest) = whole(file, kept).await?;
     let complete = has_rest && kept.from == wanted;
     let PeriodRecords { mut events, opening } =
-        PeriodRecords::read(file, license, period, (glimpse.audit_size, &glimpse.live), BOUNDS).await?;
-    let (limit, limits) = limits(file, license, period, glimpse).await?;
+        PeriodRecords::read(file, license, period, (facts.audit_size, &facts.live), BOUNDS).await?;
+    let (limit, limits) = limits(file, license, period, facts).await?;
     events.retain(|(_, event)| event.at < period.to);
     events.extend(limits);
     events.sort_unstable_by_key(|(index, _)| *index);
@@ -281,11 +281,11 @@ async fn limits(
     file: &StateFile,
     license: LicenseId,
     period: Period,
-    glimpse: &Glimpse,
+    facts: &LedgerFacts,
 ) -> Result<(u32, Vec<(u64, Event)>), ApiError> {
     let mut topics = BTreeSet::from([Topic::License(license)]);
     let find_plans = |_, leaf: &LeafV1| topics.extend(plan(leaf).map(Topic::Plan));
-    scan_changes(file, vec![Topic::License(license)], glimpse.audit_size, find_plans).await?;
+    scan_changes(file, vec![Topic::License(license)], facts.audit_size, find_plans).await?;
     let (mut limits, mut before, mut events) = (Limits::default(), None, Vec::new());
     let follow = |index, leaf: &LeafV1| {
         let AuditEvent::Changed { command } = &leaf.event else {
@@ -301,14 +301,14 @@ async fn limits(
             events.push((index, Event { at, what }));
         }
     };
-    scan_changes(file, Vec::from_iter(topics), glimpse.audit_size, follow).await?;
+    scan_changes(file, Vec::from_iter(topics), facts.audit_size, follow).await?;
     // The first change in the period may be the creation of the license. If the history starts later, the current limit
     // is the best estimate.
     let first = events.first().and_then(|(_, event)| match event.what {
         What::Limit(limit) => Some(limit),
         _ => None,
     });
-    Ok((before.or(first).unwrap_or(glimpse.limit), events))
+    Ok((before.or(first).unwrap_or(facts.limit), events))
 }
 
 fn plan(leaf: &LeafV1) -> Option<PlanId> {

@@ -13,7 +13,7 @@ use crate::api::auth::caller::Caller;
 use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::{Json, NoQuery};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::{SeenVersion, Shown};
+use crate::api::http::resource::{Resource, SeenVersion};
 use crate::api::http::time::{Timestamp, since};
 
 /// The retention setting, and the history that exists.
@@ -57,7 +57,7 @@ pub(crate) struct NewRetention {
 // The OpenAPI schema above repeats these limits.
 const _: () = assert!(SESSION_DAYS_MIN == 7 && USAGE_DAYS_MIN == 31 && DAYS_MAX == 36_500);
 
-async fn shown(api: &Api) -> Result<Shown<Retention>, ApiError> {
+async fn shown(api: &Api) -> Result<Resource<Retention>, ApiError> {
     let history = api.cluster().latest_history().await.map_err(ApiError::internal)?;
     let first = history.audit(0..1, 1).await.map_err(ApiError::internal)?;
     let oldest = first.first().map(decode).transpose()?;
@@ -76,7 +76,7 @@ async fn shown(api: &Api) -> Result<Shown<Retention>, ApiError> {
     };
     let retention = api.cluster().ledger(look);
     let version = retention.version;
-    Ok(Shown::at_version(retention, version))
+    Ok(Resource::at_version(retention, version))
 }
 
 /// Get the retention setting.
@@ -88,7 +88,7 @@ pub(crate) async fn get_retention(
     State(api): State<ReportsApi>,
     _: Caller,
     _: NoQuery,
-) -> Result<Shown<Retention>, ApiError> {
+) -> Result<Resource<Retention>, ApiError> {
     shown(&api).await
 }
 
@@ -104,7 +104,7 @@ pub(crate) async fn set_retention(
     caller: Caller,
     seen: SeenVersion,
     request: Json<NewRetention>,
-) -> Result<Shown<Retention>, ApiError> {
+) -> Result<Resource<Retention>, ApiError> {
     let NewRetention {
         if_version,
         session_days,

@@ -3,7 +3,7 @@
 use std::ops::Deref;
 use std::sync::Arc;
 
-use super::license_history::Recall;
+use super::license_history::HistoryCache;
 use super::past_hours::PastHours;
 use crate::api::Api;
 
@@ -11,7 +11,7 @@ use crate::api::Api;
 #[derive(Clone)]
 pub struct ReportsApi {
     api: Api,
-    pub(super) recall: Arc<Recall>,
+    pub(super) histories: Arc<HistoryCache>,
     pub(super) past_hours: Arc<PastHours>,
 }
 
@@ -20,7 +20,7 @@ impl ReportsApi {
     pub fn new(api: &Api) -> Self {
         Self {
             api: api.clone(),
-            recall: Arc::default(),
+            histories: Arc::default(),
             past_hours: Arc::default(),
         }
     }

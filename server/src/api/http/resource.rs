@@ -14,13 +14,13 @@ use crate::api::{Api, ApiState, BASE};
 
 /// A response with a resource. Its version, if it has one, is the `ETag`.
 #[derive(Debug)]
-pub(crate) struct Shown<T> {
+pub(crate) struct Resource<T> {
     body: T,
     version: Option<u32>,
     location: Option<String>,
 }
 
-impl<T> Shown<T> {
+impl<T> Resource<T> {
     /// A resource without versions.
     pub(crate) fn plain(body: T) -> Self {
         Self {
@@ -49,7 +49,7 @@ impl<T> Shown<T> {
     }
 }
 
-impl<T: Serialize> IntoResponse for Shown<T> {
+impl<T: Serialize> IntoResponse for Resource<T> {
     fn into_response(self) -> Response {
         let body = match serde_json::to_vec(&self.body) {
             Ok(body) => body,

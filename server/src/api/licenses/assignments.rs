@@ -23,7 +23,7 @@ use crate::api::http::extract::{InPath, Json, Query};
 use crate::api::http::id::{self, Id};
 use crate::api::http::page::{Limit, Page, ROWS_PER_LOCK, contains, fill, read_cursor, read_id};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::sorted_page::{Order, SortKey, read_place_cursor, sorted_by};
 use crate::api::http::text::Search;
 use crate::api::http::time::Timestamp;
@@ -184,7 +184,7 @@ pub(crate) async fn assign_seat(
     caller: Caller,
     InPath(text): InPath,
     request: Json<AssignmentRequest>,
-) -> Result<Shown<Assignment>, ApiError> {
+) -> Result<Resource<Assignment>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let Target { holder, email } = Target::new(&api, license, &request.value.email);
     let command = Command::AssignSeat { license, holder, email };
@@ -193,7 +193,7 @@ pub(crate) async fn assign_seat(
         let row = ledger.assignment(license, holder)?;
         Some(Assignment::of(ledger, &caller, row))
     };
-    let shown = api.cluster().ledger(shown).map(Shown::plain);
+    let shown = api.cluster().ledger(shown).map(Resource::plain);
     shown.ok_or_else(|| {
         ApiError::new(
             Code::Conflict,

@@ -14,7 +14,7 @@ use crate::api::catalogue::plans::plan_of_request;
 use crate::api::http::extract::{InPath, Json, MaybeJson};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::{Nothing, ReasonRequest};
-use crate::api::http::resource::{Edit, SeenVersion, Shown};
+use crate::api::http::resource::{Edit, Resource, SeenVersion};
 use crate::api::http::text::Handle;
 use crate::api::http::time::{Timestamp, end};
 
@@ -58,7 +58,7 @@ pub(crate) async fn change_license(
     seen: SeenVersion,
     InPath(text): InPath,
     request: Json<LicenseChange>,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let id = named(&api, &caller, &text).await?;
     let change = request.value;
     if let Some(new) = &change.entitlements {
@@ -91,7 +91,7 @@ pub(crate) async fn suspend_license(
     caller: Caller,
     InPath(text): InPath,
     request: Json<ReasonRequest>,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let reason = request.value.reason.into();
     apply(
@@ -115,7 +115,7 @@ pub(crate) async fn reinstate_license(
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     apply(
         &api,
@@ -138,7 +138,7 @@ pub(crate) async fn revoke_license(
     caller: Caller,
     InPath(text): InPath,
     request: Json<ReasonRequest>,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let reason = request.value.reason.into();
     apply(
@@ -162,7 +162,7 @@ pub(crate) async fn extend_license(
     caller: Caller,
     InPath(text): InPath,
     request: Json<Extension>,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let expires_at = request.value.expires_at.map(|Timestamp(at)| at);
     apply(
@@ -181,7 +181,7 @@ async fn apply(
     content: &[u8],
     license: LicenseId,
     command: Command,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     caller.change(api, content, command).await?;
     shown(api, license)
 }

@@ -25,7 +25,7 @@ use crate::api::http::code::Code;
 use crate::api::http::extract::{InPath, Json, Query, only};
 use crate::api::http::page::{Limit, Page, contains};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::seat_text::KeyText;
 use crate::api::http::sorted_page::{Order, SortBy, SortKey, list_among, list_by};
 use crate::api::http::text::{Handle, Reference, Search};
@@ -308,7 +308,7 @@ pub(crate) async fn create_license(
     State(api): State<Api>,
     caller: Caller,
     request: Json<NewLicense>,
-) -> Result<Shown<LicenseWithKey>, ApiError> {
+) -> Result<Resource<LicenseWithKey>, ApiError> {
     api.cluster().barrier().await?;
     let terms = api.cluster().ledger(|ledger| Parts::look_up(ledger, &request.value))?;
     let new = request.value;
@@ -345,7 +345,7 @@ pub(crate) fn by_reference(api: &Api, customer: CustomerId, reference: &str) -> 
 }
 
 /// The license with its key, unless the key was rotated.
-pub(crate) fn existing(api: &Api, id: LicenseId, key: &LicenseKey) -> Result<Shown<LicenseWithKey>, ApiError> {
+pub(crate) fn existing(api: &Api, id: LicenseId, key: &LicenseKey) -> Result<Resource<LicenseWithKey>, ApiError> {
     let hash = api.lookup().license_key(key.reveal());
     let has_key = |ledger: &Ledger| ledger.license(id).is_some_and(|license| license.key == hash);
     if !api.cluster().ledger(has_key) {
@@ -354,7 +354,7 @@ pub(crate) fn existing(api: &Api, id: LicenseId, key: &LicenseKey) -> Result<Sho
     }
     let license = view(api, id)?;
     let version = license.version();
-    Ok(Shown::at_version(LicenseWithKey::new(key, license), version))
+    Ok(Resource::at_version(LicenseWithKey::new(key, license), version))
 }
 
 /// The resolved parts of a new license.
@@ -389,7 +389,7 @@ pub(crate) async fn get_license(
     State(api): State<Api>,
     caller: Caller,
     InPath(text): InPath,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let id = named(&api, &caller, &text).await?;
     shown(&api, id)
 }

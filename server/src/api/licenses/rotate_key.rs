@@ -19,7 +19,7 @@ use crate::api::http::code::Code;
 use crate::api::http::extract::{InPath, MaybeJson};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::{Timestamp, end};
 
 /// The maximum number of attempts when the license is changed concurrently.
@@ -66,7 +66,7 @@ pub(crate) async fn rotate_license_key(
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<KeyRotation>,
-) -> Result<Shown<LicenseWithKey>, ApiError> {
+) -> Result<Resource<LicenseWithKey>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let old = request.value.old_key()?;
     let mut rotation = Rotation { license, caller, old };
@@ -138,7 +138,7 @@ impl Rotation {
     }
 
     /// The key that was set with the license's version `made`, if it is still valid.
-    fn answer(&self, api: &Api, prefix: &str, made: u32) -> Result<Shown<LicenseWithKey>, ApiError> {
+    fn answer(&self, api: &Api, prefix: &str, made: u32) -> Result<Resource<LicenseWithKey>, ApiError> {
         let key = self.key(api, prefix, made.saturating_sub(1));
         let license = view(api, self.license)?;
         let hash = api.lookup().license_key(key.reveal());
@@ -149,6 +149,6 @@ impl Rotation {
             return Err(ApiError::new(Code::Conflict, detail));
         }
         let version = license.version();
-        Ok(Shown::at_version(LicenseWithKey::new(&key, license), version))
+        Ok(Resource::at_version(LicenseWithKey::new(&key, license), version))
     }
 }

@@ -12,7 +12,7 @@ use crate::api::auth::caller::Caller;
 use crate::api::http::extract::{InPath, Json, MaybeJson};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::{Timestamp, until};
 
 /// Extra seats until a date.
@@ -40,7 +40,7 @@ pub(crate) async fn set_extra_seats(
     caller: Caller,
     InPath(text): InPath,
     request: Json<NewExtraSeats>,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let NewExtraSeats {
         if_version,
@@ -64,7 +64,7 @@ pub(crate) async fn end_extra_seats(
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let command = Command::EndExtraSeats { license };
     caller.change(&api, &request.bytes, command).await?;
@@ -82,7 +82,7 @@ pub(crate) async fn end_previous_key(
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
-) -> Result<Shown<License>, ApiError> {
+) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let command = Command::EndPreviousKey { license };
     caller.change(&api, &request.bytes, command).await?;

@@ -17,7 +17,7 @@ use crate::api::catalogue::plan_terms::Holder;
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::Timestamp;
 
 /// A license: the right to a number of seats of a plan until a date.
@@ -218,10 +218,10 @@ pub(crate) fn reason(status: &LicenseStatus) -> Option<String> {
 }
 
 /// The license from this node's ledger.
-pub(crate) fn shown(api: &Api, id: LicenseId) -> Result<Shown<License>, ApiError> {
+pub(crate) fn shown(api: &Api, id: LicenseId) -> Result<Resource<License>, ApiError> {
     let license = view(api, id)?;
     let version = license.version;
-    Ok(Shown::at_version(license, version))
+    Ok(Resource::at_version(license, version))
 }
 
 pub(crate) fn view(api: &Api, id: LicenseId) -> Result<License, ApiError> {

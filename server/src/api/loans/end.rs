@@ -17,7 +17,7 @@ use crate::api::http::extract::{InPath, Json};
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::ReasonRequest;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::text::LoanText;
 use crate::api::sessions::view::{Session, named, shown};
 
@@ -93,7 +93,7 @@ pub(super) async fn write_off_seat(
     caller: Caller,
     InPath(text): InPath,
     request: Json<ReasonRequest>,
-) -> Result<Shown<Session>, ApiError> {
+) -> Result<Resource<Session>, ApiError> {
     let name = named(&api, &caller, &text).await?;
     if let Some(session) = api
         .cluster()

@@ -18,7 +18,7 @@ use crate::api::http::id::{self, Id};
 use crate::api::http::page::{Limit, Page};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::text::Handle;
 use crate::api::http::time::Timestamp;
 use crate::documents::{Stored, Transaction};
@@ -105,8 +105,8 @@ fn find(api: &Api, caller: &Caller, id: &str) -> Result<Stored<Message>, ApiErro
     mail.ok_or_else(|| unknown("mail"))
 }
 
-fn shown(api: &Api, caller: &Caller, id: &str) -> Result<Shown<Mail>, ApiError> {
-    Ok(Shown::plain(view(api, caller, find(api, caller, id)?)))
+fn shown(api: &Api, caller: &Caller, id: &str) -> Result<Resource<Mail>, ApiError> {
+    Ok(Resource::plain(view(api, caller, find(api, caller, id)?)))
 }
 
 fn require_server(api: &Api) -> Result<(), ApiError> {
@@ -156,7 +156,7 @@ pub(super) async fn get_mail(
     State(api): State<Api>,
     caller: Caller,
     InPath(id): InPath,
-) -> Result<Shown<Mail>, ApiError> {
+) -> Result<Resource<Mail>, ApiError> {
     shown(&api, &caller, &id)
 }
 
@@ -171,7 +171,7 @@ pub(super) async fn resend_mail(
     caller: Caller,
     InPath(id): InPath,
     request: MaybeJson<Nothing>,
-) -> Result<Shown<Mail>, ApiError> {
+) -> Result<Resource<Mail>, ApiError> {
     let mut mail = find(&api, &caller, &id)?;
     require_server(&api)?;
     if !mail.value.can_resend() {
@@ -198,7 +198,7 @@ pub(super) async fn send_test_mail(
     State(api): State<Api>,
     caller: Caller,
     request: Json<TestMail>,
-) -> Result<Shown<Mail>, ApiError> {
+) -> Result<Resource<Mail>, ApiError> {
     require_server(&api)?;
     let (id, TestMail { to, kind }) = (DocumentId::from_bytes(caller.derive(&api, "id")), request.value);
     let mail = Message::test(kind.unwrap_or(Kind::Key), Some(&to), api.cluster().ledger(Ledger::at));

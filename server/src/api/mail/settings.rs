@@ -17,7 +17,7 @@ use crate::api::http::email_text::Email;
 use crate::api::http::extract::{Json, MaybeJson, NoQuery};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::{SeenVersion, Shown};
+use crate::api::http::resource::{Resource, SeenVersion};
 use crate::api::http::text::{CertificatesPem, HttpUrl, SmtpCredential, SmtpHost};
 use crate::documents::{ONLY, Transaction};
 use crate::encrypted::Encrypted;
@@ -147,7 +147,7 @@ fn has_only_certificates(pem: &str) -> bool {
     valid > 0 && valid == pem.matches("-----BEGIN").count()
 }
 
-fn shown(api: &Api) -> Shown<MailSettings> {
+fn shown(api: &Api) -> Resource<MailSettings> {
     let settings = read::<Settings>(api.cluster(), ONLY).map(|stored| stored.value);
     let version = settings.as_ref().map_or(0, |settings| settings.version);
     let smtp = settings.map(|settings| SmtpServer {
@@ -161,7 +161,7 @@ fn shown(api: &Api) -> Shown<MailSettings> {
         public_url: settings.public_url,
     });
     let (sending, links_to) = api.cluster().ledger(|ledger| (can_send(ledger), public_url(ledger)));
-    Shown::at_version(
+    Resource::at_version(
         MailSettings {
             sending,
             links_to,
@@ -176,7 +176,7 @@ fn shown(api: &Api) -> Shown<MailSettings> {
     get, path = "/mail/settings", tag = "mail", security(("api_token" = [])),
     responses((status = 200, description = "The settings.", body = MailSettings)),
 )]
-pub(super) async fn get_mail_settings(State(api): State<Api>, _: Caller, _: NoQuery) -> Shown<MailSettings> {
+pub(super) async fn get_mail_settings(State(api): State<Api>, _: Caller, _: NoQuery) -> Resource<MailSettings> {
     shown(&api)
 }
 
@@ -190,7 +190,7 @@ pub(super) async fn set_mail_settings(
     caller: Caller,
     seen: SeenVersion,
     request: Json<NewSmtpServer>,
-) -> Result<Shown<MailSettings>, ApiError> {
+) -> Result<Resource<MailSettings>, ApiError> {
     request.value.check()?;
     let (revision, before) = read(api.cluster(), ONLY)
         .map(|stored| (stored.revision, stored.value))

@@ -13,7 +13,7 @@ use crate::api::http::code::Code;
 use crate::api::http::document::expected;
 use crate::api::http::extract::{InPath, Json, NoQuery};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::{Edit, SeenVersion, Shown, given};
+use crate::api::http::resource::{Edit, Resource, SeenVersion, given};
 use crate::api::http::text::{MailBody, MailSubject};
 use crate::documents::Transaction;
 use crate::mail::Kind;
@@ -93,10 +93,10 @@ fn view(api: &Api, kind: Kind) -> MailTemplate {
     }
 }
 
-fn shown(api: &Api, kind: Kind) -> Shown<MailTemplate> {
+fn shown(api: &Api, kind: Kind) -> Resource<MailTemplate> {
     let template = view(api, kind);
     let version = template.version;
-    Shown::at_version(template, version)
+    Resource::at_version(template, version)
 }
 
 fn named(name: &str) -> Result<Kind, ApiError> {
@@ -141,7 +141,7 @@ pub(super) async fn get_mail_template(
     State(api): State<Api>,
     _: Caller,
     InPath(name): InPath,
-) -> Result<Shown<MailTemplate>, ApiError> {
+) -> Result<Resource<MailTemplate>, ApiError> {
     Ok(shown(&api, named(&name)?))
 }
 
@@ -157,7 +157,7 @@ pub(super) async fn change_mail_template(
     seen: SeenVersion,
     InPath(name): InPath,
     request: Json<MailTemplateChange>,
-) -> Result<Shown<MailTemplate>, ApiError> {
+) -> Result<Resource<MailTemplate>, ApiError> {
     let (kind, change) = (named(&name)?, request.value);
     if kind.is_requested() && change.enabled == Some(false) {
         return Err(ApiError::field(

@@ -22,7 +22,7 @@ use crate::api::http::page::{Limit, Page, list};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::text::{Handle, Name};
 use crate::api::http::time::{Timestamp, end};
 use crate::api::people::state::PeopleApi;
@@ -197,7 +197,7 @@ pub(crate) async fn create_token(
     State(api): State<PeopleApi>,
     caller: Caller,
     request: Json<NewToken>,
-) -> Result<Shown<TokenWithSecret>, ApiError> {
+) -> Result<Resource<TokenWithSecret>, ApiError> {
     let id = ApiTokenId::from_bytes(caller.derive(&api, "id"));
     let token = token_text(&caller.derive(&api, "api token"));
     let new = request.value;
@@ -221,7 +221,7 @@ pub(crate) async fn create_token(
         token: token.to_string(),
         facts: view(&api, id)?,
     };
-    Ok(Shown::plain(answer).created(&format!("/tokens/{id}")))
+    Ok(Resource::plain(answer).created(&format!("/tokens/{id}")))
 }
 
 /// Get an API token, without its secret.
@@ -234,9 +234,9 @@ pub(crate) async fn get_token(
     State(api): State<PeopleApi>,
     _: Caller,
     InPath(text): InPath,
-) -> Result<Shown<Token>, ApiError> {
+) -> Result<Resource<Token>, ApiError> {
     let id = named(&api, &text).await?;
-    view(&api, id).map(Shown::plain)
+    view(&api, id).map(Resource::plain)
 }
 
 /// Revoke an API token. Repeating the call changes nothing.
@@ -250,10 +250,10 @@ pub(crate) async fn revoke_token(
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
-) -> Result<Shown<Token>, ApiError> {
+) -> Result<Resource<Token>, ApiError> {
     let id = named(&api, &text).await?;
     caller
         .change(&api, &request.bytes, Command::RevokeApiToken { id })
         .await?;
-    view(&api, id).map(Shown::plain)
+    view(&api, id).map(Resource::plain)
 }

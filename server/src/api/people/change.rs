@@ -19,7 +19,7 @@ use crate::api::auth::steps::Steps;
 use crate::api::http::email_text::Email;
 use crate::api::http::extract::{InPath, Json};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::{SeenVersion, Shown, given};
+use crate::api::http::resource::{Resource, SeenVersion, given};
 use crate::api::http::text::{Handle, Name};
 use crate::api::people::state::PeopleApi;
 
@@ -79,7 +79,7 @@ pub(crate) async fn change_person(
     seen: SeenVersion,
     InPath(text): InPath,
     request: Json<PersonChange>,
-) -> Result<Shown<ChangedPerson>, ApiError> {
+) -> Result<Resource<ChangedPerson>, ApiError> {
     let person = named(&api, &caller, &text).await?;
     let reset_access = request.value.reset_access;
     let update = update(&api, &caller, &person, seen, request.value)?;
@@ -104,7 +104,7 @@ pub(crate) async fn change_person(
     };
     let ((link, mailed), person) = (sent.unzip(), view(&api, person.id)?);
     let version = person.version;
-    Ok(Shown::at_version(ChangedPerson { link, mailed, person }, version))
+    Ok(Resource::at_version(ChangedPerson { link, mailed, person }, version))
 }
 
 /// The change, if the caller may make it.

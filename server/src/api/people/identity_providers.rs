@@ -25,7 +25,7 @@ use crate::api::http::page::{Limit, Page, fill};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::{Edit, SeenVersion, Shown, given};
+use crate::api::http::resource::{Edit, Resource, SeenVersion, given};
 use crate::api::http::secret_text::{ClientSecretText, KeySetText};
 use crate::api::http::text::{Audience, ClientId, IssuerUrl, Name, ScopeName};
 use crate::api::http::time::Timestamp;
@@ -264,11 +264,11 @@ pub(super) async fn named(api: &Api, text: &str) -> Result<Row, ApiError> {
         .ok_or_else(|| not_found(Kind::IdentityProvider))
 }
 
-fn shown(api: &Api, id: ProviderId) -> Result<Shown<IdentityProvider>, ApiError> {
+fn shown(api: &Api, id: ProviderId) -> Result<Resource<IdentityProvider>, ApiError> {
     let provider = api.cluster().ledger(|ledger| ledger.identity_provider(id).cloned());
     let provider = provider.ok_or_else(|| not_found(Kind::IdentityProvider))?;
     let redirect_uri = callback_url(&api.own_url());
-    Ok(Shown::at_version(
+    Ok(Resource::at_version(
         IdentityProvider::of(&provider, redirect_uri),
         provider.version,
     ))
@@ -364,7 +364,7 @@ pub(crate) async fn create_identity_provider(
     State(api): State<PeopleApi>,
     caller: Caller,
     request: Json<NewIdentityProvider>,
-) -> Result<Shown<IdentityProvider>, ApiError> {
+) -> Result<Resource<IdentityProvider>, ApiError> {
     let id = ProviderId::from_bytes(caller.derive(&api, "id"));
     let new = request.value;
     let kind = protocol(&api, &new)?;
@@ -397,7 +397,7 @@ pub(crate) async fn get_identity_provider(
     State(api): State<PeopleApi>,
     _: Caller,
     InPath(text): InPath,
-) -> Result<Shown<IdentityProvider>, ApiError> {
+) -> Result<Resource<IdentityProvider>, ApiError> {
     let provider = named(&api, &text).await?;
     shown(&api, provider.id)
 }
@@ -415,7 +415,7 @@ pub(crate) async fn change_identity_provider(
     seen: SeenVersion,
     InPath(text): InPath,
     request: Json<IdentityProviderChange>,
-) -> Result<Shown<IdentityProvider>, ApiError> {
+) -> Result<Resource<IdentityProvider>, ApiError> {
     let provider = named(&api, &text).await?;
     let mut change = request.value;
     let given = seen.or(change.if_version);

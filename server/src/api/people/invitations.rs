@@ -21,7 +21,7 @@ use crate::api::http::email_text::Email;
 use crate::api::http::extract::{InPath, Json, MaybeJson};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::text::{Handle, Name};
 use crate::api::people::state::PeopleApi;
 use crate::keyed_hash::{invitation_text, setup_link};
@@ -61,7 +61,7 @@ pub(crate) async fn create_person(
     State(api): State<PeopleApi>,
     caller: Caller,
     request: Json<NewPerson>,
-) -> Result<Shown<PersonWithLink>, ApiError> {
+) -> Result<Resource<PersonWithLink>, ApiError> {
     api.cluster().barrier().await?;
     let new = request.value;
     let customer = customer(&api, &caller, new.customer.as_ref())?;
@@ -94,7 +94,7 @@ pub(crate) async fn invite_person(
     caller: Caller,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
-) -> Result<Shown<PersonWithLink>, ApiError> {
+) -> Result<Resource<PersonWithLink>, ApiError> {
     let person = named(&api, &caller, &text).await?;
     let command = Link::command(&api, &caller, person.id, person.version);
     // A repeated call gets the outcome of the first one, even if the person has changed since.
@@ -155,7 +155,7 @@ impl Link {
         api: &PeopleApi,
         caller: &Caller,
         person: PersonId,
-    ) -> Result<Shown<PersonWithLink>, ApiError> {
+    ) -> Result<Resource<PersonWithLink>, ApiError> {
         let Some((link, mailed)) = self.send(api, caller, person).await else {
             let detail = "The link from this call was used or replaced and is no longer valid. Send a new \
                           Idempotency-Key to create another.";
@@ -163,6 +163,6 @@ impl Link {
         };
         let person = view(api, person)?;
         let version = person.version;
-        Ok(Shown::at_version(PersonWithLink { link, mailed, person }, version))
+        Ok(Resource::at_version(PersonWithLink { link, mailed, person }, version))
     }
 }

@@ -9,7 +9,7 @@ use utoipa::ToSchema;
 use crate::api::auth::lookup_limit::Source;
 use crate::api::http::extract::Json;
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::secret_text::InvitationText;
 use crate::api::people::state::PeopleApi;
 
@@ -37,7 +37,7 @@ pub(crate) async fn preview_link(
     State(api): State<PeopleApi>,
     source: Source,
     request: Json<SetUpLink>,
-) -> Result<Shown<LinkPreview>, ApiError> {
+) -> Result<Resource<LinkPreview>, ApiError> {
     let hash = api.lookup().invitation(&request.value.secret.0);
     let look = |ledger: &Ledger| {
         let person = ledger.invitation(&hash)?.person.and_then(|id| ledger.person(id));
@@ -45,5 +45,5 @@ pub(crate) async fn preview_link(
         Some(LinkPreview { email })
     };
     let found = source.find_standing(&api, look).await?;
-    Ok(Shown::plain(found.ok_or(Rejection::InvitationInvalid)?))
+    Ok(Resource::plain(found.ok_or(Rejection::InvitationInvalid)?))
 }

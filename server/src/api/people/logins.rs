@@ -274,10 +274,10 @@ pub(crate) async fn sign_in(
         return Err(refused());
     };
     let totp_step = match second_factor(&api, &person, totp)? {
-        Shown::NotNeeded => None,
-        Shown::Right(step) => Some(step),
-        Shown::Wrong => return Err(refused()),
-        Shown::Missing => {
+        SecondFactor::NotNeeded => None,
+        SecondFactor::Right(step) => Some(step),
+        SecondFactor::Wrong => return Err(refused()),
+        SecondFactor::Missing => {
             attempt.succeeded(&api);
             return Err(ApiError::new(
                 Code::TotpRequired,
@@ -330,26 +330,26 @@ pub(crate) async fn begin_login(
 }
 
 /// The result of checking the second factor.
-enum Shown {
+enum SecondFactor {
     NotNeeded,
     Missing,
     Wrong,
     Right(u64),
 }
 
-fn second_factor(api: &Api, person: &Person, code: Option<Code6>) -> Result<Shown, ApiError> {
+fn second_factor(api: &Api, person: &Person, code: Option<Code6>) -> Result<SecondFactor, ApiError> {
     let Some(totp) = &person.totp else {
-        return Ok(Shown::NotNeeded);
+        return Ok(SecondFactor::NotNeeded);
     };
     let Some(code) = code else {
-        return Ok(Shown::Missing);
+        return Ok(SecondFactor::Missing);
     };
     let secret = Secret::decrypt(api.lookup(), person.id, &totp.encrypted)
         .ok_or_else(|| ApiError::internal("could not decrypt the secret of a second factor"))?;
     let step = secret
         .step_of(&code, api.unix_ms())
         .filter(|step| *step > totp.last_step);
-    Ok(step.map_or(Shown::Wrong, Shown::Right))
+    Ok(step.map_or(SecondFactor::Wrong, SecondFactor::Right))
 }
 
 /// The same error for an unknown address, a wrong password, a wrong code and a disabled person.

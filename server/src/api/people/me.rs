@@ -22,7 +22,7 @@ use crate::api::http::extract::{Json, NoQuery};
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
-use crate::api::http::resource::{SeenVersion, Shown};
+use crate::api::http::resource::{Resource, SeenVersion};
 use crate::api::http::secret_text::{Code6, NewPassword, PasswordText, TotpSecret};
 use crate::api::http::text::Name;
 use crate::api::people::state::PeopleApi;
@@ -160,7 +160,7 @@ pub(crate) fn find(api: &Api, id: PersonId) -> Result<Person, ApiError> {
     get, path = "/me", tag = "people", security(("api_token" = [])),
     responses((status = 200, description = "The caller.", body = Me)),
 )]
-pub(crate) async fn get_me(State(api): State<PeopleApi>, caller: Caller, _: NoQuery) -> Result<Shown<Me>, ApiError> {
+pub(crate) async fn get_me(State(api): State<PeopleApi>, caller: Caller, _: NoQuery) -> Result<Resource<Me>, ApiError> {
     let me = api.cluster().ledger(|ledger| match caller.who() {
         Who::Person(id, _) => ledger
             .person(id)
@@ -169,8 +169,8 @@ pub(crate) async fn get_me(State(api): State<PeopleApi>, caller: Caller, _: NoQu
     });
     let (me, version) = me.ok_or_else(|| not_found(RowKind::Person))?;
     Ok(match version {
-        Some(version) => Shown::at_version(me, version),
-        None => Shown::plain(me),
+        Some(version) => Resource::at_version(me, version),
+        None => Resource::plain(me),
     })
 }
 
@@ -184,11 +184,11 @@ pub(crate) async fn change_me(
     own: OwnCall,
     seen: SeenVersion,
     request: Json<MyChange>,
-) -> Result<Shown<Me>, ApiError> {
+) -> Result<Resource<Me>, ApiError> {
     let (person, if_version) = (find(&api, own.person)?, seen.or(request.value.if_version));
     let name: Option<Arc<str>> = request.value.name.map(Into::into);
     if name.as_ref().is_none_or(|name| *name == person.name) && if_version.is_none_or(|seen| seen == person.version) {
-        return Ok(Shown::at_version(Me::person(&person), person.version));
+        return Ok(Resource::at_version(Me::person(&person), person.version));
     }
     let command = Command::UpdatePerson(UpdatePerson {
         id: own.person,
@@ -201,7 +201,7 @@ pub(crate) async fn change_me(
     });
     own.call.change(&api, &request.bytes, command).await?;
     let person = find(&api, own.person)?;
-    Ok(Shown::at_version(Me::person(&person), person.version))
+    Ok(Resource::at_version(Me::person(&person), person.version))
 }
 
 /// Change your password. All your other logins end.
@@ -237,7 +237,7 @@ pub(crate) async fn set_up_totp(
     own: OwnCall,
     source: Source,
     request: Json<TotpChange>,
-) -> Result<Shown<TotpSetup>, ApiError> {
+) -> Result<Resource<TotpSetup>, ApiError> {
     let TotpChange { password, secret, code } = request.value;
     let person = proven(&api, source, &own, "password", password.0).await?;
     let Some(secret) = secret else {
@@ -245,7 +245,7 @@ pub(crate) async fn set_up_totp(
             return Err(ApiError::field("secret", "missing; send the secret for this code"));
         }
         let secret = Secret::new(api.draw());
-        return Ok(Shown::plain(TotpSetup {
+        return Ok(Resource::plain(TotpSetup {
             enabled: false,
             uri: Some(uri(&person, &secret)),
             secret: Some(secret.reveal().to_string()),
@@ -261,7 +261,7 @@ pub(crate) async fn set_up_totp(
         totp: Some((encrypted, step)),
     };
     own.call.change(&api, &request.bytes, command).await?;
-    Ok(Shown::plain(TotpSetup {
+    Ok(Resource::plain(TotpSetup {
         enabled: true,
         secret: None,
         uri: None,

@@ -19,7 +19,7 @@ use crate::api::http::extract::{InPath, MaybeJson};
 use crate::api::http::problem::ApiError;
 use crate::api::http::rejection::not_found;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::text::Handle;
 use crate::api::people::state::PeopleApi;
 use crate::email;
@@ -39,10 +39,10 @@ pub(super) async fn named(api: &Api, caller: &Caller, text: &str) -> Result<Row,
     api.cluster().ledger(find).ok_or_else(|| not_found(Kind::Person))
 }
 
-fn shown(api: &Api, id: PersonId) -> Result<Shown<Person>, ApiError> {
+fn shown(api: &Api, id: PersonId) -> Result<Resource<Person>, ApiError> {
     let person = view(api, id)?;
     let version = person.version;
-    Ok(Shown::at_version(person, version))
+    Ok(Resource::at_version(person, version))
 }
 
 /// The customer in a request, if the caller may see it. For members, the default is their own customer.
@@ -75,7 +75,7 @@ pub(crate) async fn get_person(
     State(api): State<PeopleApi>,
     caller: Caller,
     InPath(text): InPath,
-) -> Result<Shown<Person>, ApiError> {
+) -> Result<Resource<Person>, ApiError> {
     let person = named(&api, &caller, &text).await?;
     shown(&api, person.id)
 }

@@ -14,7 +14,7 @@ use super::me::{Me, find};
 use crate::api::http::email_text::Email;
 use crate::api::http::extract::Json;
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::secret_text::{InvitationText, NewPassword};
 use crate::api::http::text::Name;
 use crate::api::people::state::PeopleApi;
@@ -41,7 +41,7 @@ pub(crate) async fn set_up(
     State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<SetUp>,
-) -> Result<Shown<Me>, ApiError> {
+) -> Result<Resource<Me>, ApiError> {
     let SetUp {
         secret,
         email,
@@ -86,5 +86,5 @@ pub(crate) async fn set_up(
         .barrier()
         .await
         .map_err(|_| ProposeError::OutcomeUnknown)?;
-    find(&api, person).map(|person| Shown::plain(Me::person(&person)))
+    find(&api, person).map(|person| Resource::plain(Me::person(&person)))
 }

@@ -25,7 +25,7 @@ use crate::api::auth::caller::OwnCall;
 use crate::api::http::code::Code;
 use crate::api::http::extract::{Json, MaybeJson};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::secret_text::{LoginCode, Verifier};
 use crate::api::http::text::Challenge;
 use crate::api::http::time::Timestamp;
@@ -108,7 +108,7 @@ pub(crate) async fn create_user_token(
     own: OwnCall,
     visitor: Visitor,
     request: MaybeJson<NewUserToken>,
-) -> Result<Shown<MadeUserToken>, ApiError> {
+) -> Result<Resource<MadeUserToken>, ApiError> {
     let life = match request.value.expires_seconds {
         None => LIFE,
         Some(seconds) if LIFE_SECONDS.contains(&seconds) => Span::from_secs(seconds),
@@ -124,7 +124,7 @@ pub(crate) async fn create_user_token(
     let expires_at = api.cluster().ledger(Ledger::at).after(life);
     let allow = allowed(person.id, UserTokenStep::Made, expires_at, &visitor);
     let at = record(&api, allow).await?.map_err(ApiError::from)?;
-    Ok(Shown::plain(made(&api, &person, resets, at, life)))
+    Ok(Resource::plain(made(&api, &person, resets, at, life)))
 }
 
 /// Create a login code, with which a program on your machine can get a user token.
@@ -137,7 +137,7 @@ pub(crate) async fn create_login_code(
     own: OwnCall,
     visitor: Visitor,
     request: Json<NewLoginCode>,
-) -> Result<Shown<MadeLoginCode>, ApiError> {
+) -> Result<Resource<MadeLoginCode>, ApiError> {
     let expires_at = api.cluster().ledger(Ledger::at).after(CODE_LIFE);
     let content = CodeContent {
         person: *own.person.as_bytes(),
@@ -147,7 +147,7 @@ pub(crate) async fn create_login_code(
     let allow = allowed(own.person, UserTokenStep::CodeGiven, expires_at, &visitor);
     record(&api, allow).await?.map_err(ApiError::from)?;
     let code = cipher(&api).encrypt(request.value.challenge.as_bytes(), &plain, api.draw());
-    Ok(Shown::plain(MadeLoginCode {
+    Ok(Resource::plain(MadeLoginCode {
         code: URL_SAFE_NO_PAD.encode(code),
         expires_at: Timestamp(expires_at),
     }))
@@ -162,7 +162,7 @@ pub(crate) async fn redeem_login_code(
     State(api): State<PeopleApi>,
     visitor: Visitor,
     request: Json<RedeemedCode>,
-) -> Result<Shown<MadeUserToken>, ApiError> {
+) -> Result<Resource<MadeUserToken>, ApiError> {
     let attempt = api.attempt_at_code(visitor.source())?;
     let RedeemedCode { code, verifier } = request.value;
     let refused = || {
@@ -182,7 +182,7 @@ pub(crate) async fn redeem_login_code(
     let expires_at = api.cluster().ledger(Ledger::at).after(LIFE);
     let allow = allowed(person.id, UserTokenStep::CodeRedeemed, expires_at, &visitor);
     let at = record(&api, allow).await?.map_err(|_| refused())?;
-    Ok(Shown::plain(made(&api, &person, resets, at, LIFE)))
+    Ok(Resource::plain(made(&api, &person, resets, at, LIFE)))
 }
 
 /// The count for a new token or code. A reset ends the login before it raises the count, so a call that began before a reset

@@ -23,7 +23,7 @@ use crate::api::http::code::Code;
 use crate::api::http::extract::Json;
 use crate::api::http::id::Id;
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::Timestamp;
 use licensing::usage::Refusal as Reason;
 
@@ -82,7 +82,7 @@ pub(super) async fn explain_refusal(
     State(api): State<Api>,
     source: Source,
     request: Json<ExplainRequest>,
-) -> Result<Shown<Explanation>, ApiError> {
+) -> Result<Resource<Explanation>, ApiError> {
     source.explained(&api)?;
     let facts = LinkFacts::read(&request.value.link, api.lookup()).ok_or_else(not_found)?;
     // This node may be behind the one that refused.
@@ -143,7 +143,7 @@ pub(super) async fn explain_refusal(
             server_time: Timestamp(ledger.at()),
         })
     };
-    api.cluster().ledger(show).map(Shown::plain).ok_or_else(not_found)
+    api.cluster().ledger(show).map(Resource::plain).ok_or_else(not_found)
 }
 
 fn not_found() -> ApiError {

@@ -23,7 +23,7 @@ use crate::api::http::code::Code;
 use crate::api::http::extract::InPath;
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::Timestamp;
 use crate::api::licenses::recorded_hosts::recorded_hosts;
 
@@ -72,7 +72,7 @@ pub(crate) async fn get_refusal(
     State(api): State<Api>,
     caller: Caller,
     InPath(text): InPath,
-) -> Result<Shown<RefusalView>, ApiError> {
+) -> Result<Resource<RefusalView>, ApiError> {
     let RefusalNo(index) = name(&text).parse().map_err(|_| not_found())?;
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
     let found = file
@@ -114,7 +114,7 @@ pub(crate) async fn get_refusal(
             next: next_for_operators(&row.last.rejection, &plan.terms, Status::of(ledger, license), now),
         })
     };
-    api.cluster().ledger(view).map(Shown::plain).ok_or_else(not_found)
+    api.cluster().ledger(view).map(Resource::plain).ok_or_else(not_found)
 }
 
 fn not_found() -> ApiError {

@@ -19,7 +19,7 @@ use crate::api::http::extract::{InPath, Json};
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::ReasonRequest;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::Timestamp;
 use crate::api::licenses::view::{LicensedPlan, LicensedProduct, Licensee};
 
@@ -271,9 +271,9 @@ pub(crate) async fn named(api: &Api, caller: &Caller, text: &str) -> Result<Sess
     api.cluster().ledger(is_seen).then_some(name).ok_or_else(not_found)
 }
 
-pub(crate) fn shown(api: &Api, name: SessionName) -> Result<Shown<Session>, ApiError> {
+pub(crate) fn shown(api: &Api, name: SessionName) -> Result<Resource<Session>, ApiError> {
     let look = |ledger: &Ledger| Session::of(ledger, ledger.session_by_name(&name)?);
-    api.cluster().ledger(look).map(Shown::plain).ok_or_else(not_found)
+    api.cluster().ledger(look).map(Resource::plain).ok_or_else(not_found)
 }
 
 /// Get a session that is live or ended within the last minutes.
@@ -286,7 +286,7 @@ pub(crate) async fn get_session(
     State(api): State<Api>,
     caller: Caller,
     InPath(text): InPath,
-) -> Result<Shown<Session>, ApiError> {
+) -> Result<Resource<Session>, ApiError> {
     let name = named(&api, &caller, &text).await?;
     shown(&api, name)
 }
@@ -303,7 +303,7 @@ pub(crate) async fn revoke_session(
     caller: Caller,
     InPath(text): InPath,
     request: Json<ReasonRequest>,
-) -> Result<Shown<Session>, ApiError> {
+) -> Result<Resource<Session>, ApiError> {
     let name = named(&api, &caller, &text).await?;
     revoke(&api, &caller, name, request).await
 }
@@ -322,7 +322,7 @@ pub(crate) async fn revoke_own_session(
     own: OwnCall,
     InPath(text): InPath,
     request: Json<ReasonRequest>,
-) -> Result<Shown<Session>, ApiError> {
+) -> Result<Resource<Session>, ApiError> {
     let name = named(&api, &own.call, &text)
         .await
         .map_err(|error| match error.code() {
@@ -349,7 +349,7 @@ async fn revoke(
     caller: &Caller,
     name: SessionName,
     request: Json<ReasonRequest>,
-) -> Result<Shown<Session>, ApiError> {
+) -> Result<Resource<Session>, ApiError> {
     let find = |ledger: &Ledger| ledger.session_by_name(&name).map(SessionState::no);
     let session = api.cluster().ledger(find).ok_or_else(not_found)?;
     let command = Command::RevokeSession {

@@ -17,7 +17,7 @@ use crate::api::history::state::ReportsApi;
 use crate::api::http::extract::Json;
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::text::{Handle, Name};
 use crate::api::licenses::list::{LicenseWithKey, existing};
 use crate::documents::id_of;
@@ -93,7 +93,7 @@ pub(super) async fn create_pool(
     State(api): State<ReportsApi>,
     caller: Caller,
     body: Json<NewPool>,
-) -> Result<Shown<LicenseWithKey>, ApiError> {
+) -> Result<Resource<LicenseWithKey>, ApiError> {
     let NewPool { name, plan, seats } = body.value;
     let (plan, prefix) = api.cluster().ledger(|ledger| {
         ledger.site().ok_or_else(|| impossible(NO_GRANT))?;

@@ -18,7 +18,7 @@ use crate::api::http::id::{self, Id};
 use crate::api::http::page::{Limit, Page};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::Shown;
+use crate::api::http::resource::Resource;
 use crate::api::http::time::Timestamp;
 use crate::documents::{Stored, Transaction};
 use crate::outbox::rows;
@@ -194,7 +194,7 @@ pub(super) async fn test_webhook(
     caller: Caller,
     InPath(id): InPath,
     request: MaybeJson<Nothing>,
-) -> Result<Shown<WebhookDelivery>, ApiError> {
+) -> Result<Resource<WebhookDelivery>, ApiError> {
     let endpoint = enabled_endpoint(&api, &id)?;
     let ping = Event {
         kind: EventType::Ping,
@@ -208,7 +208,7 @@ pub(super) async fn test_webhook(
         .put(id, None, &delivery)
         .audit("test_webhook", Some(&ping.object));
     caller.commit(&api, &request.bytes, transaction).await?;
-    Ok(Shown::plain(view(find(&api, &id.to_string())?)).created(&format!("/webhook-deliveries/{id}")))
+    Ok(Resource::plain(view(find(&api, &id.to_string())?)).created(&format!("/webhook-deliveries/{id}")))
 }
 
 /// Send the events since a time again that an endpoint has not accepted. Repeating the call can send an event once more.

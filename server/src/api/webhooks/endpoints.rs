@@ -18,7 +18,7 @@ use crate::api::http::extract::{InPath, Json, MaybeJson, NoQuery};
 use crate::api::http::id::{self, Id};
 use crate::api::http::problem::ApiError;
 use crate::api::http::request_body::Nothing;
-use crate::api::http::resource::{SeenVersion, Shown, given};
+use crate::api::http::resource::{Resource, SeenVersion, given};
 use crate::api::http::text::HttpUrl;
 use crate::api::http::time::Timestamp;
 use crate::documents::{self, Stored, Transaction};
@@ -117,17 +117,20 @@ pub(super) fn find(api: &Api, id: &str) -> Result<Stored<Endpoint>, ApiError> {
     named(api, id).ok_or_else(|| unknown("webhook endpoint"))
 }
 
-fn shown(api: &Api, caller: &Caller, id: &str) -> Result<Shown<Webhook>, ApiError> {
+fn shown(api: &Api, caller: &Caller, id: &str) -> Result<Resource<Webhook>, ApiError> {
     let endpoint = find(api, id)?;
-    Ok(Shown::at_version(view(api, caller, &endpoint), endpoint.value.version))
+    Ok(Resource::at_version(
+        view(api, caller, &endpoint),
+        endpoint.value.version,
+    ))
 }
 
 /// Reads the secret back, so that a repeated call returns the one that was stored.
-fn shown_with_secret(api: &Api, caller: &Caller, id: &str) -> Result<Shown<Webhook>, ApiError> {
+fn shown_with_secret(api: &Api, caller: &Caller, id: &str) -> Result<Resource<Webhook>, ApiError> {
     let endpoint = find(api, id)?;
     let mut webhook = view(api, caller, &endpoint);
     webhook.secret = endpoint.value.secret.decrypt(api.lookup()).map(|text| text.to_string());
-    Ok(Shown::at_version(webhook, endpoint.value.version))
+    Ok(Resource::at_version(webhook, endpoint.value.version))
 }
 
 fn checked(api: &Api, url: &HttpUrl) -> Result<Encrypted, ApiError> {
@@ -164,7 +167,7 @@ pub(super) async fn create_webhook(
     State(api): State<Api>,
     caller: Caller,
     request: Json<NewWebhook>,
-) -> Result<Shown<Webhook>, ApiError> {
+) -> Result<Resource<Webhook>, ApiError> {
     let id = DocumentId::from_bytes(caller.derive(&api, "id"));
     let existing = api.cluster().ledger(documents::all::<Endpoint>);
     if existing.filter(|other| other.id != id).count() >= ENDPOINTS_MAX {
@@ -201,7 +204,7 @@ pub(super) async fn get_webhook(
     State(api): State<Api>,
     caller: Caller,
     InPath(id): InPath,
-) -> Result<Shown<Webhook>, ApiError> {
+) -> Result<Resource<Webhook>, ApiError> {
     shown(&api, &caller, &id)
 }
 
@@ -217,7 +220,7 @@ pub(super) async fn change_webhook(
     seen: SeenVersion,
     InPath(id): InPath,
     request: Json<WebhookChange>,
-) -> Result<Shown<Webhook>, ApiError> {
+) -> Result<Resource<Webhook>, ApiError> {
     let (mut stored, change) = (find(&api, &id)?, request.value);
     let endpoint = &mut stored.value;
     let revision = expected(seen, endpoint.version, Some(stored.revision));
@@ -271,7 +274,7 @@ pub(super) async fn rotate_webhook_secret(
     caller: Caller,
     InPath(id): InPath,
     request: MaybeJson<SecretRotation>,
-) -> Result<Shown<Webhook>, ApiError> {
+) -> Result<Resource<Webhook>, ApiError> {
     let mut endpoint = find(&api, &id)?;
     let overlap = request.value.overlap_seconds.unwrap_or(OVERLAP_SECONDS);
     if overlap > OVERLAP_SECONDS_MAX {
