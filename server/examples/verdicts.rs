@@ -8,7 +8,7 @@ use std::io::{self, BufRead, Read, Write};
 use anyhow::Context;
 use serde::Deserialize;
 use trust::{Expectations, FingerprintHash, RootSet, Seq, UnixSeconds};
-use usher::audit_export::{self, Checkpoint};
+use usher_reports::audit_export::{self, Checkpoint};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -10,8 +10,8 @@ use licensing::time::At;
 use raft::seams::Seams;
 use raft::{Exclusion, Identity, NewEpoch, STEP_UNPROVEN_MAX, StoppedNode};
 use storage::notes;
+use usher_api::http::time::Timestamp;
 
-use crate::api::http::time::Timestamp;
 use crate::server::ServerConfig;
 
 /// The note with a value of `recover.epoch` that was refused, or that was set when this node joined.

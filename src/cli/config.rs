@@ -6,13 +6,12 @@ use anyhow::Context;
 use backup::Environment;
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use usher::config::{Config, Resolved, SettingValue, template};
-use usher::sealing::SealKey;
+use usher_node::config::{Config, Resolved, SettingValue, template};
+use usher_node::sealing::SealKey;
 
-use super::Answered;
 use super::node::Settings;
 use super::output::{Cell, Output, Style, remark, write_new, write_out};
-use super::parse;
+use super::{Answered, parse};
 
 /// Write, show or check a server's configuration
 ///

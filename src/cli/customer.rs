@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use usher::api::folded;
+use usher_api::folded;
 
 use super::Answered;
 use super::connection::Connection;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::Context;
 use clap::Args;
 use serde_json::json;
-use usher::config::Config;
+use usher_node::config::Config;
 
 use super::node::Settings;
 use super::output::Output;

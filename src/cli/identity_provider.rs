@@ -5,15 +5,14 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
-use usher::api::folded;
+use usher_api::folded;
 
-use super::Answered;
 use super::connection::Connection;
 use super::failure::Failure;
 use super::output::{Cell, Output, remark};
-use super::parse;
 use super::resource::{Kind, Paging, cell, clear, minute, set, text, yes};
 use super::secret::{Secret, as_given};
+use super::{Answered, parse};
 use crate::client::{Call, CallError, Client};
 
 /// Manage identity providers (OpenID Connect, Google, GitHub)

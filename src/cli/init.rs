@@ -9,15 +9,14 @@ use raft::Identity;
 use raft::seams::Seams;
 use serde_json::json;
 use storage::Directory;
-use usher::config::{Address, ApiUrl, Config, TlsMode};
-use usher::founding::{Founded, Founding, found_in};
-use usher::keys::Keys;
-use usher::private_files::{self, Reserved};
+use usher_node::config::{Address, ApiUrl, Config, TlsMode};
+use usher_node::founding::{Founded, Founding, found_in};
+use usher_node::keys::Keys;
+use usher_node::private_files::{self, Reserved};
 
 use super::node::{Settings, quoted};
 use super::output::{Cell, Output, Style};
-use super::parse;
-use super::{Answered, Failure, pem, seal};
+use super::{Answered, Failure, parse, pem, seal};
 
 /// Create a new cluster: its keys, its first node, an admin token, and a set-up link for the first owner
 ///
@@ -72,7 +71,7 @@ impl Init {
         let public_root = self
             .root
             .as_deref()
-            .map(usher::vendor_root::read_public)
+            .map(usher_node::vendor_root::read_public)
             .transpose()
             .context("--root")?;
         let root_out = self.root_out.clone().unwrap_or_else(|| data.clone());

@@ -11,17 +11,16 @@ use raft::seams::Seams;
 use raft::{JoinError, JoinToken, Joiner};
 use serde_json::json;
 use storage::Directory;
-use usher::config::Address;
-use usher::joining::join_in;
-use usher::keys::{KeyFile, Keys};
-use usher::{private_files, vendor_root};
+use usher_node::config::Address;
+use usher_node::joining::join_in;
+use usher_node::keys::{KeyFile, Keys};
+use usher_node::{private_files, vendor_root};
 
-use super::Answered;
 use super::init::{already, announced, write_ca_file};
 use super::node::Settings;
 use super::output::{Cell, Output};
 use super::secret::Secret;
-use super::{parse, seal};
+use super::{Answered, parse, seal};
 
 /// Add this machine as a node to a cluster
 ///

@@ -11,14 +11,13 @@ use trust::{
     ClusterId, IssuerClaims, IssuerLimits, PathLength, ProductCode, PublicKey, Seconds, UnixSeconds, issue_certificate,
     verify_chain_undated,
 };
-use usher::keys::{KeyFile, Keys, read_chain};
-use usher::vendor_root;
+use usher_node::keys::{KeyFile, Keys, read_chain};
+use usher_node::vendor_root;
 
-use super::Answered;
 use super::node::Settings;
 use super::output::{Cell, Output, remark, write_new, write_out};
 use super::verify::standard_input;
-use super::{certificate_limits, parse, pem};
+use super::{Answered, certificate_limits, parse, pem};
 
 /// Manage the vendor's root key, and the certificates that it signs for clusters
 #[derive(Debug, Args)]

@@ -23,13 +23,12 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
-use usher::config::ApiUrl;
+use usher_node::config::ApiUrl;
 use zeroize::Zeroizing;
 
-use super::Answered;
 use super::output::{Output, remark};
-use super::parse;
 use super::resource::text;
+use super::{Answered, parse};
 use crate::client::{Call, CallError, Client, Target};
 
 /// How long the user may take in the browser.

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use usher::config::{ConfigErrors, FileSource, Flag, Resolved, Sources};
+use usher_node::config::{ConfigErrors, FileSource, Flag, Resolved, Sources};
 
 use super::parse;
 

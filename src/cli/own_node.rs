@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use raft::Cluster;
-use usher::bootstrap::admin_token;
-use usher::config::{Config, TlsMode};
-use usher::keys::{Keys, TOKEN_FILE};
-use usher::sealing::control::{self, Request};
-use usher::sealing::{Keeper, SealKey};
-use usher::tls::LOCAL_NAME;
-use usher::{private_files, vendor_root};
+use usher_node::bootstrap::admin_token;
+use usher_node::config::{Config, TlsMode};
+use usher_node::keys::{Keys, TOKEN_FILE};
+use usher_node::sealing::control::{self, Request};
+use usher_node::sealing::{Keeper, SealKey};
+use usher_node::tls::LOCAL_NAME;
+use usher_node::{private_files, vendor_root};
 use zeroize::Zeroizing;
 
 use super::init::{CA_FILE, write_ca_file};

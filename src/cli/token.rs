@@ -3,8 +3,8 @@
 use anyhow::Context;
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
-use usher::lost_access::RecoveredToken;
-use usher::sealing::control::{self, Request};
+use usher_node::lost_access::RecoveredToken;
+use usher_node::sealing::control::{self, Request};
 
 use super::Answered;
 use super::connection::Connection;

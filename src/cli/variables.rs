@@ -1,6 +1,6 @@
 //! Detects misspelled environment variables, which would otherwise be ignored silently.
 
-use usher::config::variables;
+use usher_node::config::variables;
 
 /// The variables of the command line and the SDKs. Those of a server's settings are added to them.
 const NAMES: [&str; 28] = [

@@ -8,9 +8,11 @@ use clap::Args;
 use jiff::Timestamp;
 use raft::seams::{Clock, SystemClock};
 use serde_json::{Value, json};
-use trust::{EntitlementValue, Expectations, FingerprintHash, ProductCode, RootSet, SessionClaims, UnixSeconds};
-use trust::{OfflineMode, VerifiedSession, verify_session};
-use usher::keys::{chain_of, read_chain};
+use trust::{
+    EntitlementValue, Expectations, FingerprintHash, OfflineMode, ProductCode, RootSet, SessionClaims, UnixSeconds,
+    VerifiedSession, verify_session,
+};
+use usher_node::keys::{chain_of, read_chain};
 use zeroize::Zeroizing;
 
 use super::Answered;

@@ -18,7 +18,7 @@ use raft::seams::{Entropy, SystemEntropy};
 use reqwest::StatusCode;
 use serde_json::Value;
 use tokio::time::Instant;
-use usher::config::ApiUrl;
+use usher_node::config::ApiUrl;
 use zeroize::Zeroizing;
 
 use error::Tried;
@@ -157,7 +157,7 @@ impl Client {
             http = http.no_proxy();
         }
         if let Some(address) = target.own_node {
-            http = http.no_proxy().resolve(usher::tls::LOCAL_NAME, address);
+            http = http.no_proxy().resolve(usher_node::tls::LOCAL_NAME, address);
         }
         if let Some(path) = &target.cacert {
             let pem = read_pem(path, Wanted::Certificate).context("--cacert")?;

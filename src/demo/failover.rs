@@ -6,11 +6,11 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use raft::seams::{Clock, SystemClock};
 use tokio::time::{Instant, sleep};
+use usher_bench::splitmix::Chance;
+use usher_bench::{FailoverLoad, FailoverReport, Kill, Nodes, is_ready};
 
 use super::nodes::Demo;
-use crate::bench::{FailoverLoad, FailoverReport, Kill, Nodes, is_ready};
 use crate::client::{Call, Client};
-use crate::splitmix::Chance;
 
 /// The minimum pause before a kill. Up to a second is added, so that kills happen at different points between two
 /// ticks.
@@ -78,7 +78,7 @@ impl Failover {
     ) -> anyhow::Result<Vec<Kill>> {
         let (mut kills, mut chance) = (Vec::new(), Chance(self.seed));
         for number in 1..=self.kills {
-            sleep(CALM + Duration::from_millis(chance.next() % 1_000)).await;
+            sleep(CALM + Duration::from_millis(chance.next_u64() % 1_000)).await;
             let at = leader(demo, client).await?;
             progress(&format!(
                 "Killing the leader {}, {number} of {} …",

@@ -6,15 +6,16 @@ use std::time::Duration;
 
 use anyhow::Result;
 use futures::stream::{self, StreamExt, TryStreamExt};
-use jiff::{ToSpan, civil, tz::TimeZone};
+use jiff::tz::TimeZone;
+use jiff::{ToSpan, civil};
 use raft::seams::SystemClock;
 use serde_json::{Value, json};
 use tokio::time::Instant;
+use usher_bench::splitmix::Chance;
 
 use super::nodes::call_error;
 use super::past_clock::{Past, told_by};
 use crate::client::{Call, Client};
-use crate::splitmix::Chance;
 
 /// The size of the history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

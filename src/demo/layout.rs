@@ -141,8 +141,9 @@ impl Place {
 mod tests {
     #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
+    use usher_node::config::{FileSource, Sources};
+
     use super::*;
-    use usher::config::{FileSource, Sources};
 
     #[test]
     fn every_node_has_ports_and_a_directory_of_its_own() {

@@ -11,7 +11,7 @@ use anyhow::{Context, Result, anyhow, bail};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
-use usher::{private_files, vendor_root};
+use usher_node::{private_files, vendor_root};
 
 use super::history::{self, Scale};
 use super::layout::{Layout, NODES, Place};
@@ -406,7 +406,7 @@ fn check_empty(path: &Path) -> Result<()> {
 fn usher() -> Result<Command> {
     let mut command = Command::new(std::env::current_exe().context("cannot find this executable")?);
     for (name, _) in std::env::vars_os() {
-        if name.to_string_lossy().starts_with("USHER_") && name != usher::telemetry::FILTER_VARIABLE {
+        if name.to_string_lossy().starts_with("USHER_") && name != usher_node::telemetry::FILTER_VARIABLE {
             command.env_remove(name);
         }
     }

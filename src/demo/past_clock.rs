@@ -17,12 +17,12 @@ use reqwest::Method;
 use serde_json::json;
 use storage::Directory;
 use tokio::time::{Instant, sleep};
-use usher::config::{Config, FileSource, Sources};
-use usher::founding::{self, Founding};
-use usher::joining::join_in;
-use usher::keys::Keys;
 use usher::server::{Server, ServerConfig};
-use usher::{private_files, vendor_root};
+use usher_node::config::{Config, FileSource, Sources};
+use usher_node::founding::{self, Founding};
+use usher_node::joining::join_in;
+use usher_node::keys::Keys;
+use usher_node::{private_files, vendor_root};
 use zeroize::Zeroizing;
 
 use super::layout::{Layout, Place};

@@ -2,11 +2,11 @@
 
 use licensing::catalogue::LicenseStatus;
 use licensing::command::{LicenseAction, LicenseChange};
-use usher::billing::reconcile::{Run, Step};
-use usher::billing::record::Record;
-use usher::billing::wanted::Payment;
-use usher::documents::Transaction;
-use usher::keyed_hash::LookupKey;
+use usher_billing::reconcile::{Run, Step};
+use usher_billing::record::Record;
+use usher_billing::wanted::Payment;
+use usher_node::documents::Transaction;
+use usher_node::keyed_hash::LookupKey;
 
 use crate::vendor::Vendor;
 

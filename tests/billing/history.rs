@@ -3,14 +3,14 @@
 use licensing::command::Command;
 use licensing::outcome::Rejection;
 use licensing::time::{At, Span};
-use usher::billing::compare::needs_fetch;
-use usher::billing::days;
-use usher::billing::figures::Sales;
-use usher::billing::history::with_ends;
-use usher::billing::reconcile::{Run, Step};
-use usher::billing::record::Record;
-use usher::billing::settings::{OnDispute, OnRefund, Policy};
-use usher::documents::{self, Transaction};
+use usher_billing::compare::needs_fetch;
+use usher_billing::days;
+use usher_billing::figures::Sales;
+use usher_billing::history::with_ends;
+use usher_billing::reconcile::{Run, Step};
+use usher_billing::record::Record;
+use usher_billing::settings::{OnDispute, OnRefund, Policy};
+use usher_node::documents::{self, Transaction};
 
 use crate::fault::Fault;
 use crate::invariants::Watch;

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use licensing::catalogue::{License, LicenseStatus};
 use licensing::id::LicenseId;
 use licensing::outcome::Rejection;
-use usher::billing::key;
-use usher::billing::settings::Policy;
-use usher::mail::{self, Kind};
+use usher_billing::key;
+use usher_billing::settings::Policy;
+use usher_notices::mail::{self, Kind};
 
 use crate::model::Model;
 use crate::vendor::{PLANS, Vendor};

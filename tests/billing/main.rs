@@ -10,9 +10,6 @@ mod fault;
 mod history;
 mod invariants;
 mod model;
-#[path = "../../src/splitmix.rs"]
-#[allow(dead_code, reason = "the file is shared with the command line")]
-mod splitmix;
 mod vendor;
 
 use std::collections::BTreeMap;

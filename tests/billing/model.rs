@@ -3,10 +3,10 @@
 
 use licensing::id::LicenseId;
 use licensing::time::At;
-use usher::billing::days;
-use usher::billing::settings::{OnDispute, OnRefund, Policy};
-use usher::billing::stripe::objects::{self, Item, List, Price, Subscription, Time};
-use usher::billing::wanted::{Bill, Funding, Payment};
+use usher_billing::days;
+use usher_billing::settings::{OnDispute, OnRefund, Policy};
+use usher_billing::stripe::objects::{self, Item, List, Price, Subscription, Time};
+use usher_billing::wanted::{Bill, Funding, Payment};
 
 use crate::splitmix::Chance;
 use crate::vendor::{CUSTOMER, PLANS};

@@ -7,11 +7,11 @@ use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::{At, Span};
 use licensing::version::ClusterVersion;
-use usher::billing::days;
-use usher::billing::offer::Mapping;
-use usher::billing::record::Record;
-use usher::documents::{Transaction, id_of};
-use usher::keyed_hash::LookupKey;
+use usher_billing::days;
+use usher_billing::offer::Mapping;
+use usher_billing::record::Record;
+use usher_node::documents::{Transaction, id_of};
+use usher_node::keyed_hash::LookupKey;
 
 pub(crate) const CUSTOMER: CustomerId = CustomerId::from_bytes([1; 16]);
 

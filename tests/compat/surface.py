@@ -19,7 +19,7 @@ from typing import Any
 CHECKOUT = Path(__file__).resolve().parents[2]
 OPENAPI = CHECKOUT / "docs/openapi.json"
 # The OpenAPI document has no list of server-sent events.
-STREAMS = [CHECKOUT / "server/src/api/sessions/stream.rs"]
+STREAMS = [CHECKOUT / "server/licenses/src/sessions/stream.rs"]
 SDK = CHECKOUT / "sdk/python/src/usher_client"
 
 VERBS = ("get", "put", "post", "patch", "delete")

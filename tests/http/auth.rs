@@ -6,7 +6,7 @@ use crate::support::{Answer, TestServer, text, until};
 
 /// Every operation that needs a token, with its method and a well-formed path.
 fn guarded() -> Vec<(String, String)> {
-    let document: Value = serde_json::from_str(&usher::api::routes::document()).unwrap();
+    let document: Value = serde_json::from_str(&usher::routes::document()).unwrap();
     let mut found = Vec::new();
     for (path, item) in document["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {

@@ -190,7 +190,7 @@ impl Fixture {
     }
 
     fn operations(&self) -> Vec<Operation> {
-        let document: Value = serde_json::from_str(&usher::api::routes::document()).unwrap();
+        let document: Value = serde_json::from_str(&usher::routes::document()).unwrap();
         let mut found = Vec::new();
         for (path, item) in document["paths"].as_object().unwrap() {
             for (method, operation) in item.as_object().unwrap() {
@@ -383,7 +383,7 @@ async fn every_field_of_every_request_is_checked_and_named() {
 #[tokio::test]
 async fn an_operation_without_a_body_rejects_one_with_a_field() {
     let fixture = Fixture::new().await;
-    let rules = usher::api::access_table();
+    let rules = usher_api::access_table();
     let documented = fixture.operations();
     let mut tried = 0;
     for (method, path) in rules.iter().map(|&(method, path, _)| (method, fixture.fill(path))) {
@@ -480,7 +480,7 @@ async fn a_body_with_another_content_type_is_rejected() {
 async fn an_unsupported_method_is_rejected_with_the_supported_ones() {
     let fixture = Fixture::new().await;
     let before = fixture.state();
-    let document: Value = serde_json::from_str(&usher::api::routes::document()).unwrap();
+    let document: Value = serde_json::from_str(&usher::routes::document()).unwrap();
     for (path, item) in document["paths"].as_object().unwrap() {
         let path = fixture.fill(path.strip_prefix("/api/v1").unwrap());
         let known = item.as_object().unwrap();
@@ -503,7 +503,7 @@ async fn an_unsupported_method_is_rejected_with_the_supported_ones() {
 #[tokio::test]
 async fn every_query_parameter_is_checked_and_named() {
     let fixture = Fixture::new().await;
-    let document: Value = serde_json::from_str(&usher::api::routes::document()).unwrap();
+    let document: Value = serde_json::from_str(&usher::routes::document()).unwrap();
     let mut tried = 0;
     for (path, item) in document["paths"].as_object().unwrap() {
         let parameters = item["get"]["parameters"].as_array().cloned().unwrap_or_default();

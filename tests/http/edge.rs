@@ -11,13 +11,13 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
 use tower::ServiceExt;
-use usher::api::routes::{Subjects, document};
-use usher::api::{ApiConfig, BASE, around};
-use usher::limits::ApiLimits;
-use usher::listener::{ServeError, ServeLimits, Transport, TrustedProxies, serve};
-use usher::ops::Metrics;
+use usher::routes::{Subjects, document};
 use usher::server::ApiTransport;
-use usher::signer::Signer;
+use usher_api::{ApiConfig, BASE, around};
+use usher_node::limits::ApiLimits;
+use usher_node::listener::{ServeError, ServeLimits, Transport, TrustedProxies, serve};
+use usher_node::metrics::Metrics;
+use usher_node::signer::Signer;
 
 use crate::support::{Answer, Options, SOON, TestServer, client, until};
 
@@ -92,8 +92,8 @@ async fn a_panic_is_answered_and_the_server_keeps_running() {
     let secrets = &server.keys.secrets;
     let signer = Signer::new(Arc::clone(&secrets.signing), secrets.chain.clone(), &secrets.roots).unwrap();
     let config = ApiConfig {
-        seal_problem: usher::sealing::SealProblem::default(),
-        backups: usher::backups::Backups::default(),
+        seal_problem: usher_node::sealing::SealProblem::default(),
+        backups: usher_node::backups::Backups::default(),
         finish_upgrade_after: None,
         cluster: server.server.node().cluster().clone(),
         lookup: secrets.lookup.clone(),

@@ -9,8 +9,7 @@ use licensing::version::ClusterVersion;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use usher::limits::ApiLimits;
-use usher::limits::CustomerLimits;
+use usher_node::limits::{ApiLimits, CustomerLimits};
 
 use crate::people::{PASSWORD, Person};
 use crate::support::{Answer, MovableClock, Options, Sold, TestServer, free_address, leap, text, until};

@@ -12,7 +12,7 @@ use raft::seams::Clock;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use usher::limits::ApiLimits;
+use usher_node::limits::ApiLimits;
 
 use crate::identity::{Browser, add, claims};
 use crate::people::{PASSWORD, cookie_of, secret_of};

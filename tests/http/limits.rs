@@ -7,8 +7,8 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
-use usher::limits::ApiLimits;
-use usher::listener::ServeLimits;
+use usher_node::limits::ApiLimits;
+use usher_node::listener::ServeLimits;
 
 use crate::support::{Answer, Options, SOON, TestServer, until};
 

@@ -19,7 +19,7 @@ fn borrow(machine: u8, days: u64) -> Value {
     let request = json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash}).to_string();
     let request = [request.as_bytes(), &Sha256::digest(&request)[..4]].concat();
     let until = licensing::time::At::from_ms(SystemClock.unix_ms()).after(Span::from_secs(days * 86_400));
-    json!({"request": format!("borrow_{}", URL_SAFE_NO_PAD.encode(request)), "until": usher::api::Timestamp(until)})
+    json!({"request": format!("borrow_{}", URL_SAFE_NO_PAD.encode(request)), "until": usher_api::Timestamp(until)})
 }
 
 #[tokio::test]

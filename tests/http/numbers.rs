@@ -58,7 +58,7 @@ async fn a_version_in_if_match_has_only_digits() {
 async fn the_document_has_the_limits_of_a_plans_numbers() {
     let server = TestServer::start().await;
     server.sell(json!({})).await;
-    let document: Value = serde_json::from_str(&usher::api::routes::document()).unwrap();
+    let document: Value = serde_json::from_str(&usher::routes::document()).unwrap();
     let properties = document.pointer("/components/schemas/NewPlan/properties").unwrap();
     let mut tried = 0;
     for (name, property) in properties.as_object().unwrap() {

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use serde_json::Value;
-use usher::api::routes::document;
-use usher::api::{BASE, Code, access_table};
+use usher::routes::document;
+use usher_api::{BASE, Code, access_table};
 
 fn parsed() -> Value {
     serde_json::from_str(&document()).unwrap()

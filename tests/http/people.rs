@@ -7,8 +7,8 @@ use aws_lc_rs::hmac;
 use raft::seams::Clock;
 use reqwest::RequestBuilder;
 use serde_json::{Value, json};
-use usher::founding::create_setup_link;
-use usher::limits::ApiLimits;
+use usher_node::founding::create_setup_link;
+use usher_node::limits::ApiLimits;
 
 use crate::support::{Answer, MovableClock, Options, TestServer, text, until};
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use reqwest::RequestBuilder;
 use serde_json::{Value, json};
-use usher::api::access_table;
+use usher_api::access_table;
 
 use crate::people::Person;
 use crate::support::{Answer, TestServer, text};

@@ -10,7 +10,7 @@ use futures::StreamExt;
 use licensing::merkle::TreeHash;
 use raft::seams::Clock;
 use serde_json::{Value, json};
-use usher::audit_export::{Checkpoint, verify};
+use usher_reports::audit_export::{Checkpoint, verify};
 
 use crate::support::{Answer, MovableClock, Options, Sold, TestServer, leap, text, until};
 

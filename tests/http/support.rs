@@ -18,14 +18,14 @@ use storage::MemoryDisk;
 use storage::disk::Disk;
 use tokio::time::{Instant, sleep};
 use trust::{RootKeyFile, UnixSeconds};
-use usher::api::BASE;
-use usher::backups::BackupSettings;
-use usher::founding::{self, Founding};
-use usher::joining::join_in;
-use usher::keys::Keys;
-use usher::limits::ApiLimits;
-use usher::listener::{ServeLimits, TrustedProxies};
 use usher::server::{ApiTransport, Server, ServerConfig};
+use usher_api::BASE;
+use usher_node::backups::BackupSettings;
+use usher_node::founding::{self, Founding};
+use usher_node::joining::join_in;
+use usher_node::keys::Keys;
+use usher_node::limits::ApiLimits;
+use usher_node::listener::{ServeLimits, TrustedProxies};
 
 /// The timeout for everything that should happen immediately.
 pub(crate) const SOON: Duration = Duration::from_secs(10);
@@ -398,14 +398,14 @@ pub(crate) fn on_loopback(peer_listen: String) -> ServerConfig {
         api_limits: ApiLimits::default(),
         serve_limits: ServeLimits::default(),
         proxies: TrustedProxies::default(),
-        webhook_networks: usher::networks::Networks::default(),
+        webhook_networks: usher_node::networks::Networks::default(),
         webhook_proxy: None,
         drain: Duration::ZERO,
         backup: None,
         finish_upgrade_after: None,
         stripe_url: None,
         peer_tls: true,
-        seal_problem: usher::sealing::SealProblem::default(),
+        seal_problem: usher_node::sealing::SealProblem::default(),
         discovery: raft::Discovery::default(),
     }
 }

@@ -9,7 +9,7 @@ use backup::PrivateKey;
 use licensing::time::Span;
 use raft::seams::{Entropy, SystemEntropy};
 use serde_json::{Value, json};
-use usher::backups::BackupSettings;
+use usher_node::backups::BackupSettings;
 
 use crate::support::{Options, TestServer, free_address, until};
 

@@ -1,4 +1,4 @@
-//! Rules for the imports between files, read from their `use` lines.
+//! Rules for the dependencies between crates, and for the imports between files, read from their `use` lines.
 //!
 //! A name that is re-exported with `pub use` counts as an import from the file that defines it. Imports of a module from
 //! its own submodules are not counted.
@@ -148,37 +148,58 @@ fn owner<T>(files: &BTreeMap<Name, T>, passed_on: &BTreeMap<Name, Name>, item: &
     }
 }
 
-/// The folders of `server/src/api` by layer, the lowest first. A folder may import only from lower layers.
-const API_LAYERS: [&[&str]; 8] = [
-    &["http"],
-    &["auth"],
-    &["catalogue", "cluster"],
-    &["licenses", "people"],
-    &["sessions", "history", "import"],
-    &["audit", "analytics", "refusals", "sites"],
-    &["seats", "billing", "mail", "sign_up", "webhooks"],
-    &["loans", "openapi"],
+/// The crates of the server by layer, the lowest first. A crate may depend only on lower layers.
+const SERVER_LAYERS: [&[&str]; 6] = [
+    &["node", "analytics"],
+    &["api"],
+    &["licenses"],
+    &["notices", "reports"],
+    &["people", "sites"],
+    &["billing", "seats"],
 ];
 
+/// A crate of the server is split before it has this many lines.
+const CRATE_LINES_MAX: usize = 20_000;
+
 #[test]
-fn api_folders_import_only_from_lower_layers() {
-    let layer = |file: &str| {
-        let folder = file.strip_prefix("server/src/api/")?.split_once('/')?.0;
-        let layer = API_LAYERS.iter().position(|folders| folders.contains(&folder));
-        Some((
-            layer.unwrap_or_else(|| panic!("server/src/api/{folder} is missing in API_LAYERS")),
-            folder.to_owned(),
-        ))
+fn crates_of_the_server_depend_only_on_lower_layers() {
+    let layer = |name: &str| {
+        let layer = SERVER_LAYERS.iter().position(|names| names.contains(&name));
+        layer.unwrap_or_else(|| panic!("server/{name} is missing in SERVER_LAYERS"))
     };
-    let imports = Imports::of_crate(&root(), "server/src");
-    let found = imports.pairs().filter_map(|(from, to)| {
-        let ((from_layer, from_folder), (to_layer, to_folder)) = (layer(from)?, layer(to)?);
-        (from_folder != to_folder && from_layer <= to_layer).then(|| format!("{from} imports {to}"))
-    });
-    none(
-        &found.collect::<Vec<_>>(),
-        "a folder may import only from a lower layer of API_LAYERS",
-    );
+    let mut found = Vec::new();
+    for manifest in sources(&root().join("server"), &["Cargo.toml"]) {
+        let name = manifest.parent().unwrap().file_name().unwrap().to_str().unwrap();
+        let text = std::fs::read_to_string(&manifest).unwrap();
+        let used = text
+            .lines()
+            .filter_map(|line| line.strip_prefix("usher-")?.split(['.', ' ']).next());
+        let wrong = used.filter(|used| name != "server" && layer(used) >= layer(name));
+        found.extend(wrong.map(|used| format!("server/{name} depends on server/{used}")));
+    }
+    none(&found, "a crate may depend only on a lower layer of SERVER_LAYERS");
+}
+
+#[test]
+fn crates_of_the_server_have_room_to_grow() {
+    let lines = |directory: &String| -> usize {
+        let files = sources(&root().join(directory), &[".rs"]).into_iter();
+        files
+            .map(|file| std::fs::read_to_string(file).unwrap().lines().count())
+            .sum()
+    };
+    let mut large = server_sources();
+    large.retain(|directory| lines(directory) > CRATE_LINES_MAX);
+    none(&large, "split these crates by subject");
+}
+
+/// The `src` folder of each crate of the server.
+fn server_sources() -> Vec<String> {
+    let below = SERVER_LAYERS
+        .into_iter()
+        .flatten()
+        .map(|name| format!("server/{name}/src"));
+    below.chain(["server/src".to_owned()]).collect()
 }
 
 /// The largest number of files that may import each other in a circle.
@@ -188,9 +209,8 @@ const CIRCLE_MAX: usize = 3;
 #[test]
 fn no_circle_of_imports_has_more_than_three_files() {
     let mut found = Vec::new();
-    for directory in [
+    let others = [
         "src",
-        "server/src",
         "licensing/src",
         "trust/src",
         "storage/src",
@@ -198,9 +218,11 @@ fn no_circle_of_imports_has_more_than_three_files() {
         "libs/backup/src",
         "libs/pasted/src",
         "libs/spreadsheet/src",
+        "bench/load/src",
         "chaos-tests/src",
-    ] {
-        let imports = Imports::of_crate(&root(), directory);
+    ];
+    for directory in others.map(str::to_owned).into_iter().chain(server_sources()) {
+        let imports = Imports::of_crate(&root(), &directory);
         for circle in imports.circles().iter().filter(|circle| circle.len() > CIRCLE_MAX) {
             let inside = |(from, to): &(&str, &str)| circle.contains(from) && circle.contains(to);
             found.push(format!("{} files:", circle.len()));

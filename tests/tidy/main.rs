@@ -90,7 +90,7 @@ fn the_ledger_has_no_clock_no_chance_no_floats_and_no_hash_order() {
 #[test]
 fn only_one_file_reads_a_clock_and_draws_randomness() {
     let mut files = Vec::new();
-    for dir in ["src", "server/src", "raft/src", "storage/src", "trust/src"] {
+    for dir in ["src", "server", "bench/load", "raft/src", "storage/src", "trust/src"] {
         files.extend(sources(&root().join(dir), &[".rs"]));
     }
     let files = without(files, &["raft/src/seams.rs"]);
@@ -114,7 +114,7 @@ fn only_one_file_reads_a_clock_and_draws_randomness() {
 #[test]
 fn only_the_raft_crate_names_openraft() {
     let mut files = Vec::new();
-    for dir in ["src", "server/src", "storage/src", "trust/src", "licensing/src"] {
+    for dir in ["src", "server", "storage/src", "trust/src", "licensing/src"] {
         files.extend(sources(&root().join(dir), &[".rs"]));
     }
     none(

@@ -19,10 +19,10 @@ use serde_json::Value;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use trust::UnixSeconds;
-use usher::bootstrap::{Bootstrap, admin_token};
-use usher::founding::{Founding, make_keys};
 use usher::recovery;
 use usher::server::{Server, ServerConfig};
+use usher_node::bootstrap::{Bootstrap, admin_token};
+use usher_node::founding::{Founding, make_keys};
 
 use super::drill::{Drill, NODES};
 use super::host::{API_PORT, Ended, Machine, Machines, PEER_PORT, STORE, change};

@@ -15,7 +15,7 @@ use licensing::time::{At, Span};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use tokio::time::{sleep, timeout};
-use usher::api::Timestamp;
+use usher_api::Timestamp;
 
 use super::http::{http, now};
 use super::setup::Made;

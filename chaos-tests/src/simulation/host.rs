@@ -15,9 +15,9 @@ use raft::{Cluster, Tuning};
 use storage::faulty::FaultyDisk;
 use storage::{StoreId, identify};
 use tokio::sync::Notify;
-use usher::keys::Keys;
 use usher::recovery;
 use usher::server::{Server, ServerConfig};
+use usher_node::keys::Keys;
 
 use super::surroundings::{SimulatedClock, SimulatedEntropy, SimulatedNet};
 use super::world::World;

@@ -9,7 +9,7 @@ use hyper::Method;
 use licensing::id::LicenseId;
 use serde_json::{Value, json};
 use tokio::time::sleep;
-use usher::founding;
+use usher_node::founding;
 
 use super::host::Machines;
 use super::http::http;

@@ -10,7 +10,7 @@ use raft::seams::Entropy;
 use raft::{Tuning, runtime};
 use trust::UnixSeconds;
 use turmoil::Sim;
-use usher::founding::{self, Founding};
+use usher_node::founding::{self, Founding};
 
 use super::host::{Machine, Machines, Setting, power_on};
 use super::outcome::{Outcome, Traces};

@@ -11,11 +11,11 @@ use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;
 use prometheus_client::metrics::MetricType;
 use raft::{ClusterStatus, Member, Notice};
+use usher_node::metrics::encode::{count, counter, gauge, info, seconds, time, whole};
+use usher_node::tls::ApiTls;
+use usher_node::{telemetry, x509};
 
-use super::encode::{count, counter, gauge, info, seconds, time, whole};
 use super::probes::Probes;
-use crate::tls::ApiTls;
-use crate::{telemetry, x509};
 
 /// The values for one scrape.
 #[derive(Debug)]
@@ -56,7 +56,7 @@ impl Health {
             free_bytes: probes.seams.disk.free_bytes().ok(),
             snapshot: cluster.last_snapshot(),
             certified_until: probes.signer.certified_until(),
-            granted_until: cluster.ledger(crate::sites::expiry::next_end),
+            granted_until: cluster.ledger(usher_sites::expiry::next_end),
             api_certified_until: api_tls.and_then(|tls| x509::expiry(&tls.certificate())),
         }
     }

@@ -1,18 +1,11 @@
 //! The ops listener: probes and metrics. It serves no secrets and changes nothing, so it needs no token. Bind it to an
 //! address that only the operator's machines can reach.
 
-mod billing;
-mod encode;
 mod exposition;
 mod health;
-mod metrics;
-mod outboxes;
 mod probes;
-pub mod process;
 mod scrape;
 pub(crate) mod sealed;
-pub(crate) mod service_levels;
-mod workers;
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -24,14 +17,15 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use raft::Cluster;
 use raft::seams::Seams;
+use usher_node::backups::Backups;
+use usher_node::signer::Signer;
+use usher_node::tls::ApiTls;
 
-use crate::backups::Backups;
-use crate::signer::Signer;
-use crate::tls::ApiTls;
 use health::Health;
 use probes::{Check, LIVE, Probes, READY};
 
-pub use metrics::Metrics;
+pub use usher_node::metrics::Metrics;
+
 pub use probes::Draining;
 
 /// The state behind the ops listener.

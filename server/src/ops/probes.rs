@@ -1,7 +1,8 @@
 //! Liveness and readiness of this node. They are separate because the remedies differ: a node that is not live needs a
 //! restart; one that is not ready needs time or a healthy cluster.
 
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -11,10 +12,10 @@ use raft::{Cluster, Notice};
 use storage::disk::Lane;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
+use usher_api::http::middleware::FORMING;
+use usher_node::signer::Signer;
 
-use crate::api::cluster::clock;
-use crate::api::http::middleware::FORMING;
-use crate::signer::Signer;
+use crate::cluster::clock;
 
 /// How long the disk may take to respond.
 const DISK_ANSWERS_WITHIN: Duration = Duration::from_secs(5);

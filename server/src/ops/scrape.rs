@@ -15,13 +15,13 @@ use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::{Registry, Unit};
 use raft::{Cluster, ClusterStatus};
 use storage::log::FSYNC_BOUNDS;
+use usher_licenses::catalogue::license_status::expires_by;
+use usher_node::backups::report::Report;
+use usher_node::metrics::encode::{count, counter, gauge, info, time, whole};
+use usher_node::metrics::process::{ProcessFigures, ProcessState};
+use usher_node::metrics::{Metrics, PREFIX};
 
-use super::encode::{count, counter, gauge, info, time, whole};
 use super::health::Health;
-use super::metrics::{Metrics, PREFIX};
-use super::process::{ProcessFigures, ProcessState};
-use crate::api::catalogue::license_status::expires_by;
-use crate::backups::report::Report;
 
 /// The number of licenses that are counted while the ledger is locked once.
 const LICENSES_PER_LOCK: usize = 1_000;

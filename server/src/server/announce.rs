@@ -11,10 +11,10 @@ use std::time::Duration;
 use licensing::command::{Command, Proposal};
 use licensing::outcome::Outcome;
 use raft::Cluster;
+use usher_node::config::ApiUrl;
+use usher_node::tls::ApiTls;
 
 use super::Addresses;
-use crate::config::ApiUrl;
-use crate::tls::ApiTls;
 
 /// How long to wait before the next attempt.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -131,9 +131,9 @@ mod tests {
     use storage::disk::Disk;
     use tokio::time::timeout;
     use trust::UnixSeconds;
+    use usher_node::founding::{Founding, found, make_keys};
 
     use super::*;
-    use crate::founding::{Founding, found, make_keys};
     use crate::server::{ApiTransport, Server, ServerConfig};
 
     const SOON: Duration = Duration::from_secs(20);

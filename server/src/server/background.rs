@@ -1,11 +1,11 @@
 //! The workers that run as long as the server. Each is supervised.
 
 use tokio::task::JoinSet;
-
-use crate::networks::Networks;
-use crate::outbox::Worker;
-use crate::workers::Workers;
-use crate::{mail, sign_up, webhooks};
+use usher_node::networks::Networks;
+use usher_node::outbox::Worker;
+use usher_node::workers::Workers;
+use usher_notices::{mail, webhooks};
+use usher_people::sign_up;
 
 pub(super) struct Background {
     tasks: JoinSet<()>,

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use raft::Cluster;
 use tokio::time::{Instant, interval};
+use usher_api::http::time::Timestamp;
 
-use crate::api::cluster::clock;
-use crate::api::http::time::Timestamp;
+use crate::cluster::clock;
 
 /// How often to compare the clocks.
 const COMPARE_EVERY: Duration = Duration::from_secs(5);

@@ -7,8 +7,7 @@ use std::time::Duration;
 use licensing::id::NodeId;
 use raft::{Cluster, ClusterStatus};
 use tokio::time::sleep;
-
-use crate::ops::Metrics;
+use usher_node::metrics::Metrics;
 
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 

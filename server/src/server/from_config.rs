@@ -6,14 +6,13 @@ use std::time::Duration;
 use backup::Retention;
 use licensing::time::Span;
 use raft::Discovery;
+use usher_node::backups::BackupSettings;
+use usher_node::config::{Backup, Config, FinishMode, TlsMode};
+use usher_node::limits::{ApiLimits, CustomerLimits, memory};
+use usher_node::listener::{ServeLimits, descriptors};
+use usher_node::sealing::SealProblem;
 
 use super::{Addresses, ApiTransport, ServerConfig};
-use crate::backups::BackupSettings;
-use crate::config::{Backup, Config, FinishMode, TlsMode};
-use crate::limits::ApiLimits;
-use crate::limits::{CustomerLimits, memory};
-use crate::listener::{ServeLimits, descriptors};
-use crate::sealing::SealProblem;
 
 impl ServerConfig {
     /// Converts the configuration, without reading the files that it names.

@@ -11,13 +11,13 @@ use raft::seams::{Clock, SystemClock};
 use tokio::signal::unix::Signal;
 use tokio::time::timeout;
 use trust::{IssuerClaims, IssuerLimits, UnixSeconds, verify_chain_undated};
+use usher_node::keys::{KeyFile, Keys, Secrets, read_chain};
+use usher_node::signer::{Signer, is_of_site};
+use usher_node::tls::ApiTls;
+use usher_node::workers::Workers;
+use usher_sites::expiry;
 
-use crate::api::cluster::about;
-use crate::keys::{KeyFile, Keys, Secrets, read_chain};
-use crate::signer::{Signer, is_of_site};
-use crate::sites::expiry;
-use crate::tls::ApiTls;
-use crate::workers::Workers;
+use crate::cluster::about;
 
 /// How often to look for new certificates, and how often while the cluster has none.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
@@ -25,13 +25,13 @@ const LOOK_FOR_FIRST_EVERY: Duration = Duration::from_millis(500);
 
 /// The certificates of a server, and where new ones come from.
 pub struct Renewal {
-    pub(super) cluster: Cluster,
+    pub cluster: Cluster,
     pub(super) signer: Arc<Signer>,
-    pub(super) secrets: Secrets,
+    pub secrets: Secrets,
     pub(super) api_tls: Option<Arc<ApiTls>>,
-    pub(super) workers: Workers,
-    pub(super) data: Option<PathBuf>,
-    pub(super) file: Option<PathBuf>,
+    pub workers: Workers,
+    pub data: Option<PathBuf>,
+    pub file: Option<PathBuf>,
 }
 
 /// Where a certificate was found.

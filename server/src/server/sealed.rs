@@ -10,15 +10,16 @@ use raft::seams::Seams;
 use raft::{Cluster, Node};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
+use usher_node::keys::{KeyFile, Keys};
+use usher_node::listener::{ServeLimits, Transport, serve};
+use usher_node::metrics::Metrics;
+use usher_node::sealing::Keeper;
+use usher_node::tls::ApiTls;
 
 use super::announce::Announcer;
 use super::{ApiTransport, Server, ServerConfig, listen, ops_limits, until_stopped};
-use crate::api::cluster::about;
-use crate::keys::{KeyFile, Keys};
-use crate::listener::{ServeLimits, Transport, serve};
-use crate::ops::{self, Metrics};
-use crate::sealing::Keeper;
-use crate::tls::ApiTls;
+use crate::cluster::about;
+use crate::ops;
 
 /// If the seal key takes longer, the node starts without it.
 const OPENS_WITHIN: Duration = Duration::from_secs(3);
@@ -80,7 +81,7 @@ async fn refuse_calls(
         ..config.serve_limits
     };
     let listener = listen(seams, "the API", &config.api_listen).await?;
-    let routes = crate::api::http::sealed::router(&*seams.entropy, config.api_limits);
+    let routes = usher_api::http::sealed::router(&*seams.entropy, config.api_limits);
     let transport = transport(&config.api_transport, file)?;
     let api = serve(
         listener,

@@ -6,8 +6,7 @@ use std::time::Duration;
 use licensing::time::Span;
 use raft::Cluster;
 use tokio::time::{Instant, sleep};
-
-use crate::ops::Metrics;
+use usher_node::metrics::Metrics;
 
 /// The number of sessions that are read while the ledger is locked once.
 const SESSIONS_PER_LOCK: usize = 1_000;

@@ -10,7 +10,7 @@ use licensing::version::ClusterVersion;
 use raft::Cluster;
 use tokio::time::sleep;
 
-use crate::api::cluster::upgrade;
+use crate::cluster::upgrade;
 
 /// How often the leader asks the nodes.
 const ASK_EVERY: Duration = Duration::from_secs(1);

@@ -8,8 +8,8 @@ use anyhow::Context;
 use clap::Args;
 use serde::Deserialize;
 use serde_json::json;
-use usher::audit_export::Checkpoint;
-use usher::private_files;
+use usher_node::private_files;
+use usher_reports::audit_export::Checkpoint;
 
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};

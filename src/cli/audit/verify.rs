@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, anyhow};
 use clap::Args;
 use serde_json::json;
-use usher::audit_export::{Checkpoint, Invalid, Verified, verify};
-use usher::vendor_root;
+use usher_node::vendor_root;
+use usher_reports::audit_export::{Checkpoint, Invalid, Verified, verify};
 
 use crate::cli::output::{Cell, Output, remark};
 use crate::cli::resource::cell;

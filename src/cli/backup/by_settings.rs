@@ -7,12 +7,12 @@ use backup::Location;
 use jiff::Timestamp;
 use raft::Discovery;
 use raft::seams::{Clock, SystemClock, Tcp};
-use usher::backups::load;
-use usher::backups::restore::{Purpose, StillRuns, confirm_time, restore};
-use usher::config::Config;
-use usher::keys::Keys;
-use usher::private_files;
-use usher::sealing::SealKey;
+use usher_node::backups::load;
+use usher_node::backups::restore::{Purpose, StillRuns, confirm_time, restore};
+use usher_node::config::Config;
+use usher_node::keys::Keys;
+use usher_node::private_files;
+use usher_node::sealing::SealKey;
 
 use super::restore::{consequences, first_node, missing_history, next_steps};
 use crate::cli::init::write_ca_file;

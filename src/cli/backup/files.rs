@@ -3,7 +3,7 @@
 use backup::{Listed, Location, Locked, Store};
 use clap::Args;
 use serde_json::{Value, json};
-use usher::backups::load;
+use usher_node::backups::load;
 
 use crate::cli::node::Settings;
 use crate::cli::output::{Cell, Output, Style};

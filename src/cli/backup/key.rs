@@ -7,7 +7,7 @@ use backup::PrivateKey;
 use clap::Args;
 use raft::seams::{Entropy, SystemEntropy};
 use serde_json::json;
-use usher::private_files;
+use usher_node::private_files;
 use zeroize::Zeroizing;
 
 use crate::cli::output::Output;

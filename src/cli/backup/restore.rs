@@ -7,18 +7,17 @@ use backup::Manifest;
 use clap::Args;
 use jiff::Timestamp;
 use serde_json::json;
-use usher::backups::load;
-use usher::backups::restore::{Purpose, Restored, confirm_time, restore};
-use usher::config::Config;
-use usher::founding::Founding;
+use usher_node::backups::load;
+use usher_node::backups::restore::{Purpose, Restored, confirm_time, restore};
+use usher_node::config::Config;
+use usher_node::founding::Founding;
 
 use super::files::{self, Choice};
 use crate::cli::init::{announced, write_ca_file};
 use crate::cli::node::Settings;
 use crate::cli::output::{Output, remark};
-use crate::cli::progress;
 use crate::cli::resource::cell;
-use crate::cli::{Answered, Failure, parse, seal};
+use crate::cli::{Answered, Failure, parse, progress, seal};
 
 /// Make the first node of a cluster from a backup, instead of `usher init`
 ///

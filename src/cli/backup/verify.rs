@@ -9,14 +9,13 @@ use raft::seams::{Entropy, SystemEntropy};
 use serde_json::json;
 use storage::Directory;
 use tokio::signal::unix::{SignalKind, signal};
-use usher::backups::load;
+use usher_node::backups::load;
 
 use super::files::{self, Choice};
 use crate::cli::node::Settings;
 use crate::cli::output::{Cell, Output, Style, remark};
-use crate::cli::progress;
 use crate::cli::resource::cell;
-use crate::cli::{Answered, parse};
+use crate::cli::{Answered, parse, progress};
 
 /// Check that a backup can be restored
 ///

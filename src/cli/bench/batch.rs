@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::json;
+use usher_bench::{Batch as Beating, Machine};
 
 use super::sessions::acquiring;
 use super::tables;
 use super::target::{Target, Token, with_machine};
-use crate::bench::{Batch as Beating, Machine};
 use crate::cli::output::{Output, remark};
 use crate::cli::{Answered, parse};
 

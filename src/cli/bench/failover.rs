@@ -3,15 +3,14 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use usher::config::{LogFormat, LogLevel};
-use usher::telemetry;
+use usher_bench::{Document, FailoverReport, Kill, Machine};
+use usher_node::config::{LogFormat, LogLevel};
+use usher_node::telemetry;
 
 use super::tables;
 use super::target::{Page, with_machine};
-use crate::bench::{Document, FailoverReport, Kill, Machine};
 use crate::cli::output::{Cell, Output, Page as Paper, Style, remark};
-use crate::cli::parse;
-use crate::cli::{Answered, Failure};
+use crate::cli::{Answered, Failure, parse};
 use crate::demo::{Demo, Failover as Killing};
 
 /// Repeatedly kill the leader of a demo and measure each failover

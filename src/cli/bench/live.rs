@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::json;
+use usher_bench::{Document, Live as Watching, Machine};
 
 use super::tables;
 use super::target::{Page, Target, Token, with_machine};
-use crate::bench::{Document, Live as Watching, Machine};
 use crate::cli::output::{Cell, Output, Style, remark};
 use crate::cli::{Answered, Failure, parse};
 

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::{Value, json};
+use usher_bench::{Arrivals, Document, Kind, Machine, Mix, OpenLoop, Rate, Report, Seats as Closed, Used};
 
 use super::tables;
 use super::target::{Page, Target, with_machine};
-use crate::bench::{Arrivals, Document, Kind, Machine, Mix, OpenLoop, Rate, Report, Seats as Closed, Used};
 use crate::cli::output::{Output, remark};
 use crate::cli::{Answered, Failure, parse};
 

@@ -5,14 +5,13 @@ use std::path::PathBuf;
 use anyhow::Context;
 use clap::Args;
 use serde_json::json;
-use usher::private_files;
+use usher_bench::{Machine, Sessions as Acquiring};
+use usher_node::private_files;
 
 use super::tables;
 use super::target::{Target, with_machine};
-use crate::bench::{Machine, Sessions as Acquiring};
 use crate::cli::output::Output;
-use crate::cli::parse;
-use crate::cli::{Answered, Failure};
+use crate::cli::{Answered, Failure, parse};
 
 /// Acquire many sessions with different holders and leave them live
 #[derive(Debug, Args)]

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::bail;
+use usher_bench::{CallReport, Gap, NodeUse, Offered, Report};
 
-use crate::bench::{CallReport, Gap, NodeUse, Offered, Report};
 use crate::cli::output::{Cell, Page, Style};
 
 /// The number of periods without answers that are printed.
@@ -106,8 +106,8 @@ pub(super) fn gaps(page: Page, reports: &[Report]) -> String {
         vec![
             Cell::number(report.clients),
             Cell::number(gap.length().as_millis()),
-            Cell::new(crate::bench::timestamp(gap.from_unix_ms)),
-            Cell::new(crate::bench::timestamp(gap.to_unix_ms)),
+            Cell::new(usher_bench::timestamp(gap.from_unix_ms)),
+            Cell::new(usher_bench::timestamp(gap.to_unix_ms)),
         ]
     };
     let rows: Vec<Vec<Cell>> = reports

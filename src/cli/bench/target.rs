@@ -8,12 +8,11 @@ use std::sync::Arc;
 use anyhow::{Context, bail};
 use clap::Args;
 use serde_json::{Map, Value, json};
+use usher_bench::{Document, Machine, Nodes, Used};
 
-use crate::bench::{Document, Machine, Nodes, Used};
-use crate::cli::Failure;
 use crate::cli::output::remark;
-use crate::cli::parse;
 use crate::cli::secret::Secret;
+use crate::cli::{Failure, parse};
 
 /// The beginning of every report.
 const HTML: &str = "<!doctype html>";

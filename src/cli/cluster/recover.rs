@@ -11,11 +11,11 @@ use licensing::time::At;
 use raft::seams::Seams;
 use serde_json::json;
 use storage::Directory;
-use usher::api::Timestamp;
-use usher::api::cluster::clock::CONFIRMED_WITHIN;
-use usher::keys::KeyFile;
+use usher::cluster::clock::CONFIRMED_WITHIN;
 use usher::recovery::{Plan, Recovery};
 use usher::server::ServerConfig;
+use usher_api::Timestamp;
+use usher_node::keys::KeyFile;
 
 use crate::cli::node::Settings;
 use crate::cli::output::{Output, remark};

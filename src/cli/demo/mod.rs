@@ -8,8 +8,8 @@ use std::path::PathBuf;
 use anyhow::Context;
 use clap::Args;
 use serde_json::json;
-use usher::config::{LogFormat, LogLevel};
-use usher::telemetry;
+use usher_node::config::{LogFormat, LogLevel};
+use usher_node::telemetry;
 
 use super::Answered;
 use super::output::{Cell, Output, Page, remark};

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use tokio::time::{Instant, MissedTickBehavior, interval};
+use usher_bench::{Load, Nodes};
 
 use super::terminal::Terminal;
-use crate::bench::{Load, Nodes};
 use crate::cli::output::{Style, wants_colour, write_out};
 use crate::cli::status;
 use crate::client::{Call, Client};

@@ -1,11 +1,11 @@
 //! The API's TLS certificate, and the chain from the vendor's root to the cluster's signing key.
 
 use licensing::time::{At, Span};
-use usher::api::Timestamp;
-use usher::config::TlsMode;
-use usher::signer::{how_to_certify, is_of_site};
-use usher::tls::ApiTls;
-use usher::x509;
+use usher_api::Timestamp;
+use usher_node::config::TlsMode;
+use usher_node::signer::{how_to_certify, is_of_site};
+use usher_node::tls::ApiTls;
+use usher_node::x509;
 
 use super::finding::Finding;
 use super::machine::Machine;

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use licensing::time::At;
 use raft::seams::{Clock, SystemClock};
-use usher::config::Config;
-use usher::keys::{KeyFile, Keys, TOKEN_FILE};
-use usher::sealing::SealKey;
+use usher_node::config::Config;
+use usher_node::keys::{KeyFile, Keys, TOKEN_FILE};
+use usher_node::sealing::SealKey;
 
 use super::server::Server;
 

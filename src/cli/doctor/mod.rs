@@ -18,7 +18,7 @@ mod workers;
 
 use clap::Args;
 use serde_json::json;
-use usher::config::{Address, ConfigErrors};
+use usher_node::config::{Address, ConfigErrors};
 
 use super::Answered;
 use super::failure::Failure;

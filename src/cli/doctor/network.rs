@@ -9,8 +9,8 @@ use futures::future::join_all;
 use raft::seams::Tcp;
 use tokio::net::{TcpListener, TcpStream, lookup_host};
 use tokio::time::timeout;
-use usher::backups::survivors;
-use usher::config::Address;
+use usher_node::backups::survivors;
+use usher_node::config::Address;
 
 use super::finding::Finding;
 use super::machine::Machine;

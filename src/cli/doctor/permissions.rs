@@ -5,8 +5,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 use rustix::fs::{Access, access};
-use usher::keys::Keys;
-use usher::vendor_root;
+use usher_node::keys::Keys;
+use usher_node::vendor_root;
 
 use super::finding::Finding;
 use super::machine::{Machine, nearest_existing};

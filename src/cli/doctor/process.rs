@@ -2,9 +2,10 @@
 
 use std::fs;
 
+use usher_node::listener::{ServeLimits, descriptors};
+
 use super::finding::Finding;
 use super::machine::Machine;
-use usher::listener::{ServeLimits, descriptors};
 
 pub(super) fn server(machine: &Machine) -> Finding {
     let Some(server) = &machine.server else {

@@ -1,7 +1,7 @@
 //! Whether the node's keys are sealed as configured.
 
-use usher::sealing::control::{self, Request};
-use usher::sealing::{SealKey, SealStatus};
+use usher_node::sealing::control::{self, Request};
+use usher_node::sealing::{SealKey, SealStatus};
 
 use super::finding::Finding;
 use super::machine::Machine;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use usher::config::Address;
+use usher_node::config::Address;
 
 const ANSWERS_WITHIN: Duration = Duration::from_secs(5);
 

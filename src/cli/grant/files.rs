@@ -6,8 +6,8 @@ use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use raft::seams::{Clock, SystemClock};
 use trust::UnixSeconds;
-use usher::sites::view::inspect;
-use usher::vendor_root;
+use usher_node::vendor_root;
+use usher_sites::view::inspect;
 use zeroize::Zeroizing;
 
 use super::tables;
@@ -44,7 +44,7 @@ impl Verb {
         if let Self::Verify { root, .. } = &self {
             let roots = vendor_root::read_public(root).context("--root")?;
             let now = UnixSeconds::new(SystemClock.unix_ms() / 1_000);
-            trust::verify_grant(&usher::sites::file_text(&text), &roots, now).with_context(name)?;
+            trust::verify_grant(&usher_sites::file_text(&text), &roots, now).with_context(name)?;
             remark("The grant is valid.");
         } else if contents["kind"] == "grant" {
             remark("The signatures were not checked; `usher grant verify` does that.");

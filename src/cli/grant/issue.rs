@@ -8,8 +8,8 @@ use jiff::Timestamp;
 use licensing::time::At;
 use raft::seams::{Clock, SystemClock};
 use serde_json::json;
-use usher::sites::offline::Order;
-use usher::vendor_root;
+use usher_node::vendor_root;
+use usher_sites::offline::Order;
 
 use super::files::{Destination, Input};
 use crate::cli::connection::Connection;

@@ -6,7 +6,7 @@ use anyhow::Context;
 use clap::{Args, Subcommand};
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use usher::private_files::Reserved;
+use usher_node::private_files::Reserved;
 
 use super::Which;
 use crate::cli::output::{Cell, Output};

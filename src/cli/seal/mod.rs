@@ -7,10 +7,10 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use serde_json::json;
-use usher::config::Config;
-use usher::keys::KeyFile;
-use usher::sealing::control::{self, Request};
-use usher::sealing::{DataKey, SealKey, SealStatus, Sealer};
+use usher_node::config::Config;
+use usher_node::keys::KeyFile;
+use usher_node::sealing::control::{self, Request};
+use usher_node::sealing::{DataKey, SealKey, SealStatus, Sealer};
 
 use super::node::Settings;
 use super::output::{Cell, Output};

@@ -5,7 +5,7 @@ use std::io::{IsTerminal, stdin};
 use anyhow::{Result, ensure};
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 use tokio::signal::unix::{SignalKind, signal};
-use usher::sealing::Passphrase;
+use usher_node::sealing::Passphrase;
 
 use crate::cli::output::remark;
 

@@ -9,11 +9,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use storage::{Directory, MemoryDisk};
 use trust::UnixSeconds;
-use usher::config::{Address, Config, FileSource, Flag, Sources};
-use usher::founding::{self, Founding};
-use usher::keys::Keys;
 use usher::server::ServerConfig;
-use usher::{private_files, telemetry, vendor_root};
+use usher_node::config::{Address, Config, FileSource, Flag, Sources};
+use usher_node::founding::{self, Founding};
+use usher_node::keys::Keys;
+use usher_node::{private_files, telemetry, vendor_root};
 
 use super::{Running, Signals, gone, serve, stop};
 use crate::cli::Answered;

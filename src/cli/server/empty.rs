@@ -12,15 +12,15 @@ use raft::SharedSecret;
 use raft::seams::Seams;
 use tokio::sync::watch;
 use trust::UnixSeconds;
-use usher::bootstrap::Bootstrap;
-use usher::config::Config;
-use usher::founding::{Founding, certified_keys, uncertified_keys};
-use usher::keys::Keys;
-use usher::listener::{ServeLimits, Transport, serve};
-use usher::ops::Metrics;
-use usher::sealing::Keeper;
 use usher::server::{ServerConfig, listen, ops_limits};
-use usher::vendor_root;
+use usher_node::bootstrap::Bootstrap;
+use usher_node::config::Config;
+use usher_node::founding::{Founding, certified_keys, uncertified_keys};
+use usher_node::keys::Keys;
+use usher_node::listener::{ServeLimits, Transport, serve};
+use usher_node::metrics::Metrics;
+use usher_node::sealing::Keeper;
+use usher_node::vendor_root;
 
 use super::systemd;
 

@@ -9,12 +9,12 @@ use raft::seams::Seams;
 use storage::disk::Disk;
 use storage::{Contents, Directory, Error as StorageError};
 use tokio::signal::unix::{Signal, SignalKind, signal};
-use usher::config::Config;
-use usher::keys::{KeyFile, Keys};
 use usher::recovery;
-use usher::sealing::{Keeper, control};
 use usher::server::{Server as Running, ServerConfig};
-use usher::telemetry;
+use usher_node::config::Config;
+use usher_node::keys::{KeyFile, Keys};
+use usher_node::sealing::{Keeper, control};
+use usher_node::telemetry;
 
 use super::node::Settings;
 use super::output::{Output, remark};
@@ -106,7 +106,11 @@ async fn run(config: &Config) -> Answered {
         starting.finish();
         systemd::status(&format!("node {} of {}", keys.identity.node, keys.identity.cluster));
         let (cluster, workers) = (server.node().cluster().clone(), server.workers().clone());
-        let certificate = config.signing.certificate_file.get().map(usher::config::Path::as_path);
+        let certificate = config
+            .signing
+            .certificate_file
+            .get()
+            .map(usher_node::config::Path::as_path);
         tokio::select! {
             ended = serve(&mut server, &mut signals, Some(&data), certificate) => {
                 ended?;

@@ -14,9 +14,9 @@ use licensing::id::encode_base32;
 use raft::seams::{Clock, Entropy, SystemClock, SystemEntropy};
 use serde_json::json;
 use trust::{RootKeyFile, UnixSeconds};
-use usher::config::{Config, DEFAULT_FILE, host_name};
-use usher::keys::{KeyFile, Keys};
-use usher::{founding, private_files, vendor_root};
+use usher_node::config::{Config, DEFAULT_FILE, host_name};
+use usher_node::keys::{KeyFile, Keys};
+use usher_node::{founding, private_files, vendor_root};
 
 use super::node::Settings;
 use super::output::{Cell, Output, remark};

@@ -6,7 +6,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use trust::{PublicKey, RootSet};
-use usher::config::Address;
+use usher_node::config::Address;
 
 const PREFIX: &str = "usher-setup-1.";
 

@@ -13,9 +13,9 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use clap::Args;
 use serde_json::json;
-use usher::config::SettingValue;
-use usher::keys::Keys;
-use usher::private_files;
+use usher_node::config::SettingValue;
+use usher_node::keys::Keys;
+use usher_node::private_files;
 
 use super::doctor::{self, Machine};
 use super::node::Settings;

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::path::Path;
 
 use serde_json::Value;
-use usher::sealing::SealKey;
+use usher_node::sealing::SealKey;
 
 const MASK: &str = "[redacted]";
 

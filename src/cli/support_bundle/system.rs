@@ -6,7 +6,7 @@ use std::{fs, io};
 
 use licensing::time::At;
 use raft::seams::{Clock, SystemClock};
-use usher::api::Timestamp;
+use usher_api::Timestamp;
 
 /// Files of the system, each with the beginning of the lines that are included.
 const SOURCES: [(&str, &str); 6] = [

@@ -20,8 +20,8 @@ use storage::fuzzing::Value as StoredValue;
 use storage::snapshot::Snapshots;
 use storage::{MemoryDisk, StoreId};
 use trust::UnixSeconds;
-use usher::founding::{Founding, make_keys};
-use usher::keys::Keys;
+use usher_node::founding::{Founding, make_keys};
+use usher_node::keys::Keys;
 
 fn main() -> std::io::Result<()> {
     let seeds = signed()
@@ -157,7 +157,11 @@ fn signed() -> Vec<Seed> {
         secret: [2; 16],
         ca_hash: [3; 32],
     };
-    seeds.push(("config", "template".to_owned(), usher::config::template().into_bytes()));
+    seeds.push((
+        "config",
+        "template".to_owned(),
+        usher_node::config::template().into_bytes(),
+    ));
     let license_key = pasted::LicenseKey::new("CODITECT", [0xa5; 16]);
     seeds.push(("license_key", "real".to_owned(), license_key.reveal().into()));
     seeds.push(("join_token", "token".to_owned(), token.to_string().into_bytes()));

@@ -6,7 +6,7 @@
 
 use std::fs;
 
-use usher::config::{FileSource, Flag, Resolved, Sources};
+use usher_node::config::{FileSource, Flag, Resolved, Sources};
 
 /// Checks the property.
 pub fn check(bytes: &[u8]) {

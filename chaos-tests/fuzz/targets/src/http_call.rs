@@ -19,14 +19,14 @@ use storage::MemoryDisk;
 use tokio::runtime::Runtime;
 use tower::ServiceExt as _;
 use trust::UnixSeconds;
-use usher::api::routes::Subjects;
-use usher::api::{ApiConfig, BASE, Code, PROBLEM_JSON};
-use usher::founding::{self, Founding};
-use usher::limits::ApiLimits;
-use usher::listener::{ServeLimits, TrustedProxies};
-use usher::ops::Metrics;
+use usher::routes::Subjects;
 use usher::server::{ApiTransport, Server, ServerConfig};
-use usher::signer::Signer;
+use usher_api::{ApiConfig, BASE, Code, PROBLEM_JSON};
+use usher_node::founding::{self, Founding};
+use usher_node::limits::ApiLimits;
+use usher_node::listener::{ServeLimits, TrustedProxies};
+use usher_node::metrics::Metrics;
+use usher_node::signer::Signer;
 
 /// After this many calls the node is created again, because by then licenses are revoked and seats are in use.
 const CALLS_MAX: u32 = 2_000;
@@ -252,14 +252,14 @@ async fn start() -> (Server, Router, String) {
         api_limits: ApiLimits::default(),
         serve_limits: ServeLimits::default(),
         proxies: TrustedProxies::default(),
-        webhook_networks: usher::networks::Networks::default(),
+        webhook_networks: usher_node::networks::Networks::default(),
         webhook_proxy: None,
         drain: std::time::Duration::ZERO,
         backup: None,
         finish_upgrade_after: None,
         stripe_url: None,
         peer_tls: true,
-        seal_problem: usher::sealing::SealProblem::default(),
+        seal_problem: usher_node::sealing::SealProblem::default(),
     };
     let server = Server::start(config, &keys, seams.clone())
         .await
@@ -270,8 +270,8 @@ async fn start() -> (Server, Router, String) {
     let secrets = &keys.secrets;
     let signer = Signer::new(Arc::clone(&secrets.signing), secrets.chain.clone(), &secrets.roots);
     let config = ApiConfig {
-        seal_problem: usher::sealing::SealProblem::default(),
-        backups: usher::backups::Backups::default(),
+        seal_problem: usher_node::sealing::SealProblem::default(),
+        backups: usher_node::backups::Backups::default(),
         finish_upgrade_after: None,
         cluster: server.node().cluster().clone(),
         lookup: secrets.lookup.clone(),

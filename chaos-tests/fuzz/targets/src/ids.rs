@@ -6,7 +6,7 @@
 use std::fmt::Display;
 use std::str::FromStr;
 
-use usher::keyed_hash::SessionId;
+use usher_node::keyed_hash::SessionId;
 
 use crate::memory::bounded;
 

@@ -5,7 +5,7 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
-use usher::keys::Keys;
+use usher_node::keys::Keys;
 
 use crate::memory::bounded;
 

@@ -2,7 +2,7 @@
 //!
 //! Property: reading and writing preserve them.
 
-use usher::keys::Secrets;
+use usher_node::keys::Secrets;
 
 use crate::memory::bounded;
 

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
-use usher::private_files;
+use usher_node::private_files;
 
 use super::hardware::Hardware;
 use super::{Fingerprint, Grade, hex, hmac};

@@ -1,0 +1,216 @@
+//! The history of one license in a period: the sessions at its beginning, and the events since.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use licensing::administration;
+use licensing::audit::{AuditEvent, LeafV1};
+use licensing::catalogue::PlanTerms;
+use licensing::command::{Command, UpdateLicense};
+use licensing::id::{HolderKey, LicenseId, PlanId, SessionNo};
+use licensing::seats::SeatLimit;
+use licensing::time::At;
+use licensing::usage::Refusal;
+
+/// A period of time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Period {
+    /// The start, inclusive.
+    pub from: At,
+    /// The end, exclusive; not before `from`.
+    pub to: At,
+}
+
+/// A session that holds a seat.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Held {
+    /// Its number.
+    pub no: SessionNo,
+    /// The holder that the seat is counted for.
+    pub holder: HolderKey,
+    /// When it was granted; `None` if that is no longer known.
+    pub since: Option<At>,
+}
+
+/// An event.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Event {
+    /// The time.
+    pub at: At,
+    /// The kind.
+    pub what: What,
+}
+
+impl Event {
+    /// The session that this event starts.
+    pub const fn granted(&self) -> Option<SessionNo> {
+        match self.what {
+            What::Granted(no, _) => Some(no),
+            _ => None,
+        }
+    }
+
+    /// The session that this event ends.
+    pub const fn ended(&self) -> Option<SessionNo> {
+        match self.what {
+            What::Ended(no) => Some(no),
+            _ => None,
+        }
+    }
+}
+
+/// The kinds of events.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum What {
+    /// A session was granted.
+    Granted(SessionNo, HolderKey),
+    /// A session ended.
+    Ended(SessionNo),
+    /// An acquire was refused.
+    Refused(HolderKey, Refusal),
+    /// The seat limit changed to this.
+    Limit(u32),
+    /// A site reported that it used this many seats from now on, and refused this many acquires.
+    AtSite { in_use: u32, refused: u32 },
+}
+
+/// A license's history in a period.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct History {
+    /// The period.
+    pub period: Period,
+    /// The seat limit at its beginning.
+    pub limit: u32,
+    /// The sessions that held seats at its beginning, by number.
+    pub opening: Vec<Held>,
+    /// The events in chronological order.
+    pub events: Vec<Event>,
+    /// Whether the history is complete. A node that was restored from a snapshot lacks older events, and retention
+    /// deletes old ones.
+    pub complete: bool,
+    /// The start of the retained history; `None` if none was deleted.
+    pub kept_from: Option<At>,
+}
+
+impl History {
+    /// The event in a leaf, if it concerns seats or refusals.
+    pub fn event(leaf: &LeafV1) -> Option<Event> {
+        let what = match &leaf.event {
+            AuditEvent::Granted { no, holder, .. } => What::Granted(*no, *holder),
+            AuditEvent::Ended { no, .. } => What::Ended(*no),
+            AuditEvent::Refused {
+                holder: Some(holder),
+                rejection,
+                ..
+            } => What::Refused(*holder, Refusal::of(rejection)),
+            AuditEvent::Refused { holder: None, .. }
+            | AuditEvent::Changed { .. }
+            | AuditEvent::Identified { .. }
+            | AuditEvent::Dropped { .. }
+            | AuditEvent::Linked { .. } => return None,
+        };
+        Some(Event { at: leaf.at, what })
+    }
+}
+
+/// The sessions that held seats before `events`, by number. These are all events since then, and `live` are the sessions
+/// that hold seats after them. The end of a session contains only its number, so `grant` looks up the rest.
+pub fn open_before(
+    events: &[Event],
+    live: impl IntoIterator<Item = Held>,
+    grant: impl Fn(SessionNo) -> Option<Held>,
+) -> Vec<Held> {
+    let granted: BTreeSet<SessionNo> = events.iter().filter_map(Event::granted).collect();
+    let before = |no: &SessionNo| !granted.contains(no);
+    let ended = events.iter().filter_map(Event::ended).filter(before);
+    let known = ended.map(|no| grant(no).unwrap_or_else(|| unknown(no)));
+    let mut open: Vec<Held> = live.into_iter().filter(|held| before(&held.no)).chain(known).collect();
+    open.sort_unstable_by_key(|held| held.no);
+    open
+}
+
+/// The numbers of sessions that ended in `events` and were granted before them.
+pub fn granted_before(events: &[Event]) -> Vec<SessionNo> {
+    let granted: BTreeSet<SessionNo> = events.iter().filter_map(Event::granted).collect();
+    let ended = events.iter().filter_map(Event::ended);
+    ended.filter(|no| !granted.contains(no)).collect()
+}
+
+/// A session whose holder is no longer known. It counts as a separate holder.
+fn unknown(no: SessionNo) -> Held {
+    let mut holder = [0xff; 16];
+    holder[8..].copy_from_slice(&no.get().to_be_bytes());
+    Held {
+        no,
+        holder: HolderKey::from_bytes(holder),
+        since: None,
+    }
+}
+
+/// The seat limit of a license, calculated from the changes of the license and its plans.
+#[derive(Debug, Default)]
+pub struct Limits {
+    plans: BTreeMap<PlanId, PlanTerms>,
+    plan: Option<PlanId>,
+    seats: Option<u32>,
+    extra_seats: u32,
+}
+
+impl Limits {
+    /// Applies a change and returns the new limit, if it is known.
+    pub fn take(&mut self, license: LicenseId, command: &Command) -> Option<u32> {
+        match command {
+            Command::CreatePlan(create) => {
+                self.plans.insert(create.id, create.terms.clone());
+            }
+            Command::UpdatePlan(update) => {
+                if let Some(terms) = &update.terms {
+                    self.plans.insert(update.id, terms.clone());
+                }
+            }
+            Command::CreateLicense(create) if create.id == license => {
+                (self.plan, self.seats) = (Some(create.plan), create.seats);
+            }
+            Command::UpdateLicense(update) if update.id == license => self.update(update),
+            Command::SetExtraSeats { extra, .. } if extra.license == license => self.extra_seats = extra.seats,
+            Command::EndExtraSeats { license: of } if *of == license => self.extra_seats = 0,
+            // Grants and documents are recorded as the commands with the same effect.
+            Command::Tick
+            | Command::Acquire(_)
+            | Command::Heartbeat { .. }
+            | Command::Release { .. }
+            | Command::RevokeSession { .. }
+            | Command::CreateProduct(_)
+            | Command::UpdateProduct(_)
+            | Command::CreateLicense(_)
+            | Command::UpdateLicense(_)
+            | Command::SuspendLicense { .. }
+            | Command::ReinstateLicense { .. }
+            | Command::RevokeLicense { .. }
+            | Command::ExtendLicense { .. }
+            | Command::AcquireByUser(_)
+            | Command::AcquireByAddress(_)
+            | Command::AssignSeat { .. }
+            | Command::UnassignSeat { .. }
+            | Command::SetExtraSeats { .. }
+            | Command::EndExtraSeats { .. }
+            | Command::ReplaceKey(_)
+            | Command::EndPreviousKey { .. }
+            | Command::WriteDocuments(_)
+            | Command::InstallGrant(_)
+            | Command::Borrow(_)
+            | Command::EndLoan { .. }
+            | administration!() => {}
+        }
+        self.limit()
+    }
+
+    fn update(&mut self, update: &UpdateLicense) {
+        self.plan = update.plan.or(self.plan);
+        self.seats = update.seats.unwrap_or(self.seats);
+    }
+
+    fn limit(&self) -> Option<u32> {
+        let plan = self.plans.get(&self.plan?)?;
+        Some(SeatLimit::new(plan, self.seats, self.extra_seats).total())
+    }
+}

@@ -1,0 +1,60 @@
+//! The peak of each hour, with the capacity and the refusals.
+
+use licensing::time::{At, Hour};
+
+use crate::HOUR_MS;
+use crate::history::{History, What};
+use crate::retries::fold_events;
+
+/// One hour of a license.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[allow(clippy::struct_field_names, reason = "`peak` is the name of the figure")]
+pub struct Peak {
+    /// The hour.
+    pub hour: Hour,
+    /// The maximum number of seats held at any moment of the hour, including those held since the hour before.
+    pub peak: u32,
+    /// The seat limit at the end of the hour.
+    pub capacity: u32,
+    /// Acquires refused for any reason.
+    pub refused: u64,
+    /// Like `refused`, but refusals that one holder repeats within ten minutes count once, in the hour of the first.
+    pub refusals: u64,
+}
+
+/// The hours of a history, in order.
+pub fn peaks(history: &History) -> Vec<Peak> {
+    let first = Hour::of(history.period.from).get();
+    let behind = history.period.to.ms().div_ceil(HOUR_MS);
+    let behind = u32::try_from(behind).unwrap_or(u32::MAX).max(first);
+    let mut hours: Vec<Peak> = (first..behind)
+        .map(|hour| Peak {
+            hour: Hour::new(hour),
+            peak: 0,
+            capacity: 0,
+            refused: 0,
+            refusals: 0,
+        })
+        .collect();
+    let place = |at: At| (Hour::of(at).get().saturating_sub(first)) as usize;
+    for (from, to, step) in history.stretches() {
+        // The state at the start of an hour counts for that hour, even if it changes at the same moment.
+        for hour in hours.iter_mut().take(place(to) + 1).skip(place(from)) {
+            hour.peak = hour.peak.max(step.in_use);
+            hour.capacity = step.limit;
+        }
+    }
+    for event in &history.events {
+        match (event.what, hours.get_mut(place(event.at))) {
+            (What::Refused(..), Some(hour)) => hour.refused += 1,
+            (What::AtSite { refused, .. }, Some(hour)) => hour.refused += u64::from(refused),
+            _ => {}
+        }
+    }
+    for row in fold_events(history) {
+        if let Some(hour) = hours.get_mut(place(row.first)) {
+            hour.refusals += 1;
+        }
+    }
+    hours
+}

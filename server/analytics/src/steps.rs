@@ -1,0 +1,101 @@
+//! Seats held over time, as steps.
+
+use std::collections::{BTreeMap, HashMap};
+
+use licensing::id::{HolderKey, SessionNo};
+use licensing::time::At;
+
+use crate::history::{History, What};
+
+/// The state from one moment until the next step.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Step {
+    /// The start.
+    pub at: At,
+    /// Seats held.
+    pub in_use: u32,
+    /// The seat limit.
+    pub limit: u32,
+}
+
+/// The holders of seats. All sessions of one holder share one seat.
+#[derive(Debug, Default)]
+pub(crate) struct Holders {
+    sessions: HashMap<SessionNo, HolderKey>,
+    /// The number of sessions of each holder. A sorted map, so that results do not depend on hash order.
+    holders: BTreeMap<HolderKey, u32>,
+}
+
+impl Holders {
+    /// A session is granted.
+    pub(crate) fn grant(&mut self, no: SessionNo, holder: HolderKey) {
+        if self.sessions.insert(no, holder).is_none() {
+            *self.holders.entry(holder).or_insert(0) += 1;
+        }
+    }
+
+    /// A session ends.
+    pub(crate) fn end(&mut self, no: SessionNo) {
+        if let Some(holder) = self.sessions.remove(&no)
+            && let Some(sessions) = self.holders.get_mut(&holder)
+        {
+            *sessions -= 1;
+            if *sessions == 0 {
+                self.holders.remove(&holder);
+            }
+        }
+    }
+
+    /// Seats held.
+    pub(crate) fn in_use(&self) -> u32 {
+        u32::try_from(self.holders.len()).unwrap_or(u32::MAX)
+    }
+}
+
+impl History {
+    /// The steps of the period; the first is at its beginning. Several can have the same time; they are in the order of
+    /// their events.
+    pub fn steps(&self) -> Vec<Step> {
+        let mut holders = Holders::default();
+        for held in &self.opening {
+            holders.grant(held.no, held.holder);
+        }
+        let mut now = Step {
+            at: self.period.from,
+            in_use: holders.in_use(),
+            limit: self.limit,
+        };
+        let (mut steps, mut at_site) = (vec![now], 0);
+        for event in &self.events {
+            match event.what {
+                What::Granted(no, holder) => holders.grant(no, holder),
+                What::Ended(no) => holders.end(no),
+                What::Limit(limit) => now.limit = limit,
+                What::AtSite { in_use, .. } => at_site = in_use,
+                What::Refused(..) => continue,
+            }
+            let next = Step {
+                at: event.at,
+                in_use: holders.in_use().saturating_add(at_site),
+                limit: now.limit,
+            };
+            if (next.in_use, next.limit) != (now.in_use, now.limit) || matches!(event.what, What::Limit(_)) {
+                steps.push(next);
+            }
+            now = next;
+        }
+        steps
+    }
+
+    /// The steps as intervals: from, to, state. Includes intervals of zero length.
+    pub(crate) fn stretches(&self) -> impl Iterator<Item = (At, At, Step)> {
+        let steps = self.steps();
+        let ends: Vec<At> = steps
+            .iter()
+            .skip(1)
+            .map(|step| step.at)
+            .chain([self.period.to])
+            .collect();
+        steps.into_iter().zip(ends).map(|(step, end)| (step.at, end, step))
+    }
+}

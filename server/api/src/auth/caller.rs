@@ -1,0 +1,407 @@
+//! Authenticates callers, by API token or login, and proposes changes on their behalf.
+
+use axum::extract::{FromRequestParts, MatchedPath};
+use axum::http::header::AUTHORIZATION;
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderName};
+use licensing::cluster::{ApiToken, Scope};
+use licensing::command::{Actor, Command, Proposal, Request};
+use licensing::id::{ApiTokenId, CustomerId, LoginId, PersonId};
+use licensing::ledger::Ledger;
+use licensing::outcome::{Outcome, Rejection};
+use licensing::person::{Person, Role};
+use pasted::Fault;
+use raft::ProposeError;
+use usher_node::documents::Transaction;
+use usher_node::keyed_hash::TOKEN_PREFIX;
+use zeroize::Zeroizing;
+
+use super::access::{self, Rule};
+use super::last_used::Used;
+use super::lookup_limit::Source;
+use super::same_site;
+use crate::http::code::Code;
+use crate::http::cookie::Cookie;
+use crate::http::extract::only;
+use crate::http::problem::ApiError;
+use crate::{Api, ApiState, BASE};
+
+/// The header that makes a call idempotent.
+pub(crate) const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
+
+/// The maximum length of an idempotency key.
+const IDEMPOTENCY_KEY_MAX: usize = 128;
+
+/// The maximum length of an API token, and of a login's secret.
+const SECRET_BYTES_MAX: usize = 128;
+
+/// The identity of the caller.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Who {
+    /// An API token.
+    Token(ApiTokenId),
+    /// A person with their login.
+    Person(PersonId, LoginId),
+}
+
+impl Who {
+    const fn actor(self) -> Actor {
+        match self {
+            Self::Token(id) => Actor::Token(id),
+            Self::Person(id, _) => Actor::Person(id),
+        }
+    }
+
+    fn bytes(&self) -> &[u8] {
+        match self {
+            Self::Token(id) => id.as_bytes(),
+            Self::Person(id, _) => id.as_bytes(),
+        }
+    }
+}
+
+/// The id of an actor as text.
+pub fn actor_text(actor: Actor) -> String {
+    match actor {
+        Actor::System => "system".to_owned(),
+        Actor::Client => "client".to_owned(),
+        Actor::Token(id) => id.to_string(),
+        Actor::Person(id) => id.to_string(),
+    }
+}
+
+/// An authenticated and permitted call.
+#[derive(Debug)]
+pub struct Caller {
+    who: Who,
+    role: Role,
+    /// The caller and the route. Idempotency keys are unique within this scope.
+    scope: Vec<u8>,
+    /// The idempotency key: from the client, or random.
+    name: String,
+    /// The path. It is part of the content by which a repeated call is recognised.
+    path: String,
+}
+
+/// A call of a person that concerns their own account.
+#[derive(Debug)]
+pub struct OwnCall {
+    pub person: PersonId,
+    pub login: LoginId,
+    pub call: Caller,
+}
+
+impl<S: ApiState> FromRequestParts<S> for Caller {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let api = state.api();
+        let route = parts.extensions.get::<MatchedPath>().map_or("", MatchedPath::as_str);
+        let below = route.strip_prefix(BASE).unwrap_or(route);
+        let call = access::find(parts.method.as_str(), below)
+            .ok_or_else(|| ApiError::internal(format!("no permission rule for {} {route}", parts.method)))?;
+        let (who, role) = authenticated(parts, api, call).await?;
+        if let (Who::Person(person, _), true) = (who, call.is_limited_change()) {
+            api.limit_change(person)?;
+        }
+        let mut scope = who.bytes().to_vec();
+        scope.extend_from_slice(parts.method.as_str().as_bytes());
+        scope.extend_from_slice(route.as_bytes());
+        let name = idempotency_key(&parts.headers)?.unwrap_or_else(|| api.draw_name());
+        Ok(Self {
+            who,
+            role,
+            scope,
+            name,
+            path: parts.uri.path().to_owned(),
+        })
+    }
+}
+
+impl<S: ApiState> FromRequestParts<S> for OwnCall {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let call = Caller::from_request_parts(parts, state).await?;
+        match call.who {
+            Who::Person(person, login) => Ok(Self { person, login, call }),
+            Who::Token(_) => Err(not_for_tokens()),
+        }
+    }
+}
+
+impl Caller {
+    /// The identity of the caller.
+    pub const fn who(&self) -> Who {
+        self.who
+    }
+
+    /// The caller's role.
+    pub const fn role(&self) -> Role {
+        self.role
+    }
+
+    /// The caller's customer. Members only see this customer's data; everything else returns 404. The vendor's staff
+    /// have no customer and see everything.
+    pub const fn customer(&self) -> Option<CustomerId> {
+        self.role.customer()
+    }
+
+    /// Whether the caller is still authenticated with the same role: the login or token is valid, and the person's role
+    /// is unchanged.
+    pub fn is_still_in(&self, ledger: &Ledger) -> bool {
+        match self.who {
+            Who::Token(id) => ledger.api_token(id).is_some_and(|token| !has_ended(token, ledger)),
+            Who::Person(person, login) => {
+                let person = ledger.person(person).filter(|person| person.disabled_at.is_none());
+                ledger.login(login).is_some() && person.is_some_and(|person| person.role == self.role)
+            }
+        }
+    }
+
+    /// Rejects a caller who has lost access since the call began. The body of a call can arrive long after its headers.
+    pub fn check_still_in(&self, api: &Api) -> Result<(), ApiError> {
+        let is_in = api.cluster().ledger(|ledger| self.is_still_in(ledger));
+        is_in
+            .then_some(())
+            .ok_or_else(|| unauthenticated("Your access has changed. Sign in again, or use another token."))
+    }
+
+    /// Whether the caller may see this customer's data.
+    pub fn sees(&self, customer: CustomerId) -> bool {
+        self.customer().is_none_or(|own| own == customer)
+    }
+
+    /// Whether the caller may see a person.
+    pub fn sees_person(&self, person: &Person) -> bool {
+        self.customer().is_none() || self.customer() == person.role.customer()
+    }
+
+    /// Derives bytes from the idempotency key, for ids and secrets, so that a repeated call gets the same ones. Keys
+    /// are forgotten after some time and can then be reused, so this is only for new resources: their ids remain taken.
+    pub fn derive<const N: usize>(&self, api: &Api, purpose: &str) -> [u8; N] {
+        self.derive_of(api, purpose, b"")
+    }
+
+    /// Like [`derive`](Self::derive), for calls that change a resource. `of` identifies the resource and its current
+    /// state, so that a later call with the same key, after the key was forgotten, gets different bytes.
+    pub fn derive_of<const N: usize>(&self, api: &Api, purpose: &str, of: &[u8]) -> [u8; N] {
+        const { assert!(N <= 32, "a hash has 32 bytes") }
+        let scope = [&self.scope[..], of].join(&b'\0');
+        let bytes = api.lookup().derive(purpose, &scope, &self.name);
+        std::array::from_fn(|at| bytes[at])
+    }
+
+    /// The same call with a different key, for a retry: the ledger remembers the rejection of the first attempt. A
+    /// repeated call uses the same sequence of keys.
+    #[must_use]
+    pub fn again(mut self) -> Self {
+        // Clients cannot send this character in a key.
+        self.name.push('\0');
+        self
+    }
+
+    /// Proposes a change and waits until this node has applied it. `content` is the content of the call, which
+    /// distinguishes a repeated call from a different one with the same key.
+    pub async fn change(&self, api: &Api, content: &[u8], command: Command) -> Result<Outcome, ApiError> {
+        self.decide(api, content, command).await?.map_err(Into::into)
+    }
+
+    /// Like [`change`](Self::change), for documents.
+    pub async fn commit(&self, api: &Api, content: &[u8], transaction: Transaction) -> Result<(), ApiError> {
+        self.change(api, content, transaction.command()).await.map(drop)
+    }
+
+    /// Like [`change`](Self::change), for callers that handle rejections themselves.
+    pub async fn decide(
+        &self,
+        api: &Api,
+        content: &[u8],
+        command: Command,
+    ) -> Result<Result<Outcome, Rejection>, ApiError> {
+        self.check_still_in(api)?;
+        let proposal = Proposal {
+            actor: self.who.actor(),
+            request: Some(self.request(api, content)),
+            not_after: Some(api.valid_until()),
+            command,
+        };
+        settle(api, proposal).await
+    }
+
+    /// A proposal for one of many changes of a call. Such a call must find out itself what a repetition has left to do.
+    pub fn one_of_many(&self, api: &Api, command: Command) -> Proposal {
+        Proposal {
+            actor: self.who.actor(),
+            request: Some(api.lookup().request(&self.scope, &api.draw_name(), b"")),
+            not_after: Some(api.valid_until()),
+            command,
+        }
+    }
+
+    fn request(&self, api: &Api, content: &[u8]) -> Request {
+        self.request_of_step(api, "", content)
+    }
+
+    /// The request for one of the call's [steps](super::steps).
+    pub(super) fn request_of_step(&self, api: &Api, step: &str, content: &[u8]) -> Request {
+        let said = [self.path.as_bytes(), b"\0", content].concat();
+        let scope = [&self.scope, step.as_bytes()].concat();
+        api.lookup().request(&scope, &self.name, &said)
+    }
+}
+
+/// Proposes a change and waits until this node has applied it.
+pub(super) async fn settle(api: &Api, proposal: Proposal) -> Result<Result<Outcome, Rejection>, ApiError> {
+    let applied = api.propose(proposal).await?;
+    if let Outcome::Rejected(rejection) = applied.outcome {
+        return Ok(Err(rejection));
+    }
+    // The change is committed, so an error must not claim that nothing was changed.
+    api.cluster()
+        .barrier()
+        .await
+        .map_err(|_| ProposeError::OutcomeUnknown)?;
+    Ok(Ok(applied.outcome))
+}
+
+/// Authenticates the caller and checks the permission. Includes everything that was acknowledged before the call, so
+/// that a revoked login or role is rejected even by a node that is behind. This needs one request to the leader, which
+/// concurrent calls share; later reads of the same call need no further one.
+async fn authenticated(parts: &Parts, api: &Api, call: &Rule) -> Result<(Who, Role), ApiError> {
+    if only(&parts.headers, &AUTHORIZATION)?.is_some() {
+        let (token, scope) = bearer(parts, api, call).await?;
+        api.note_use(Used::Token(token));
+        let role = call.allows_token(scope);
+        return role
+            .map(|role| (Who::Token(token), role))
+            .ok_or_else(|| match (scope, call.by) {
+                (Scope::Heartbeats, _) => {
+                    forbidden("This API token can only send heartbeat batches. Use a token with the scope admin.")
+                }
+                (_, access::By::People) => not_for_tokens(),
+                _ => forbidden("The scope of this API token does not permit this call."),
+            });
+    }
+    let Some(secret) = login_secret(&parts.headers, api) else {
+        return Err(unauthenticated(
+            "This call requires an API token, `Authorization: Bearer usher_…`, or a login.",
+        ));
+    };
+    same_site::check(parts)?;
+    let (person, login, role) = signed_in(parts, api, call, secret).await?;
+    api.note_use(Used::Login(login));
+    if call.allows(role) {
+        Ok((Who::Person(person, login), role))
+    } else {
+        Err(forbidden("Your role does not permit this call. Ask an owner."))
+    }
+}
+
+/// The API token of the call, if it is valid.
+async fn bearer(parts: &Parts, api: &Api, call: &Rule) -> Result<(ApiTokenId, Scope), ApiError> {
+    let text = bearer_text(&parts.headers)?;
+    let secret = api.lookup().api_token(&text);
+    let find = |ledger: &Ledger| {
+        let token = ledger.api_token_by_secret(&secret)?;
+        Some((token.id, token.scope, has_ended(token, ledger)))
+    };
+    match found(parts, api, call, find).await? {
+        Some((id, scope, false)) => Ok((id, scope)),
+        Some((_, _, true)) => {
+            api.metrics().unknown_api_token();
+            Err(unauthenticated(
+                "This API token has expired or was revoked. Create a new one with `usher token create`.",
+            ))
+        }
+        None => {
+            api.metrics().unknown_api_token();
+            Err(unauthenticated(
+                "Unknown API token. Check that it was copied completely, and that this is the right server.",
+            ))
+        }
+    }
+}
+
+/// Whether an API token was revoked or has expired.
+pub fn has_ended(token: &ApiToken, ledger: &Ledger) -> bool {
+    token.revoked_at.is_some() || token.expires_at.is_some_and(|end| end <= ledger.at())
+}
+
+/// The API token from the `Authorization` header. Pasted quotes and line breaks are ignored.
+fn bearer_text(headers: &HeaderMap) -> Result<Zeroizing<String>, ApiError> {
+    let missing = || unauthenticated("This call requires an API token: send `Authorization: Bearer usher_…`.");
+    let value = only(headers, &AUTHORIZATION)?.ok_or_else(missing)?;
+    let text = std::str::from_utf8(value.as_bytes()).map_err(|_| missing())?;
+    let is_bearer = text
+        .get(..7)
+        .is_some_and(|scheme| scheme.eq_ignore_ascii_case("bearer "));
+    let token = match pasted::token(text) {
+        Ok(token) => token,
+        Err(Fault::Empty) => return Err(missing()),
+        Err(fault) => return Err(unauthenticated(&format!("The API token {fault}."))),
+    };
+    if !(is_bearer || token.starts_with(TOKEN_PREFIX)) || token.len() > SECRET_BYTES_MAX {
+        return Err(missing());
+    }
+    Ok(token)
+}
+
+/// The secret from the login cookie.
+fn login_secret<'a>(headers: &'a HeaderMap, api: &Api) -> Option<&'a str> {
+    let secret = Cookie::LOGIN.read(api, headers)?;
+    (!secret.is_empty() && secret.len() <= SECRET_BYTES_MAX).then_some(secret)
+}
+
+/// Looks up a caller.
+async fn found<T>(
+    parts: &Parts,
+    api: &Api,
+    call: &Rule,
+    find: impl Fn(&Ledger) -> Option<T>,
+) -> Result<Option<T>, ApiError> {
+    let source = Source::of(parts);
+    if call.is_of_this_node() {
+        source.find(api, find).await
+    } else {
+        source.find_standing(api, find).await
+    }
+}
+
+async fn signed_in(parts: &Parts, api: &Api, call: &Rule, secret: &str) -> Result<(PersonId, LoginId, Role), ApiError> {
+    let secret = api.lookup().login(secret);
+    let find = |ledger: &Ledger| {
+        let login = ledger.login_by_secret(&secret)?;
+        let person = ledger
+            .person(login.person)
+            .filter(|person| person.disabled_at.is_none())?;
+        Some((person.id, login.id, person.role))
+    };
+    let found = found(parts, api, call, find).await?;
+    found.ok_or_else(|| unauthenticated("You are no longer signed in. Sign in again."))
+}
+
+fn forbidden(detail: &str) -> ApiError {
+    ApiError::new(Code::Forbidden, detail)
+}
+
+fn not_for_tokens() -> ApiError {
+    forbidden("This call concerns the signed-in person, so it does not accept API tokens. Sign in instead.")
+}
+
+fn unauthenticated(detail: &str) -> ApiError {
+    ApiError::new(Code::Unauthenticated, detail)
+}
+
+fn idempotency_key(headers: &HeaderMap) -> Result<Option<String>, ApiError> {
+    let Some(value) = only(headers, &IDEMPOTENCY_KEY)? else {
+        return Ok(None);
+    };
+    let key = value
+        .to_str()
+        .ok()
+        .filter(|key| (1..=IDEMPOTENCY_KEY_MAX).contains(&key.len()));
+    let problem = || format!("expected 1 to {IDEMPOTENCY_KEY_MAX} visible ASCII characters");
+    key.map(|key| Some(key.to_owned()))
+        .ok_or_else(|| ApiError::field("Idempotency-Key", problem()))
+}

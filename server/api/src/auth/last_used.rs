@@ -1,0 +1,97 @@
+//! Records when logins and API tokens were last used, every few minutes and in the background, so that no call waits
+//! for it.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+use licensing::command::{Command, Proposal};
+use licensing::id::{ApiTokenId, LoginId};
+use licensing::time::Span;
+
+use crate::Api;
+
+/// The minimum time between two records of the same login or token. Longer than the ledger requires, because each
+/// record is a log entry.
+const EVERY: Span = Span::from_secs(300);
+
+/// How many recent records are remembered. When the limit is reached, all are forgotten, which costs one log entry for
+/// each.
+const REMEMBERED_MAX: usize = 10_000;
+
+/// A login or an API token that was used.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Used {
+    /// A login.
+    Login(LoginId),
+    /// An API token.
+    Token(ApiTokenId),
+}
+
+/// The recent records of this node, with their times on its monotonic clock.
+#[derive(Debug, Default)]
+pub(crate) struct Uses(Mutex<BTreeMap<Used, u64>>);
+
+impl Uses {
+    /// Whether a use must be recorded now. If so, it is marked as recorded.
+    fn is_due(&self, used: Used, now_ms: u64) -> bool {
+        let mut noted = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if noted
+            .get(&used)
+            .is_some_and(|at| now_ms.saturating_sub(*at) < EVERY.ms())
+        {
+            return false;
+        }
+        if noted.len() >= REMEMBERED_MAX {
+            noted.clear();
+        }
+        noted.insert(used, now_ms);
+        true
+    }
+}
+
+impl Api {
+    /// Records a use, unless that was done recently. Does not wait for the result: if a record is lost, the next use
+    /// replaces it.
+    pub(crate) fn note_use(&self, used: Used) {
+        if !self.0.uses.is_due(used, self.boot_ms()) {
+            return;
+        }
+        let is_news = self.cluster().ledger(|ledger| {
+            let noted = match used {
+                Used::Login(id) => ledger.login(id).map(|login| login.used_at),
+                Used::Token(id) => ledger.token_use(id).and_then(|token| token.used_at),
+            };
+            noted.is_none_or(|at| ledger.at().since(at) >= EVERY)
+        });
+        if is_news {
+            let (logins, tokens) = match used {
+                Used::Login(id) => (vec![id], Vec::new()),
+                Used::Token(id) => (Vec::new(), vec![id]),
+            };
+            let cluster = self.cluster().clone();
+            self.metrics().workers().spawn_once("last-use", async move {
+                let note = Proposal::by_system(Command::NoteUse { logins, tokens });
+                if let Err(error) = cluster.propose(note).await {
+                    tracing::debug!(%error, "could not record the last use of a login or token");
+                }
+            });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_use_is_recorded_once_per_interval() {
+        let uses = Uses::default();
+        let (login, token) = (
+            Used::Login(LoginId::from_bytes([1; 10])),
+            Used::Token(ApiTokenId::from_bytes([1; 10])),
+        );
+        assert!(uses.is_due(login, 0) && uses.is_due(token, 0));
+        assert!(!uses.is_due(login, EVERY.ms() - 1));
+        assert!(uses.is_due(login, EVERY.ms()));
+    }
+}

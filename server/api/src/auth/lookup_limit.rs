@@ -1,0 +1,101 @@
+//! The rate limit for failed lookups of license keys and API tokens. Each address may fail a number of times in a
+//! burst, and then a number of times per minute. Successful lookups are never counted. Session ids are not subject to
+//! the limit, because ended sessions are deleted. A correctly configured client therefore never reaches the limit.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use axum::extract::FromRequestParts;
+use axum::http::request::Parts;
+use licensing::ledger::Ledger;
+use usher_node::limits::ApiLimits;
+use usher_node::listener::{Peer, source_of};
+
+use super::rate_limit::Failures;
+use crate::http::code::Code;
+use crate::http::problem::ApiError;
+use crate::{Api, ApiState};
+
+/// The shared counter for sources without their own.
+const OTHERS: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
+
+/// Counts failed lookups per source.
+pub(crate) fn strangers(limits: &ApiLimits) -> Failures<IpAddr> {
+    Failures::new(limits.failed_lookups_burst, limits.failed_lookups_per_minute, OTHERS)
+}
+
+/// Counts requests for explanations of refusals per source. Each one reads the history.
+pub(crate) fn explained() -> Failures<IpAddr> {
+    Failures::new(60, 60, OTHERS)
+}
+
+/// The source of a call for rate limits: an address or a network.
+#[derive(Debug, Clone, Copy)]
+pub struct Source(pub IpAddr);
+
+impl Source {
+    /// The source of a call. Calls without a network address share one counter.
+    pub fn of(parts: &Parts) -> Self {
+        let peer = parts.extensions.get::<Peer>().map(|Peer(address)| address.ip());
+        Self(source_of(peer.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED))))
+    }
+
+    /// Looks up a secret of the caller in this node's ledger, and if it is not found, again after the node has caught
+    /// up. A source with too many failures is rejected before the second lookup, which needs the leader.
+    /// Unauthenticated calls never become commands.
+    pub async fn find<T>(self, api: &Api, look: impl Fn(&Ledger) -> Option<T>) -> Result<Option<T>, ApiError> {
+        let found = api.cluster().ledger(&look);
+        if found.is_some() {
+            return Ok(found);
+        }
+        self.check(api)?;
+        let found = api.find(look).await?;
+        if found.is_none() {
+            api.0.strangers.count(self.0, api.boot_ms());
+        }
+        Ok(found)
+    }
+
+    /// Limits requests for explanations of refusals, with valid and invalid links.
+    pub fn explained(self, api: &Api) -> Result<(), ApiError> {
+        let now_ms = api.boot_ms();
+        api.0.explained.take(self.0, now_ms).map_err(|wait| {
+            api.metrics().rate_limited();
+            let detail = format!(
+                "Too many requests from this address. Try again in {} s.",
+                wait.secs_ceil()
+            );
+            ApiError::new(Code::RateLimited, detail).retry_after(wait)
+        })
+    }
+
+    /// Looks up something that can be revoked, such as a login. Includes everything that was acknowledged before the
+    /// call: this node may be behind the node that processed the revocation.
+    pub async fn find_standing<T>(self, api: &Api, look: impl Fn(&Ledger) -> Option<T>) -> Result<Option<T>, ApiError> {
+        // Unknown credentials skip the barrier.
+        if api.cluster().ledger(&look).is_some() {
+            api.cluster().barrier().await?;
+        }
+        self.find(api, look).await
+    }
+
+    fn check(self, api: &Api) -> Result<(), ApiError> {
+        let now_ms = api.boot_ms();
+        api.0.strangers.check(self.0, now_ms).map_err(|wait| {
+            api.metrics().rate_limited();
+            let detail = format!(
+                "Too many requests from this address for unknown licenses or tokens. Check the configured license key \
+                 or token, and try again in {} s.",
+                wait.secs_ceil()
+            );
+            ApiError::new(Code::RateLimited, detail).retry_after(wait)
+        })
+    }
+}
+
+impl<S: ApiState> FromRequestParts<S> for Source {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
+        Ok(Self::of(parts))
+    }
+}

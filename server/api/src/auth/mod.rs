@@ -1,0 +1,12 @@
+//! Authentication and permissions. `access` is the table of all operations that are not public; `caller` checks calls
+//! against it.
+
+pub mod access;
+pub mod caller;
+pub(crate) mod last_used;
+pub mod lookup_limit;
+pub mod rate_limit;
+pub mod role;
+pub mod same_site;
+pub(crate) mod shares;
+pub mod steps;

@@ -1,0 +1,44 @@
+//! A call that takes several commands. Each has its own request id, so a repeated call gets the stored outcomes of the
+//! steps that ran, and continues after them.
+
+use licensing::command::{Command, Proposal, Request};
+use licensing::outcome::{Outcome, Rejection};
+
+use super::caller::Caller;
+use crate::Api;
+use crate::http::problem::ApiError;
+
+/// The steps of one call.
+pub struct Steps<'a> {
+    pub api: &'a Api,
+    pub caller: &'a Caller,
+    /// The body of the call.
+    pub content: &'a [u8],
+}
+
+impl Steps<'_> {
+    /// Whether an earlier attempt of this call has proposed a step.
+    pub fn has_run(&self, step: &str) -> bool {
+        let id = self.request(step).id;
+        self.api.cluster().ledger(|ledger| ledger.has_answered(id))
+    }
+
+    /// Runs the first step, if the caller is still signed in.
+    pub async fn begin(&self, step: &str, command: Command) -> Result<Outcome, ApiError> {
+        self.caller.check_still_in(self.api)?;
+        Ok(self.run(step, command).await??)
+    }
+
+    /// Runs a later step, even if an earlier one has signed the caller out.
+    pub async fn run(&self, step: &str, command: Command) -> Result<Result<Outcome, Rejection>, ApiError> {
+        let proposal = Proposal {
+            request: Some(self.request(step)),
+            ..self.caller.one_of_many(self.api, command)
+        };
+        super::caller::settle(self.api, proposal).await
+    }
+
+    fn request(&self, step: &str) -> Request {
+        self.caller.request_of_step(self.api, step, self.content)
+    }
+}

@@ -1,0 +1,453 @@
+//! Strict parsing of requests: nothing is guessed or ignored, and every error names its field.
+
+use axum::body::{Body, Bytes};
+use axum::extract::{FromRequest, FromRequestParts, Path, Request};
+use axum::http::header::{CONTENT_ENCODING, CONTENT_TYPE};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri};
+use http_body::Body as _;
+use http_body_util::{BodyExt, LengthLimitError, Limited};
+use percent_encoding::percent_decode_str;
+use serde::de::value::MapAccessDeserializer;
+use serde::de::{DeserializeOwned, IgnoredAny, MapAccess, Visitor};
+use serde::{Deserialize, Deserializer};
+use tokio::time::timeout;
+
+use super::code::Code;
+use super::problem::ApiError;
+use crate::{Api, ApiState};
+
+/// The maximum body size of most calls.
+pub(crate) const BODY_BYTES_MAX: usize = 64 * 1024;
+
+/// How many characters of the client's text an error message repeats.
+const ECHO_MAX: usize = 64;
+
+/// A JSON body: an object without unknown members. `bytes` is the raw body, used to recognise repeated requests.
+#[derive(Debug)]
+pub struct Json<T, const BYTES_MAX: usize = BODY_BYTES_MAX> {
+    pub value: T,
+    pub bytes: Bytes,
+}
+
+/// A JSON body whose members are all optional. The body itself can be left out.
+#[derive(Debug)]
+pub struct MaybeJson<T> {
+    pub value: T,
+    pub bytes: Bytes,
+}
+
+/// A query string without unknown parameters.
+#[derive(Debug)]
+pub struct Query<T>(pub T);
+
+/// The variable part of a path, decoded. A malformed id gets the same response as an unknown one. `QUERY` is true if
+/// the call also reads a [`Query`]; otherwise a query string is rejected.
+#[derive(Debug)]
+pub struct InPath<const QUERY: bool = false>(pub String);
+
+/// Rejects a query string, for calls without another extractor that does so.
+#[derive(Debug)]
+pub struct NoQuery;
+
+impl<S: ApiState, T: DeserializeOwned, const BYTES_MAX: usize> FromRequest<S> for Json<T, BYTES_MAX> {
+    type Rejection = ApiError;
+
+    async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
+        refuse_query(request.uri())?;
+        require_json(request.headers())?;
+        let bytes = read_body(request.into_body(), BYTES_MAX, state.api()).await?;
+        Ok(Self {
+            value: parse_json(&bytes)?,
+            bytes,
+        })
+    }
+}
+
+impl<S: ApiState, T: DeserializeOwned + Default> FromRequest<S> for MaybeJson<T> {
+    type Rejection = ApiError;
+
+    async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
+        refuse_query(request.uri())?;
+        let typed = require_json(request.headers());
+        let bytes = read_body(request.into_body(), BODY_BYTES_MAX, state.api()).await?;
+        if bytes.is_empty() {
+            return Ok(Self {
+                value: T::default(),
+                bytes,
+            });
+        }
+        typed?;
+        Ok(Self {
+            value: parse_json(&bytes)?,
+            bytes,
+        })
+    }
+}
+
+impl<S: ApiState, T: DeserializeOwned> FromRequestParts<S> for Query<T> {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
+        let query = parts.uri.query().unwrap_or_default();
+        // The parser would replace invalid bytes with other characters.
+        if percent_decode_str(query).decode_utf8().is_err() {
+            return Err(ApiError::field("query", "not valid UTF-8"));
+        }
+        let pairs = serde_urlencoded::Deserializer::new(form_urlencoded::parse(query.as_bytes()));
+        serde_path_to_error::deserialize(pairs).map(Self).map_err(|error| {
+            let path = error.path().to_string();
+            field_error(&path, &error.into_inner().to_string())
+        })
+    }
+}
+
+impl<S: ApiState> FromRequestParts<S> for NoQuery {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
+        refuse_query(&parts.uri).map(|()| Self)
+    }
+}
+
+impl<S: ApiState, const QUERY: bool> FromRequestParts<S> for InPath<QUERY> {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        if !QUERY {
+            refuse_query(&parts.uri)?;
+        }
+        let Path(text) = Path::<String>::from_request_parts(parts, state)
+            .await
+            .map_err(|_| ApiError::new(Code::NotFound, "Not found: the path is not valid UTF-8."))?;
+        Ok(Self(text))
+    }
+}
+
+/// The value of a header. It is refused if it is given twice, because a proxy might have used the other value.
+pub fn only<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Result<Option<&'a HeaderValue>, ApiError> {
+    let mut values = headers.get_all(name).into_iter();
+    let first = values.next();
+    if values.next().is_some() {
+        return Err(ApiError::field(in_words(name), "given twice; send it once"));
+    }
+    Ok(first)
+}
+
+fn text(value: Option<&HeaderValue>) -> &str {
+    value.and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
+
+/// A header's name with the usual capitals, such as `Content-Type`.
+fn in_words(name: &HeaderName) -> String {
+    let capital = |word: &str| format!("{}{}", word[..1].to_ascii_uppercase(), &word[1..]);
+    name.as_str().split('-').map(capital).collect::<Vec<_>>().join("-")
+}
+
+/// Rejects a query string on a call that has no parameters: it would have no effect.
+fn refuse_query(uri: &Uri) -> Result<(), ApiError> {
+    let first = form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes()).next();
+    first.map_or(Ok(()), |(name, _)| {
+        Err(ApiError::field(
+            echo(&name),
+            "unknown parameter; this call has no query parameters",
+        ))
+    })
+}
+
+fn require_json(headers: &HeaderMap) -> Result<(), ApiError> {
+    let coding = text(only(headers, &CONTENT_ENCODING)?);
+    if !coding.is_empty() && !coding.eq_ignore_ascii_case("identity") {
+        let problem = format!("the body is compressed with {}; send it uncompressed", echo(coding));
+        return Err(ApiError::field("Content-Encoding", problem).status(StatusCode::UNSUPPORTED_MEDIA_TYPE));
+    }
+    let kind = text(only(headers, &CONTENT_TYPE)?);
+    let kind = kind.split(';').next().unwrap_or_default().trim();
+    if kind.eq_ignore_ascii_case("application/json") {
+        return Ok(());
+    }
+    let problem = match kind {
+        "" => "missing; send `Content-Type: application/json`".to_owned(),
+        other => format!("the body is {}; send `application/json`", echo(other)),
+    };
+    Err(ApiError::field("Content-Type", problem).status(StatusCode::UNSUPPORTED_MEDIA_TYPE))
+}
+
+pub async fn read_body(body: Body, bytes_max: usize, api: &Api) -> Result<Bytes, ApiError> {
+    let too_large = || {
+        ApiError::field(
+            "body",
+            format!("larger than the limit of {bytes_max} bytes for this call"),
+        )
+        .status(StatusCode::PAYLOAD_TOO_LARGE)
+    };
+    if body.size_hint().lower() > bytes_max as u64 {
+        return Err(too_large());
+    }
+    match timeout(api.limits().body_within, Limited::new(body, bytes_max).collect()).await {
+        Ok(Ok(collected)) => Ok(collected.to_bytes()),
+        Ok(Err(error)) if error.is::<LengthLimitError>() => Err(too_large()),
+        Ok(Err(_)) => Err(ApiError::field("body", "incomplete; send it again")),
+        Err(_) => {
+            let problem = format!(
+                "not received within {} s; send it again",
+                api.limits().body_within.as_secs_f32()
+            );
+            Err(ApiError::field("body", problem).status(StatusCode::REQUEST_TIMEOUT))
+        }
+    }
+}
+
+/// A value that must be a JSON object. Serde's derived implementations also accept an array of values in field order,
+/// which no client intends.
+struct Object<T>(T);
+
+impl<'de, T: Deserialize<'de>> Deserialize<'de> for Object<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        object(deserializer).map(Self)
+    }
+}
+
+/// Parses a nested value that must be an object.
+pub(crate) fn object<'de, D: Deserializer<'de>, T: Deserialize<'de>>(deserializer: D) -> Result<T, D::Error> {
+    struct ObjectVisitor<T>(std::marker::PhantomData<T>);
+
+    impl<'de, T: Deserialize<'de>> Visitor<'de> for ObjectVisitor<T> {
+        type Value = T;
+
+        fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+            f.write_str("an object")
+        }
+
+        fn visit_map<A: MapAccess<'de>>(self, members: A) -> Result<T, A::Error> {
+            T::deserialize(MapAccessDeserializer::new(members))
+        }
+    }
+
+    deserializer.deserialize_map(ObjectVisitor(std::marker::PhantomData))
+}
+
+/// Parses an optional nested value that must be an object or `null`.
+pub fn maybe_object<'de, D, T>(deserializer: D) -> Result<Option<T>, D::Error>
+where
+    D: Deserializer<'de>,
+    T: Deserialize<'de>,
+{
+    Ok(Option::<Object<T>>::deserialize(deserializer)?.map(|Object(value)| value))
+}
+
+/// Parses a JSON object. Tracking the path of an error is slow, so the body is parsed a second time for it after a
+/// failure.
+pub(crate) fn parse_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ApiError> {
+    let read = |bytes: &[u8]| serde_json::from_slice(bytes).map(|Object(value)| value);
+    let error = match read(bytes) {
+        Ok(value) => return Ok(value),
+        Err(error) => error,
+    };
+    // Windows editors save files with a byte-order mark, or in UTF-16.
+    match pasted::decode(bytes) {
+        Ok(text) if text.as_bytes() != bytes => {
+            read(text.as_bytes()).map_err(|error| explain::<T>(text.as_bytes(), &error))
+        }
+        Ok(_) => Err(explain::<T>(bytes, &error)),
+        Err(fault) => Err(ApiError::field("body", format!("not valid JSON: it {fault}"))),
+    }
+}
+
+fn explain<T: DeserializeOwned>(bytes: &[u8], error: &serde_json::Error) -> ApiError {
+    // Serde reports an enum value of the wrong type as a syntax error. Parsing the whole text shows whether it is one.
+    if let Err(syntax) = serde_json::from_slice::<IgnoredAny>(bytes) {
+        return ApiError::field("body", format!("not valid JSON: {syntax}"));
+    }
+    let located = serde_path_to_error::deserialize::<_, Object<T>>(&mut serde_json::Deserializer::from_slice(bytes));
+    match located {
+        Err(located) => field_error(&located.path().to_string(), &located.into_inner().to_string()),
+        Ok(_) => ApiError::field("body", without_position(&error.to_string())),
+    }
+}
+
+/// Converts serde's `message` about the value at `path` into an error that names the field.
+fn field_error(path: &str, message: &str) -> ApiError {
+    let message = without_position(message);
+    let within = |field: &str| match path {
+        "." | "" => field.to_owned(),
+        path => format!("{path}.{field}"),
+    };
+    if let Some((field, _)) = message
+        .strip_prefix("missing field `")
+        .and_then(|rest| rest.split_once('`'))
+    {
+        return ApiError::field(within(field), "missing; it is required");
+    }
+    if let Some((field, rest)) = message
+        .strip_prefix("unknown field `")
+        .and_then(|rest| rest.split_once('`'))
+    {
+        let known = rest.strip_prefix(", expected ").unwrap_or("none");
+        // The path, if there is one, already includes the unknown field.
+        let parent = path
+            .strip_suffix(field)
+            .map_or(path, |parent| parent.trim_end_matches('.'));
+        let at = if matches!(parent, "" | ".") {
+            field.to_owned()
+        } else {
+            format!("{parent}.{field}")
+        };
+        return ApiError::field(echo(&at), format!("unknown; expected {known}"));
+    }
+    if let Some((field, _)) = message
+        .strip_prefix("duplicate field `")
+        .and_then(|rest| rest.split_once('`'))
+    {
+        let at = if path.ends_with(field) {
+            path.to_owned()
+        } else {
+            within(field)
+        };
+        return ApiError::field(at, "given twice; send it once");
+    }
+    let at = if matches!(path, "" | "." | "?") { "body" } else { path };
+    let message = match message.rsplit_once(", expected ") {
+        _ if message == "expected value" => "wrong type".to_owned(),
+        Some((found, "u8")) => whole(found, u8::MAX),
+        Some((found, "u16")) => whole(found, u16::MAX),
+        Some((found, "u32")) => whole(found, u32::MAX),
+        Some((found, "u64" | "usize")) => whole(found, u64::MAX),
+        _ => message.to_owned(),
+    };
+    ApiError::field(echo(at), echo_long(&message))
+}
+
+/// Describes the range of an integer type.
+fn whole(found: &str, max: impl std::fmt::Display) -> String {
+    format!("{found}, expected a whole number from 0 to {max}")
+}
+
+/// Removes the line and column, which do not help users whose JSON is generated.
+fn without_position(message: &str) -> &str {
+    message.rsplit_once(" at line ").map_or(message, |(message, _)| message)
+}
+
+/// Shortens a client's text for use in an error message.
+pub fn echo(text: &str) -> String {
+    pasted::shortened(text, ECHO_MAX)
+}
+
+fn echo_long(text: &str) -> String {
+    pasted::shortened(text, 4 * ECHO_MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use super::*;
+
+    #[derive(Debug, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[allow(dead_code, reason = "the test only checks whether parsing succeeds")]
+    struct Outer {
+        name: String,
+        #[serde(default)]
+        ids: Vec<u32>,
+        #[serde(default, deserialize_with = "maybe_object")]
+        inner: Option<Inner>,
+        kind: Option<Kind>,
+    }
+
+    #[derive(Debug, Deserialize)]
+    #[serde(rename_all = "snake_case")]
+    enum Kind {
+        First,
+        Second,
+    }
+
+    #[derive(Debug, Deserialize)]
+    #[serde(deny_unknown_fields)]
+    #[allow(dead_code, reason = "the test only checks whether parsing succeeds")]
+    struct Inner {
+        count: u32,
+    }
+
+    fn error_of(body: &str) -> (String, String) {
+        let error = parse_json::<Outer>(body.as_bytes()).unwrap_err();
+        let [error] = &error.problem("r").errors[..] else {
+            panic!("{body}: expected one field error")
+        };
+        (error.field.clone(), error.problem.clone())
+    }
+
+    #[test]
+    fn every_error_names_its_field() {
+        let names = |body: &str| error_of(body).0;
+        assert_eq!(names("{}"), "name");
+        assert_eq!(names(r#"{"name": 5}"#), "name");
+        assert_eq!(names(r#"{"name": 1e999}"#), "name");
+        assert_eq!(names(r#"{"name": "a", "kind": [1]}"#), "kind");
+        assert_eq!(names(r#"{"name": "a", "kind": "third"}"#), "kind");
+        assert_eq!(names(r#"{"name": "a", "name": "b"}"#), "name");
+        assert_eq!(names(r#"{"name": "a", "nmae": "b"}"#), "nmae");
+        assert_eq!(names(r#"{"name": "a", "ids": [1, -1]}"#), "ids[1]");
+        assert_eq!(names(r#"{"name": "a", "inner": {}}"#), "inner.count");
+        assert_eq!(names(r#"{"name": "a", "inner": {"count": 1.5}}"#), "inner.count");
+        assert_eq!(
+            names(r#"{"name": "a", "inner": {"count": 1, "more": 2}}"#),
+            "inner.more"
+        );
+        assert_eq!(
+            names(r#"{"name": "a", "inner": {"count": 1, "count": 2}}"#),
+            "inner.count"
+        );
+    }
+
+    #[test]
+    fn an_out_of_range_number_reports_the_range() {
+        for number in ["-1", "1.5", "4294967296"] {
+            let (field, problem) = error_of(&format!(r#"{{"name": "a", "inner": {{"count": {number}}}}}"#));
+            assert_eq!(field, "inner.count");
+            assert!(
+                problem.ends_with("expected a whole number from 0 to 4294967295"),
+                "{problem}"
+            );
+        }
+    }
+
+    #[test]
+    fn arrays_in_place_of_objects_are_rejected() {
+        assert_eq!(error_of(r#"["a"]"#).0, "body");
+        assert_eq!(error_of(r#"{"name": "a", "inner": [1]}"#).0, "inner");
+    }
+
+    #[test]
+    fn a_body_may_have_a_byte_order_mark_or_be_utf_16() {
+        let body = "\u{feff}{\"name\": \"Größe\"}";
+        let utf16: Vec<u8> = body.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [body.as_bytes(), &utf16] {
+            assert_eq!(parse_json::<Outer>(bytes).unwrap().name, "Größe");
+        }
+        let error = parse_json::<Outer>(b"{\"name\": \"Gr\xf6\xdfe\"}").unwrap_err();
+        assert!(error.problem("r").detail.contains("is not saved as UTF-8"));
+    }
+
+    #[test]
+    fn invalid_json_is_reported_as_such() {
+        for body in ["", "{", "nul", "{\"name\": \"\u{1}\"}", "{} {}", "{\"name\": 1.}"] {
+            let (field, problem) = error_of(body);
+            assert_eq!(field, "body", "{body}");
+            assert!(problem.starts_with("not valid JSON: "), "{body}: {problem}");
+        }
+    }
+
+    #[test]
+    fn deep_nesting_is_rejected_without_a_stack_overflow() {
+        let deep = format!(r#"{{"name": {}{}}}"#, "[".repeat(30_000), "]".repeat(30_000));
+        // The JSON is valid, and the parser skips it without recursion.
+        assert_eq!(error_of(&deep).0, "name");
+    }
+
+    #[test]
+    fn a_long_field_name_is_shortened() {
+        let (field, _) = error_of(&format!(r#"{{"name": "a", "{}": 1}}"#, "x".repeat(5_000)));
+        assert_eq!(field.chars().count(), ECHO_MAX + 1);
+    }
+}

@@ -1,0 +1,170 @@
+//! Middleware for every call: request id, metrics, log line and response headers.
+
+use std::any::Any;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
+
+use axum::extract::{MatchedPath, Request, State};
+use axum::http::header::{
+    CACHE_CONTROL, CONTENT_SECURITY_POLICY, DATE, HeaderName, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS,
+};
+use axum::http::{HeaderValue, Method};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use jiff::Timestamp;
+use jiff::fmt::rfc2822::DateTimePrinter;
+use licensing::id::{Seq, prefixed_base32};
+use licensing::ledger::Ledger;
+use licensing::time::Span;
+use raft::seams::Entropy;
+use tokio::time::Instant;
+use usher_node::listener::Peer;
+use usher_node::metrics::Metrics;
+
+use super::code::Code;
+use super::problem::ApiError;
+use super::trace::Trace;
+use super::{base_path, time};
+use crate::{Api, BASE};
+
+/// Why a forming cluster answers no calls.
+pub const FORMING: &str = "The cluster is forming. It answers when a majority of bootstrap.peers has joined.";
+
+/// The header with the request id, to find the request in the log.
+pub(super) const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
+
+/// The header with the cluster clock, by which licenses expire. `Date` has the node's system clock.
+const CLUSTER_TIME: HeaderName = HeaderName::from_static("usher-time");
+
+/// Responses can contain secrets, so they must not be cached or shown in a frame.
+pub(super) const HEADERS: [(HeaderName, HeaderValue); 5] = [
+    (X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff")),
+    (CACHE_CONTROL, HeaderValue::from_static("no-store")),
+    (
+        CONTENT_SECURITY_POLICY,
+        HeaderValue::from_static("default-src 'none'; frame-ancestors 'none'"),
+    ),
+    (REFERRER_POLICY, HeaderValue::from_static("no-referrer")),
+    (
+        HeaderName::from_static("cross-origin-resource-policy"),
+        HeaderValue::from_static("same-origin"),
+    ),
+];
+
+/// Generates ids for calls without an id in the replicated log: a random part per process, then a counter, so that an id
+/// needs no system call.
+#[derive(Debug)]
+pub(crate) struct CallIds {
+    process: [u8; 5],
+    count: AtomicU64,
+}
+
+impl CallIds {
+    pub(crate) fn new(entropy: &dyn Entropy) -> Self {
+        let mut process = [0; 5];
+        entropy.fill(&mut process);
+        Self {
+            process,
+            count: AtomicU64::new(0),
+        }
+    }
+
+    pub(super) fn next(&self) -> String {
+        let count = self.count.fetch_add(1, Relaxed).to_be_bytes();
+        let mut bytes = [0; 10];
+        bytes[..5].copy_from_slice(&self.process);
+        bytes[5..].copy_from_slice(&count[3..]);
+        prefixed_base32("req_", &bytes)
+    }
+}
+
+/// [`observed`] as a layer of the router.
+pub(crate) async fn observe(State(api): State<Api>, request: Request, next: Next) -> Response {
+    let route = request.extensions().get::<MatchedPath>().cloned();
+    let route = route.as_ref().map_or("unknown", MatchedPath::as_str);
+    observed(&api, route, request, |request| next.run(request)).await
+}
+
+/// Assigns the request id, measures and logs the call, and writes the body of an error.
+pub async fn observed<F: Future<Output = Response>>(
+    api: &Api,
+    route: &str,
+    mut request: Request,
+    handler: impl FnOnce(Request) -> F,
+) -> Response {
+    let started = Instant::now();
+    let method = request.method().clone();
+    if let Some(Peer(peer)) = request.extensions().get::<Peer>().copied() {
+        let client = api.0.config.proxies.client(peer.ip(), request.headers());
+        request.extensions_mut().insert(Peer((client, peer.port()).into()));
+    }
+    // A forming cluster may be created again, so nobody must rely on it. It shows only its status.
+    let (response, trace) =
+        if api.cluster().is_forming() && route.strip_prefix(BASE).is_some_and(|call| call != "/cluster") {
+            let error = ApiError::new(Code::NoLeader, FORMING).retry_after(Span::from_secs(1));
+            (error.into_response(), Trace::default())
+        } else {
+            Trace::of(handler(request)).await
+        };
+    let id = trace.request.map_or_else(|| api.0.call_ids.next(), |id| id.to_string());
+    let mut response = match response.extensions().get::<ApiError>().cloned() {
+        Some(error) => {
+            log_problem(&id, &method, route, &error);
+            error.render(&id, response)
+        }
+        None => response,
+    };
+    for (name, value) in HEADERS {
+        response.headers_mut().entry(name).or_insert(value);
+    }
+    base_path::relocate(api, response.headers_mut());
+    let id_header = HeaderValue::from_str(&id).expect("an id is ASCII");
+    response.headers_mut().insert(REQUEST_ID, id_header);
+    response.headers_mut().extend(date(api).map(|date| (DATE, date)));
+    response.headers_mut().insert(CLUSTER_TIME, cluster_time(api));
+    let took = started.elapsed();
+    tracing::debug!(
+        target: "requests",
+        request_id = id,
+        seq = trace.seq.map(Seq::get),
+        %method,
+        route,
+        status = response.status().as_u16(),
+        seconds = took.as_secs_f64(),
+        "answered"
+    );
+    api.metrics().request(route.into(), &method, response.status(), took);
+    response
+}
+
+/// The `Date` header, from the node's clock. The HTTP library would use the system clock directly.
+fn date(api: &Api) -> Option<HeaderValue> {
+    let ms = i64::try_from(api.0.config.seams.clock.unix_ms()).ok()?;
+    let date = Timestamp::from_millisecond(ms).ok()?;
+    let text = DateTimePrinter::new().timestamp_to_rfc9110_string(&date).ok()?;
+    HeaderValue::from_str(&text).ok()
+}
+
+fn cluster_time(api: &Api) -> HeaderValue {
+    let at = time::Timestamp(api.cluster().ledger(Ledger::at)).to_string();
+    HeaderValue::from_str(&at).expect("a timestamp is ASCII")
+}
+
+/// Logs the code and the cause, but never data from the client.
+fn log_problem(id: &str, method: &Method, route: &str, error: &ApiError) {
+    let code = error.code().name();
+    if let Some(cause) = error.cause() {
+        tracing::error!(request_id = id, %method, route, code, cause, "internal error");
+    } else if error.code().status().is_server_error() {
+        tracing::warn!(request_id = id, %method, route, code, "request failed");
+    } else {
+        tracing::debug!(target: "requests", request_id = id, %method, route, code, "request rejected");
+    }
+}
+
+/// The response after a panic in a handler. The process continues, because a handler holds nothing that outlives the
+/// request.
+pub fn panicked(metrics: &Metrics, panic: &(dyn Any + Send)) -> Response {
+    metrics.panic();
+    ApiError::internal(format!("a handler panicked: {}", usher_node::workers::message(panic))).into_response()
+}

@@ -1,0 +1,24 @@
+//! Shared by all operations: strict parsing of requests, pagination, and problem documents with a code.
+//!
+//! This folder does not depend on any resource.
+
+pub mod base_path;
+pub mod code;
+pub mod cookie;
+pub mod document;
+pub mod email_text;
+pub mod extract;
+pub mod id;
+pub mod middleware;
+pub mod page;
+pub mod problem;
+pub mod rejection;
+pub mod request_body;
+pub mod resource;
+pub mod return_to;
+pub mod sealed;
+pub mod seat_text;
+pub mod sorted_page;
+pub mod text;
+pub mod time;
+pub(crate) mod trace;

@@ -1,0 +1,250 @@
+//! What the handlers of all subjects share: typed requests, errors with clear messages, callers and permissions.
+//!
+//! A handler validates its request, turns secrets into keyed hashes, proposes a command, and converts the outcome into a
+//! response. It must never decide about seats. This crate has no routes.
+//!
+//! Reading order: [`Api`], [`http`] (requests and responses), [`auth`] (who may do what).
+#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
+
+pub mod auth;
+pub mod http;
+
+use std::any::Any;
+use std::net::IpAddr;
+use std::ops::Deref;
+use std::sync::Arc;
+
+use axum::Router;
+use axum::middleware::from_fn_with_state;
+use licensing::command::Proposal;
+use licensing::id::{ClusterId, SessionNo, encode_base32};
+use licensing::ledger::Ledger;
+use licensing::outcome::Applied;
+use licensing::time::{At, Span};
+use raft::seams::Seams;
+use raft::{Authority, Beats, Cluster, ProposeError};
+use tokio::sync::watch;
+use tower::ServiceBuilder;
+use tower_http::catch_panic::CatchPanicLayer;
+use trust::RootSet;
+use usher_node::backups::Backups;
+use usher_node::keyed_hash::LookupKey;
+use usher_node::limits::ApiLimits;
+use usher_node::listener::TrustedProxies;
+use usher_node::metrics::Metrics;
+use usher_node::outbox::Worker;
+use usher_node::sealing::SealProblem;
+use usher_node::signer::Signer;
+
+use auth::last_used::Uses;
+use auth::rate_limit::Failures;
+use auth::shares::Shares;
+use http::middleware::{self, CallIds};
+use http::problem::ApiError;
+use http::trace::Trace;
+
+pub use auth::access::access_table;
+pub use http::code::Code;
+pub use http::problem::{FieldError, PROBLEM_JSON, Problem};
+pub use http::sorted_page::folded;
+pub use http::time::Timestamp;
+
+/// The base path of the API.
+pub const BASE: &str = "/api/v1";
+
+/// How long a command may take to reach the ledger before it is rejected. Much shorter than the time for which outcomes
+/// are remembered, so that a repeated command is either recognised or rejected.
+const COMMAND_VALID: Span = Span::from_secs(300);
+
+/// The dependencies and settings of the API.
+pub struct ApiConfig {
+    /// The replicated ledger.
+    pub cluster: Cluster,
+    /// The key for all keyed hashes.
+    pub lookup: LookupKey,
+    /// Signs session tokens.
+    pub signer: Arc<Signer>,
+    /// The vendor's public root keys, which applications pin.
+    pub roots: RootSet,
+    /// The cluster's certificate authority, which join tokens pin.
+    pub authority: Authority,
+    /// The cluster's identity.
+    pub cluster_id: ClusterId,
+    /// Clock and entropy.
+    pub seams: Seams,
+    /// The node's metrics.
+    pub metrics: Arc<Metrics>,
+    /// Why the node's keys are not sealed as configured.
+    pub seal_problem: SealProblem,
+    /// The node's backups.
+    pub backups: Backups,
+    /// How long after its start the node agrees to finish an upgrade automatically; `None` if it never does.
+    pub finish_upgrade_after: Option<Span>,
+    /// Limits for callers.
+    pub limits: ApiLimits,
+    /// Becomes true when the node shuts down, which ends open streams.
+    pub stopping: watch::Receiver<bool>,
+    /// The reverse proxies whose headers show the clients' addresses.
+    pub proxies: TrustedProxies,
+    /// Whether the API uses TLS. The login cookie then has the `__Host-` prefix, so browsers send it to this host only.
+    pub tls: bool,
+}
+
+/// What the handlers of all subjects share. Clones are handles to the same state.
+#[derive(Clone)]
+pub struct Api(Arc<Inner>);
+
+struct Inner {
+    config: ApiConfig,
+    call_ids: CallIds,
+    strangers: Failures<IpAddr>,
+    explained: Failures<IpAddr>,
+    shares: Shares,
+    uses: Uses,
+}
+
+/// The state of a router: [`Api`] itself, or the state of a subject, which contains it and dereferences to it.
+pub trait ApiState: Send + Sync {
+    /// The shared part.
+    fn api(&self) -> &Api;
+}
+
+impl ApiState for Api {
+    fn api(&self) -> &Api {
+        self
+    }
+}
+
+impl<S: Deref<Target = Api> + Send + Sync> ApiState for S {
+    fn api(&self) -> &Api {
+        self
+    }
+}
+
+impl Api {
+    /// Creates the API's state.
+    pub fn new(config: ApiConfig) -> Self {
+        Self(Arc::new(Inner {
+            call_ids: CallIds::new(&*config.seams.entropy),
+            strangers: auth::lookup_limit::strangers(&config.limits),
+            explained: auth::lookup_limit::explained(),
+            shares: Shares::default(),
+            uses: Uses::default(),
+            config,
+        }))
+    }
+
+    /// The dependencies and settings.
+    pub fn config(&self) -> &ApiConfig {
+        &self.0.config
+    }
+
+    /// The replicated ledger.
+    pub fn cluster(&self) -> &Cluster {
+        &self.0.config.cluster
+    }
+
+    /// Proposes a command, whose id becomes that of the current call. Not for sign-ins: their refusals must all look the
+    /// same, and the id would show that a password was right.
+    pub async fn propose(&self, proposal: Proposal) -> Result<Applied, ProposeError> {
+        let request = proposal.request.map(|request| request.id);
+        let applied = self.cluster().propose(proposal).await;
+        let seq = applied.as_ref().ok().map(|applied| applied.seq);
+        Trace { request, seq }.note();
+        applied
+    }
+
+    /// Renews sessions for the current call.
+    pub async fn heartbeat(&self, sessions: Vec<SessionNo>) -> Result<Beats, ProposeError> {
+        let beats = self.cluster().heartbeat(sessions).await?;
+        let seq = Some(beats.seq);
+        Trace { request: None, seq }.note();
+        Ok(beats)
+    }
+
+    /// The key for all keyed hashes.
+    pub fn lookup(&self) -> &LookupKey {
+        &self.0.config.lookup
+    }
+
+    /// Signs session tokens.
+    pub fn signer(&self) -> &Signer {
+        &self.0.config.signer
+    }
+
+    /// For changes in the name of the cluster.
+    pub fn worker(&self) -> Worker {
+        let config = &self.0.config;
+        Worker::new(&config.cluster, &config.lookup, &config.seams, &config.metrics)
+    }
+
+    /// Signs under the grant that this node has applied last, if the cluster is a site.
+    pub fn follow_grant(&self) {
+        self.cluster()
+            .ledger(|ledger| self.signer().follow_grant(ledger.site(), &self.0.config.roots));
+    }
+
+    /// The node's metrics.
+    pub fn metrics(&self) -> &Metrics {
+        &self.0.config.metrics
+    }
+
+    /// The limits for callers.
+    pub fn limits(&self) -> &ApiLimits {
+        &self.0.config.limits
+    }
+
+    /// Looks something up in this node's ledger. If it is not found, waits until this node has everything that was
+    /// acknowledged anywhere, and looks again: a follower can be slightly behind.
+    pub async fn find<T>(&self, look: impl Fn(&Ledger) -> Option<T>) -> Result<Option<T>, ApiError> {
+        let found = self.cluster().ledger(&look);
+        if found.is_some() {
+            return Ok(found);
+        }
+        self.cluster().barrier().await?;
+        Ok(self.cluster().ledger(look))
+    }
+
+    /// Random bytes.
+    pub fn draw<const N: usize>(&self) -> [u8; N] {
+        let mut bytes = [0; N];
+        self.0.config.seams.entropy.fill(&mut bytes);
+        bytes
+    }
+
+    /// A random request id for a call without one. The client cannot repeat such a call, but the node can when it
+    /// forwards it to the leader.
+    pub fn draw_name(&self) -> String {
+        encode_base32(&self.draw::<16>())
+    }
+
+    /// This node's wall clock, for times that are compared with other systems' clocks.
+    pub fn unix_ms(&self) -> u64 {
+        self.0.config.seams.clock.unix_ms()
+    }
+
+    /// This node's monotonic clock, for rate limits.
+    pub fn boot_ms(&self) -> u64 {
+        self.0.config.seams.clock.boot_ms()
+    }
+
+    /// This node's URL for users.
+    pub fn own_url(&self) -> String {
+        let me = self.cluster().me();
+        let url = |ledger: &Ledger| ledger.node(me).map(|node| node.api_url.to_string());
+        self.cluster().ledger(url).unwrap_or_default()
+    }
+
+    /// The deadline for a command that is proposed now.
+    pub fn valid_until(&self) -> At {
+        self.cluster().ledger(Ledger::at).after(COMMAND_VALID)
+    }
+}
+
+/// Wraps `routes` in the middleware for every call: request id, metrics, log line, and a response even after a panic.
+pub fn around<S: Clone + Send + Sync + 'static>(api: &Api, routes: Router<S>) -> Router<S> {
+    let metrics = Arc::clone(&api.0.config.metrics);
+    let panics = CatchPanicLayer::custom(move |panic: Box<dyn Any + Send>| middleware::panicked(&metrics, &*panic));
+    let observe = from_fn_with_state(api.clone(), middleware::observe);
+    routes.layer(ServiceBuilder::new().layer(observe).layer(panics))
+}

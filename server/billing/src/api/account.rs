@@ -1,0 +1,211 @@
+//! A customer's account at Stripe. It is linked by id, never by e-mail address.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use licensing::document::Collection;
+use licensing::id::{self, DocumentId};
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use licensing::time::At;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::{Caller, Who};
+use usher_api::http::extract::MaybeJson;
+use usher_api::http::id::{CustomerId, Id};
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::resource::Resource;
+use usher_node::documents::{self, Document, Stored, Transaction, id_of};
+use utoipa::ToSchema;
+
+use super::connection::conflict;
+use super::state::BillingApi;
+use crate::record::Record;
+use crate::settings::Settings;
+use crate::stripe::client::{Form, Stripe, StripeError};
+use crate::stripe::objects::{CUSTOMER, Customer};
+
+/// Stored per customer and mode.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Account {
+    /// The customer at Stripe.
+    pub(super) payer: String,
+    /// Its last purchase by invoice.
+    pub(super) order: Option<Order>,
+    /// The license and the id of its last payment page that continues a license.
+    pub(super) page: Option<(id::LicenseId, String)>,
+}
+
+/// A purchase by invoice. It is stored before Stripe is called, so that simultaneous ones see each other.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Order {
+    /// The idempotency key at Stripe.
+    pub(super) call: String,
+    /// When it began.
+    pub(super) at: At,
+    /// The subscription, once Stripe has answered.
+    pub(super) subscription: Option<String>,
+}
+
+impl Document for Account {
+    const COLLECTION: Collection = Collection::named("stripe_accounts");
+}
+
+impl Account {
+    fn id(ledger: &Ledger, customer: id::CustomerId) -> DocumentId {
+        id_of(&[Settings::of(ledger).mode(), &customer.to_string()])
+    }
+
+    pub(super) fn last_order(ledger: &Ledger, customer: id::CustomerId) -> Option<Order> {
+        documents::get::<Self>(ledger, Self::id(ledger, customer))?.value.order
+    }
+
+    /// The account of a customer. It is created at the first use, and again if Stripe no longer has it.
+    pub(super) async fn open(
+        api: &BillingApi,
+        caller: &Caller,
+        stripe: &Stripe,
+        customer: id::CustomerId,
+    ) -> Result<Stored<Self>, ApiError> {
+        let id = api.cluster().ledger(|ledger| Self::id(ledger, customer));
+        let stored = || api.cluster().ledger(|ledger| documents::get(ledger, id));
+        let old: Option<Stored<Self>> = stored();
+        let read = old.as_ref().map(|old| old.revision);
+        if let Some(account) = old
+            && exists(stripe, &account.value.payer).await?
+        {
+            return Ok(account);
+        }
+        let payer = match api.cluster().ledger(|ledger| earlier_payer(ledger, customer)) {
+            Some(payer) if exists(stripe, &payer).await? => payer,
+            _ => create_payer(api, caller, stripe, customer).await?,
+        };
+        let mut transaction = Transaction::default();
+        transaction.put(
+            id,
+            read,
+            &Self {
+                payer,
+                order: None,
+                page: None,
+            },
+        );
+        let committed = api.billing().commit(transaction).await;
+        // If a simultaneous call was first, its account counts.
+        stored()
+            .filter(|account| Some(account.revision) != read)
+            .ok_or_else(|| committed.map_or_else(Into::into, |()| conflict("The account was changed. Try again.")))
+    }
+}
+
+async fn exists(stripe: &Stripe, payer: &str) -> Result<bool, StripeError> {
+    match stripe.get::<Customer>("customers", payer).await {
+        Err(StripeError::Missing(_)) => Ok(false),
+        other => Ok(!other?.deleted),
+    }
+}
+
+/// The payer of a subscription that was made in Stripe's dashboard, or found after a restore.
+fn earlier_payer(ledger: &Ledger, customer: id::CustomerId) -> Option<String> {
+    let live = Settings::of(ledger).live;
+    let mut records = ledger
+        .license_ids_of(customer)
+        .filter_map(|license| Record::of_license(ledger, license));
+    records.find(|record| record.live == live).map(|record| record.payer)
+}
+
+async fn create_payer(
+    api: &BillingApi,
+    caller: &Caller,
+    stripe: &Stripe,
+    id: id::CustomerId,
+) -> Result<String, ApiError> {
+    let customer = api
+        .cluster()
+        .ledger(|ledger| ledger.customer(id).cloned())
+        .ok_or_else(|| not_found(Kind::Customer))?;
+    let own_email = || {
+        api.cluster()
+            .ledger(|ledger| Some(Arc::clone(&ledger.person(member(caller)?)?.email)))
+    };
+    let form = Form::of("name", customer.name)
+        .maybe("email", customer.email.or_else(own_email))
+        .with(&format!("metadata[{CUSTOMER}]"), id);
+    let payer: Customer = stripe
+        .post("customers", form, &api.stripe_key(caller, "customer"))
+        .await?;
+    Ok(payer.id)
+}
+
+/// The caller, if they are a person of a customer.
+pub(super) fn member(caller: &Caller) -> Option<id::PersonId> {
+    match caller.who() {
+        Who::Person(person, _) => caller.customer().map(|_| person),
+        Who::Token(_) => None,
+    }
+}
+
+/// The customer for which a call is made.
+pub(super) fn buyer(api: &Api, caller: &Caller, named: Option<CustomerId>) -> Result<id::CustomerId, ApiError> {
+    let customer = named.map(|Id(id)| id).or(caller.customer());
+    let customer =
+        customer.ok_or_else(|| ApiError::field("customer_id", "missing; the vendor's staff must name the customer"))?;
+    let exists = caller.sees(customer) && api.cluster().ledger(|ledger| ledger.customer(customer).is_some());
+    exists.then_some(customer).ok_or_else(|| not_found(Kind::Customer))
+}
+
+/// Whose portal to open.
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct BillingPortalRequest {
+    /// Only for the vendor's staff.
+    customer_id: Option<CustomerId>,
+}
+
+/// A visit to Stripe's customer portal.
+#[derive(Serialize, Deserialize, ToSchema)]
+pub(crate) struct BillingPortal {
+    /// Open it within five minutes. It needs no sign-in, so do not store or share it.
+    url: String,
+}
+
+/// Open Stripe's portal for the card, the address and invoices. It works in every state of a subscription.
+#[utoipa::path(
+    post, path = "/billing/portal", tag = "billing", security(("api_token" = [])), request_body = BillingPortalRequest,
+    responses((status = 200, description = "The portal's address.", body = BillingPortal)),
+)]
+pub(crate) async fn open_billing_portal(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    request: MaybeJson<BillingPortalRequest>,
+) -> Result<Resource<BillingPortal>, ApiError> {
+    let customer = buyer(&api, &caller, request.value.customer_id)?;
+    let stripe = api.stripe(&caller)?;
+    let account = Account::open(&api, &caller, &stripe, customer).await?;
+    note(
+        &api,
+        &caller,
+        "open_billing_portal",
+        &customer.to_string(),
+        &request.bytes,
+    )
+    .await?;
+    let form = Form::of("customer", account.value.payer).with("return_url", api.return_url("/portal/billing"));
+    Ok(Resource::plain(
+        stripe.post("billing_portal/sessions", form, &api.draw_name()).await?,
+    ))
+}
+
+/// Writes a request to the audit log before it goes to Stripe, so that no change there is without a record.
+pub(super) async fn note(
+    api: &Api,
+    caller: &Caller,
+    action: &'static str,
+    subject: &str,
+    content: &[u8],
+) -> Result<(), ApiError> {
+    let mut transaction = Transaction::default();
+    transaction.audit(action, Some(subject));
+    caller.commit(api, content, transaction).await
+}

@@ -1,0 +1,330 @@
+//! Changing the seats or the plan of a subscription, after a preview of the price and of what would be lost.
+
+use std::collections::BTreeSet;
+
+use axum::extract::State;
+use licensing::catalogue::Entitlement;
+use licensing::id::{self, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::session::Session;
+use serde::{Deserialize, Serialize};
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::{InPath, Json, MaybeJson};
+use usher_api::http::id::{Id, PlanId};
+use usher_api::http::page::ROWS_PER_LOCK;
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Resource;
+use usher_api::http::text::Handle;
+use utoipa::ToSchema;
+
+use super::connection::conflict;
+use super::license::{LicenseBilling, Subscribed, can_change};
+use super::settings::within;
+use super::state::BillingApi;
+use crate::offer::{Offer, OfferKind, Price, plan_of};
+use crate::reconcile::same_product;
+use crate::record::Record;
+use crate::stripe::client::Form;
+use crate::stripe::objects::Invoice;
+
+const PREVIEW_VALID_SECONDS: u64 = 3_600;
+
+/// The preview may have come from a node whose clock differs.
+const CLOCKS_APART_SECONDS: u64 = 10;
+
+const HOLDERS_SHOWN: usize = 50;
+
+/// The checked result of a change.
+struct Target {
+    plan: id::PlanId,
+    price: Price,
+    seats: u32,
+}
+
+impl Target {
+    fn of(ledger: &Ledger, record: &Record, price: Option<&str>, seats: Option<u32>) -> Result<Self, ApiError> {
+        let present = record
+            .plan
+            .zip(record.price.clone())
+            .filter(|_| can_change(ledger, record));
+        let detail = "Only a running subscription can be changed. Pay its open invoices, or ask the vendor.";
+        let present = present.ok_or_else(|| conflict(detail))?;
+        // Stripe would price the change from seats that the license does not have.
+        if record.change_withheld {
+            return Err(conflict(
+                "An earlier change of seats or plan was not paid, or its payment was charged back. Further changes are \
+                 possible once it or the next renewal is paid. For help, ask the vendor.",
+            ));
+        }
+        let offered = |id: &str| {
+            let offer = Offer::of(ledger, plan_of(ledger, id)?);
+            // A plan that must be paid in advance is not available on credit.
+            let fits =
+                same_product(ledger, offer.plan, present.0) && (!record.by_invoice || offer.kind == OfferKind::Invoice);
+            Some((offer.plan, offer.price(id).filter(|_| fits)?.clone()))
+        };
+        let (plan, price) = match price.filter(|id| *id != present.1.id) {
+            Some(id) => offered(id).ok_or_else(|| {
+                ApiError::field(
+                    "price",
+                    "expected a price that is offered for this product and way of paying",
+                )
+            })?,
+            None => present,
+        };
+        let mut offer = Offer::of(ledger, plan);
+        if offer.kind == OfferKind::NotForSale {
+            // Its minimum is no longer known.
+            offer.seats_min = record.standing.seats;
+        }
+        if record.by_invoice && offer.kind != OfferKind::Invoice {
+            // This maximum was not chosen for seats on credit.
+            offer.seats_max = offer.seats_max.min(Offer::SEATS_ON_CREDIT_DEFAULT).max(offer.seats_min);
+        }
+        if record.plan == Some(plan) {
+            offer.seats_max = offer.seats_max.max(record.standing.seats);
+        }
+        let seats = within(
+            "seats",
+            seats.unwrap_or(record.standing.seats),
+            offer.seats_min,
+            offer.seats_max,
+        )?;
+        // Stripe also credits time that was never paid, and the credit would pay for the next period.
+        if record.owes() && (seats < record.standing.seats || record.price.as_ref() != Some(&price)) {
+            return Err(conflict(
+                "While an invoice is unpaid, seats can only be added. Pay it first.",
+            ));
+        }
+        Ok(Self { plan, price, seats })
+    }
+
+    /// With a freely chosen date, a buyer could choose the price, or get a credit for seats before they were added.
+    fn check_date(&self, record: &Record, date: u64, now: u64) -> Result<(), ApiError> {
+        let is_repeat = self.seats == record.standing.seats && record.price.as_ref() == Some(&self.price);
+        let is_recent = (now.saturating_sub(PREVIEW_VALID_SECONDS)..=now + CLOCKS_APART_SECONDS).contains(&date);
+        if is_recent && (is_repeat || date + CLOCKS_APART_SECONDS >= record.item_changed_at.ms() / 1_000) {
+            return Ok(());
+        }
+        Err(ApiError::field(
+            "proration_date",
+            "not from a current preview; preview the change again",
+        ))
+    }
+
+    /// The parameters that a preview and its change share. `name` places them in the call.
+    fn form(&self, record: &Record, proration_date: u64, name: fn(&str) -> String) -> Form {
+        Form::of(&(name("items") + "[0][id]"), &record.item)
+            .with(&(name("items") + "[0][price]"), &self.price.id)
+            .with(&(name("items") + "[0][quantity]"), self.seats)
+            .with(&name("proration_behavior"), "always_invoice")
+            .with(&name("proration_date"), proration_date)
+    }
+}
+
+/// What a change would take away. No session is ended, and no assignment is deleted.
+#[derive(Default, Serialize, ToSchema)]
+pub(crate) struct ChangeLosses {
+    seats_in_use: u32,
+    /// How many more seats are in use than the license would have. None is granted until enough were released.
+    seats_over: u32,
+    /// Up to 50 users or machines that would compete for the remaining seats.
+    holders: Vec<String>,
+    /// How many more named seats are assigned than the license would have.
+    assigned_over: u32,
+    /// The entitlements that the new plan lacks or reduces.
+    entitlements: Vec<String>,
+}
+
+impl ChangeLosses {
+    fn of(ledger: &Ledger, id: LicenseId, target: &Target) -> Option<Self> {
+        let license = ledger.license(id)?;
+        let (old, new) = (&ledger.plan(license.plan)?.terms, &ledger.plan(target.plan)?.terms);
+        let lost = old
+            .entitlements
+            .iter()
+            .filter(|(name, value)| match (value, new.entitlements.get(*name)) {
+                _ if license.entitlements.contains_key(*name) => false,
+                (Entitlement::Number(old), Some(Entitlement::Number(new))) => new < old,
+                (_, new) => new.is_none(),
+            });
+        let seats_in_use = ledger.seats_in_use(id);
+        let seats_over = seats_in_use.saturating_sub(target.seats.saturating_add(new.overage_max));
+        let sessions = ledger
+            .sessions_of(id, None)
+            .take(if seats_over > 0 { ROWS_PER_LOCK } else { 0 });
+        let holders: BTreeSet<_> = sessions.filter_map(|session| holder_name(ledger, session)).collect();
+        Some(Self {
+            seats_in_use,
+            seats_over,
+            holders: holders.into_iter().take(HOLDERS_SHOWN).map(str::to_owned).collect(),
+            assigned_over: ledger.assigned(id).saturating_sub(target.seats),
+            entitlements: lost.map(|(name, _)| name.to_string()).collect(),
+        })
+    }
+}
+
+fn holder_name<'a>(ledger: &'a Ledger, session: &'a Session) -> Option<&'a str> {
+    let email = ledger.user_of(session.no).and_then(|user| user.email.as_deref());
+    email.or_else(|| session.client.as_ref()?.hostname.as_deref())
+}
+
+/// A change to be priced. Members that are left out stay unchanged.
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ChangePreviewRequest {
+    #[schema(minimum = 1, maximum = 999_999)]
+    seats: Option<u32>,
+    /// The id of an offered price. A price of another plan changes the plan.
+    price: Option<Handle>,
+}
+
+/// The price of a change, as Stripe calculates it. Amounts are in the currency's smallest unit.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct ChangePreview {
+    plan_id: PlanId,
+    price: Price,
+    seats: u32,
+    currency: String,
+    /// What is charged now.
+    amount_due: i64,
+    /// The invoice's total. A negative one is a credit for later invoices.
+    total: i64,
+    /// The list price of each following period.
+    recurring_amount: i64,
+    /// Send this with the change, within an hour, to get this price.
+    proration_date: u64,
+    lines: Vec<InvoiceLine>,
+    losses: ChangeLosses,
+}
+
+/// A line of an invoice.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct InvoiceLine {
+    description: String,
+    amount: i64,
+}
+
+/// Preview a change of seats or plan. Nothing is changed.
+#[utoipa::path(
+    post, path = "/licenses/{id}/billing/preview", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    request_body = ChangePreviewRequest,
+    responses((status = 200, description = "The price and the losses.", body = ChangePreview)),
+)]
+pub(crate) async fn preview_subscription_change(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<ChangePreviewRequest>,
+) -> Result<Resource<ChangePreview>, ApiError> {
+    let call = Subscribed::of(&api, caller, &text).await?;
+    let Subscribed {
+        api,
+        record,
+        stripe,
+        license,
+        ..
+    } = call;
+    let ChangePreviewRequest { seats, price } = request.value;
+    let target = api
+        .cluster()
+        .ledger(|ledger| Target::of(ledger, &record, price.as_deref(), seats))?;
+    let proration_date = api.unix_ms() / 1_000;
+    let form = target.form(&record, proration_date, |name| format!("subscription_details[{name}]"));
+    let invoice: Invoice = stripe
+        .post(
+            "invoices/create_preview",
+            form.with("subscription", &record.id),
+            &api.draw_name(),
+        )
+        .await?;
+    let lines = invoice.lines.data.into_iter().map(|line| InvoiceLine {
+        description: line.description.unwrap_or_default(),
+        amount: line.amount,
+    });
+    Ok(Resource::plain(ChangePreview {
+        losses: api
+            .cluster()
+            .ledger(|ledger| ChangeLosses::of(ledger, license, &target))
+            .unwrap_or_default(),
+        recurring_amount: target.price.times(target.seats),
+        plan_id: Id(target.plan),
+        price: target.price,
+        seats: target.seats,
+        currency: invoice.currency,
+        amount_due: invoice.amount_due,
+        total: invoice.total,
+        proration_date,
+        lines: lines.collect(),
+    }))
+}
+
+/// A change that was previewed.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SubscriptionChange {
+    #[schema(minimum = 1, maximum = 999_999)]
+    seats: Option<u32>,
+    price: Option<Handle>,
+    /// From the preview.
+    #[schema(maximum = 4_294_967_295_u64)]
+    proration_date: u64,
+}
+
+/// The result of a change.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct SubscriptionChanged {
+    /// False if the payment failed. The old seats and plan stay until it succeeds.
+    applied: bool,
+    /// Where a failed payment can be completed.
+    payment_url: Option<String>,
+    billing: LicenseBilling,
+}
+
+/// Change seats or plan at once. More is charged now; less gives a credit.
+#[utoipa::path(
+    post, path = "/licenses/{id}/billing/change", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    request_body = SubscriptionChange,
+    responses((status = 200, description = "The result.", body = SubscriptionChanged)),
+)]
+pub(crate) async fn change_subscription(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<SubscriptionChange>,
+) -> Result<Resource<SubscriptionChanged>, ApiError> {
+    let call = Subscribed::of(&api, caller, &text).await?;
+    let api = &call.api;
+    let SubscriptionChange {
+        seats,
+        price,
+        proration_date,
+    } = request.value;
+    let record = &api.billing().sync(&call.stripe, &call.record.id).await?;
+    let target = api
+        .cluster()
+        .ledger(|ledger| Target::of(ledger, record, price.as_deref(), seats))?;
+    target.check_date(record, proration_date, api.unix_ms() / 1_000)?;
+    call.note("change_subscription", &request.bytes).await?;
+    let form = target.form(record, proration_date, str::to_owned);
+    let form = form.maybe(
+        "payment_behavior",
+        (!record.by_invoice).then_some("pending_if_incomplete"),
+    );
+    let applied = call.update(form).await?.pending_update.is_none();
+    let invoices = if applied {
+        Vec::new()
+    } else {
+        call.stripe.invoices(&record.id).await?
+    };
+    Ok(Resource::plain(SubscriptionChanged {
+        applied,
+        payment_url: invoices
+            .into_iter()
+            .find(|invoice| invoice.status == "open")
+            .and_then(|invoice| invoice.url),
+        billing: call.synced().await?,
+    }))
+}

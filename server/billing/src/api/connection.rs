@@ -1,0 +1,99 @@
+//! How handlers reach Stripe: the rate limit, idempotency keys, return addresses and errors.
+
+use licensing::id::{CustomerId, encode_base32};
+use licensing::time::Span;
+use usher_api::auth::caller::Caller;
+use usher_api::auth::rate_limit::Failures;
+use usher_api::http::code::Code;
+use usher_api::http::problem::ApiError;
+use usher_notices::mail;
+
+use super::state::BillingApi;
+use crate::settings::Settings;
+use crate::stripe::client::{Stripe, StripeError};
+use crate::sync::BillingError;
+
+/// The limits per customer and node.
+#[derive(Debug)]
+pub(crate) struct CallLimit {
+    /// Anyone can sign up, and all customers share the vendor's quota at Stripe.
+    calls: Failures<CustomerId>,
+    /// Unlimited payment attempts would allow testing stolen cards.
+    payments: Failures<CustomerId>,
+}
+
+impl Default for CallLimit {
+    fn default() -> Self {
+        let others = CustomerId::from_bytes([0; CustomerId::BYTES]);
+        Self {
+            calls: Failures::new(120, 60, others),
+            payments: Failures::new(10, 1, others),
+        }
+    }
+}
+
+impl BillingApi {
+    /// The vendor's account, for one call of `caller`.
+    pub fn stripe(&self, caller: &Caller) -> Result<Stripe, ApiError> {
+        let stripe = self.billing().stripe().ok_or_else(not_connected)?;
+        self.count_billing_call(&self.call_limit.calls, caller)?;
+        Ok(stripe)
+    }
+
+    pub(super) fn count_payment(&self, caller: &Caller) -> Result<(), ApiError> {
+        self.count_billing_call(&self.call_limit.payments, caller)
+    }
+
+    fn count_billing_call(&self, limit: &Failures<CustomerId>, caller: &Caller) -> Result<(), ApiError> {
+        let now = self.boot_ms();
+        let taken = caller.customer().map_or(Ok(()), |customer| limit.take(customer, now));
+        taken.map_err(|wait| {
+            ApiError::new(Code::RateLimited, "Too many billing requests. Wait, and try again.").retry_after(wait)
+        })
+    }
+
+    /// The idempotency key for one step of a call: a repeated call is executed only once at Stripe too.
+    pub(super) fn stripe_key(&self, caller: &Caller, step: &str) -> String {
+        encode_base32(&caller.derive_of::<20>(self, "stripe call", step.as_bytes()))
+    }
+
+    /// The public address of a page. It never comes from the request.
+    pub fn return_url(&self, path: &str) -> String {
+        self.cluster().ledger(|ledger| {
+            Settings::of(ledger)
+                .return_url
+                .unwrap_or_else(|| mail::public_url(ledger))
+        }) + path
+    }
+}
+
+pub(super) fn conflict(detail: &str) -> ApiError {
+    ApiError::new(Code::Conflict, detail)
+}
+
+pub(super) fn not_connected() -> ApiError {
+    conflict("Stripe is not connected. An owner can connect it in the console or with `usher billing set`.")
+}
+
+impl From<StripeError> for ApiError {
+    fn from(error: StripeError) -> Self {
+        match error {
+            StripeError::Unavailable(_) => {
+                tracing::warn!(%error, "a call to Stripe failed");
+                Self::new(Code::StripeUnavailable, "Stripe does not respond. Try again.")
+                    .retry_after(Span::from_secs(2))
+            }
+            StripeError::Refused(_) | StripeError::Missing(_) => Self::new(Code::StripeRefused, error.to_string()),
+            StripeError::Unreadable(_) => Self::internal(error),
+        }
+    }
+}
+
+impl From<BillingError> for ApiError {
+    fn from(error: BillingError) -> Self {
+        match error {
+            BillingError::Stripe(error) => error.into(),
+            BillingError::Commit(error) => error.into(),
+        }
+    }
+}

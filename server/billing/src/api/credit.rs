@@ -1,0 +1,77 @@
+//! Who may order by invoice: one unpaid order for each customer, and one for each mailbox, because new customers are free.
+
+use licensing::document::Collection;
+use licensing::id::{CustomerId, DocumentId};
+use licensing::ledger::Ledger;
+use licensing::time::Span;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::http::problem::ApiError;
+use usher_node::documents::{self, Document, Transaction};
+use usher_people::sign_up;
+
+use super::account::{Account, Order};
+use super::connection::conflict;
+use super::subscriptions::has_subscription;
+use crate::key;
+use crate::record::Record;
+use crate::settings::Settings;
+
+/// How long an order without an answer from Stripe keeps others waiting.
+const ORDER_TIMEOUT: Span = Span::from_secs(60);
+
+/// A mailbox has ordered by invoice. It is stored under a keyed hash of the mailbox and Stripe's mode.
+#[derive(Debug, Serialize, Deserialize)]
+struct Claim {
+    /// The customer for which it ordered last.
+    customer: CustomerId,
+}
+
+impl Document for Claim {
+    const COLLECTION: Collection = Collection::named("invoice_claims");
+}
+
+/// Checks that the person with this address may order for a customer. `earlier` is the customer's last order by another
+/// call. The returned transaction must be committed with the new order, so that of simultaneous ones only one passes.
+pub(super) async fn claim(
+    api: &Api,
+    customer: CustomerId,
+    earlier: Option<&Order>,
+    email: &str,
+) -> Result<Transaction, ApiError> {
+    if earlier.is_some() && owes(api, customer, earlier).await {
+        return Err(conflict(
+            "Your last purchase by invoice is not paid yet. Pay it first, or ask the vendor.",
+        ));
+    }
+    let (id, stored) = api.cluster().ledger(|ledger| {
+        let name = format!("{} {}", Settings::of(ledger).mode(), sign_up::mailbox(email));
+        let id = DocumentId::from_bytes(key::derive(api.lookup(), "invoice claim", &name));
+        (id, documents::get::<Claim>(ledger, id))
+    });
+    let claimed = stored.as_ref().map(|claim| claim.value.customer);
+    if let Some(other) = claimed.filter(|other| *other != customer) {
+        let order = api.cluster().ledger(|ledger| Account::last_order(ledger, other));
+        if owes(api, other, order.as_ref()).await {
+            return Err(conflict(
+                "A purchase by invoice with your e-mail address is not paid yet. Pay it first, or ask the vendor.",
+            ));
+        }
+    }
+    let mut transaction = Transaction::default();
+    transaction.put(id, stored.map(|claim| claim.revision), &Claim { customer });
+    Ok(transaction)
+}
+
+/// Whether the customer's order is in progress, or one of its first invoices is not paid.
+async fn owes(api: &Api, customer: CustomerId, order: Option<&Order>) -> bool {
+    order.is_some_and(|order| api.cluster().ledger(|ledger| is_in_progress(ledger, order)))
+        || has_subscription(api, customer, |record| record.on_credit && record.paid_until.is_none()).await
+}
+
+fn is_in_progress(ledger: &Ledger, order: &Order) -> bool {
+    match &order.subscription {
+        Some(id) => Record::of(ledger, id).is_none(),
+        None => ledger.at().since(order.at) < ORDER_TIMEOUT,
+    }
+}

@@ -1,0 +1,93 @@
+//! The vendor's sales figures.
+
+use axum::extract::State;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::Query;
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Resource;
+use usher_api::http::time::{Timestamp, end};
+use usher_node::documents;
+use utoipa::{IntoParams, ToSchema};
+
+use super::state::BillingApi;
+use super::subscriptions::Subscription;
+use crate::figures::{Money, Sales, SubscriptionCount, TrialFigures};
+use crate::history::{Summary, kept_from};
+use crate::record::{LicenseSource, Record, Sale};
+use crate::settings::Settings;
+
+const AT_RISK_SHOWN: usize = 100;
+
+/// What was sold, and what is at risk.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct SalesFigures {
+    /// The time for which the figures hold.
+    at: Timestamp,
+    by_state: Vec<SubscriptionCount>,
+    /// The seats of subscriptions that are running, without trials and pauses.
+    seats_sold: u64,
+    /// Their list prices per month, before discounts and taxes.
+    monthly_revenue: Vec<Money>,
+    /// The number of subscriptions with a failed payment, an alert, or an end within 30 days and no renewal in sight.
+    /// The alert that Stripe has not confirmed a subscription for days does not count.
+    at_risk_total: usize,
+    /// The 100 of them whose licenses end first, in their present state.
+    at_risk: Vec<Subscription>,
+    free_licenses: usize,
+    trials: TrialFigures,
+}
+
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct SalesQuery {
+    /// A time in the last 400 days; for any other, the nearest of them is used. Default: now.
+    #[serde(default, deserialize_with = "end")]
+    #[param(value_type = Option<Timestamp>)]
+    at: Option<Timestamp>,
+}
+
+fn trial_end(ledger: &Ledger, license: LicenseId) -> Option<At> {
+    let is_trial = Sale::of(ledger, license)?.value.source() == LicenseSource::Trial;
+    is_trial.then_some(ledger.license(license)?.expires_at.unwrap_or(At::MAX))
+}
+
+fn calculate(api: &Api, at: Option<Timestamp>) -> SalesFigures {
+    let cluster = api.cluster();
+    let now = cluster.ledger(Ledger::at);
+    let at = at.map_or(now, |Timestamp(at)| at.clamp(kept_from(now), now));
+    let sales = Sales::at(documents::each(cluster, None), at, cluster.ledger(Settings::of).live);
+    let at_risk = sales.at_risk();
+    let view =
+        |of: &Summary| cluster.ledger(|ledger| Some(Subscription::of(ledger, Record::of(ledger, &of.id)?.value)));
+    SalesFigures {
+        at: Timestamp(at),
+        by_state: sales.by_state(),
+        seats_sold: sales.seats_sold(),
+        monthly_revenue: sales.monthly_revenue(),
+        at_risk_total: at_risk.len(),
+        at_risk: at_risk.into_iter().take(AT_RISK_SHOWN).filter_map(view).collect(),
+        free_licenses: sales.free_licenses(),
+        trials: sales.trials(|license| cluster.ledger(|ledger| trial_end(ledger, license))),
+    }
+}
+
+/// Get the sales figures, calculated from the history of sales.
+#[utoipa::path(
+    get, path = "/billing/figures", tag = "billing", params(SalesQuery), security(("api_token" = [])),
+    responses((status = 200, description = "The figures.", body = SalesFigures)),
+)]
+pub(crate) async fn get_sales_figures(
+    State(api): State<BillingApi>,
+    _: Caller,
+    Query(query): Query<SalesQuery>,
+) -> Result<Resource<SalesFigures>, ApiError> {
+    tokio::task::spawn_blocking(move || Resource::plain(calculate(&api, query.at)))
+        .await
+        .map_err(ApiError::internal)
+}

@@ -1,0 +1,327 @@
+//! The billing of one license: its subscription, key and invoices, cancelling and paying.
+
+use axum::extract::{FromRequestParts, State};
+use axum::http::request::Parts;
+use licensing::catalogue::LicenseStatus;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use serde::Serialize;
+use serde_json::Value;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::{InPath, MaybeJson};
+use usher_api::http::page::Page;
+use usher_api::http::problem::ApiError;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::resource::Resource;
+use usher_api::http::time::Timestamp;
+use usher_licenses::licenses::view::named;
+use utoipa::ToSchema;
+
+use super::account::note;
+use super::connection::conflict;
+use super::state::BillingApi;
+use super::subscriptions::Subscription;
+use crate::key;
+use crate::record::{LicenseSource, Record, Sale};
+use crate::stripe::client::{Form, Stripe};
+use crate::stripe::objects;
+use crate::wanted::State as SubscriptionState;
+
+/// How a license is paid for, and what its customer can do.
+#[derive(Serialize, ToSchema)]
+#[allow(clippy::struct_excessive_bools, reason = "the members are independent")]
+pub(crate) struct LicenseBilling {
+    source: LicenseSource,
+    subscription: Option<Subscription>,
+    /// The last 20 changes of the subscription, newest first.
+    history: Vec<SubscriptionStep>,
+    /// Whether the key can be shown again.
+    can_show_key: bool,
+    /// Whether seats and plan can be changed.
+    can_change: bool,
+    can_cancel: bool,
+    /// Whether a new purchase can continue this license.
+    can_buy: bool,
+}
+
+/// A subscription after a change.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct SubscriptionStep {
+    /// When usher saw it.
+    at: Timestamp,
+    /// The status at Stripe.
+    status: String,
+    state: SubscriptionState,
+    seats: u32,
+    license_ends_at: Option<Timestamp>,
+}
+
+impl LicenseBilling {
+    fn of(api: &BillingApi, license: LicenseId) -> Self {
+        api.cluster().ledger(|ledger| {
+            let record = Record::of_license(ledger, license);
+            let history = record
+                .iter()
+                .flat_map(|record| &record.history)
+                .map(|(at, standing)| SubscriptionStep {
+                    at: Timestamp(*at),
+                    status: standing.status.clone(),
+                    state: standing.state,
+                    seats: standing.seats,
+                    license_ends_at: standing.usable_until.map(Timestamp),
+                });
+            Self {
+                source: Sale::of(ledger, license).map_or(LicenseSource::Manual, |sale| sale.value.source()),
+                history: history.collect(),
+                can_show_key: key::current(api.lookup(), ledger, license).is_some(),
+                can_change: record.as_ref().is_some_and(|record| can_change(ledger, record)),
+                can_cancel: record
+                    .as_ref()
+                    .is_some_and(|record| !record.is_final() && record.cancel_at.is_none()),
+                can_buy: can_buy(ledger, license),
+                subscription: record.map(|record| Subscription::of(ledger, record)),
+            }
+        })
+    }
+}
+
+pub(super) fn can_change(ledger: &Ledger, record: &Record) -> bool {
+    use SubscriptionState::{Active, Canceling, InvoiceOpen, Trial};
+    let license = record.license.and_then(|id| ledger.license(id));
+    matches!(record.standing.state, Active | Canceling | InvoiceOpen | Trial)
+        && license.is_some_and(|license| license.status == LicenseStatus::Active)
+}
+
+/// A purchase must not pay for a blocked license, nor replace paid time or the terms that the vendor issued.
+pub(super) fn can_buy(ledger: &Ledger, id: LicenseId) -> bool {
+    let Some(license) = ledger
+        .license(id)
+        .filter(|license| license.status == LicenseStatus::Active)
+    else {
+        return false;
+    };
+    match Record::of_license(ledger, id) {
+        Some(record) => record.is_final() && record.paid_until <= record.ended_at.max(Some(ledger.at())),
+        None => Sale::of(ledger, id).is_some() || license.expires_at.is_some_and(|end| end <= ledger.at()),
+    }
+}
+
+/// Get what Stripe last said about a license, and what usher made of it.
+#[utoipa::path(
+    get, path = "/licenses/{id}/billing", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
+)]
+pub(crate) async fn get_license_billing(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    InPath(text): InPath,
+) -> Result<Resource<LicenseBilling>, ApiError> {
+    Ok(Resource::plain(LicenseBilling::of(
+        &api,
+        named(&api, &caller, &text).await?,
+    )))
+}
+
+/// The key of a sold license.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct ShownKey {
+    key: String,
+}
+
+/// Show the key of a sold license again, until it is rotated. The audit log records it.
+#[utoipa::path(
+    post, path = "/licenses/{id}/show-key", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The key.", body = ShownKey)),
+)]
+pub(crate) async fn show_license_key(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    InPath(text): InPath,
+    _: MaybeJson<Nothing>,
+) -> Result<Resource<ShownKey>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let key = api
+        .cluster()
+        .ledger(|ledger| key::current(api.lookup(), ledger, license));
+    let key = key.ok_or_else(|| conflict("This key was shown only once. Rotate it to get a new one."))?;
+    note(&api, &caller, "show_license_key", &license.to_string(), b"").await?;
+    Ok(Resource::plain(ShownKey {
+        key: key.reveal().to_owned(),
+    }))
+}
+
+/// A permitted call for the subscription of the license in the path.
+pub(crate) struct Subscribed {
+    pub(super) api: BillingApi,
+    pub(super) caller: Caller,
+    pub(super) stripe: Stripe,
+    pub(super) license: LicenseId,
+    pub(super) record: Record,
+}
+
+impl FromRequestParts<BillingApi> for Subscribed {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, api: &BillingApi) -> Result<Self, ApiError> {
+        let caller = Caller::from_request_parts(parts, api).await?;
+        let InPath(text) = <InPath>::from_request_parts(parts, api).await?;
+        Self::of(api, caller, &text).await
+    }
+}
+
+impl Subscribed {
+    /// For handlers with a body, which is checked before the state of the license.
+    pub(super) async fn of(api: &BillingApi, caller: Caller, license: &str) -> Result<Self, ApiError> {
+        let license = named(api, &caller, license).await?;
+        let record = api.cluster().ledger(|ledger| Record::of_license(ledger, license));
+        Ok(Self {
+            record: record.ok_or_else(|| conflict("This license has no subscription. Buy a plan first."))?,
+            stripe: api.stripe(&caller)?,
+            api: api.clone(),
+            caller,
+            license,
+        })
+    }
+
+    pub(super) async fn note(&self, action: &'static str, content: &[u8]) -> Result<(), ApiError> {
+        note(&self.api, &self.caller, action, &self.license.to_string(), content).await
+    }
+
+    async fn fetch(&self) -> Result<objects::Subscription, ApiError> {
+        Ok(self.stripe.get("subscriptions", &self.record.id).await?)
+    }
+
+    pub(super) async fn update(&self, form: Form) -> Result<objects::Subscription, ApiError> {
+        let path = format!("subscriptions/{}", self.record.id);
+        Ok(self
+            .stripe
+            .post(&path, form, &self.api.stripe_key(&self.caller, &path))
+            .await?)
+    }
+
+    /// Applies a change at Stripe to the license without waiting for its webhook.
+    pub(super) async fn synced(&self) -> Result<LicenseBilling, ApiError> {
+        self.api.billing().sync(&self.stripe, &self.record.id).await?;
+        Ok(LicenseBilling::of(&self.api, self.license))
+    }
+}
+
+/// Cancel a subscription at the end of its period; at once if it is overdue or paused.
+#[utoipa::path(
+    post, path = "/licenses/{id}/billing/cancel", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
+)]
+pub(crate) async fn cancel_subscription(
+    call: Subscribed,
+    _: MaybeJson<Nothing>,
+) -> Result<Resource<LicenseBilling>, ApiError> {
+    call.note("cancel_subscription", b"").await?;
+    let status = call.fetch().await?.status;
+    if matches!(&*status, "active" | "trialing") {
+        call.update(Form::of("cancel_at_period_end", true)).await?;
+    } else if !objects::is_final(&status) {
+        call.stripe.cancel(&call.record.id).await?;
+    }
+    call.synced().await.map(Resource::plain)
+}
+
+/// Withdraw a cancellation that has not taken effect yet.
+#[utoipa::path(
+    post, path = "/licenses/{id}/billing/resume", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
+)]
+pub(crate) async fn resume_subscription(
+    call: Subscribed,
+    _: MaybeJson<Nothing>,
+) -> Result<Resource<LicenseBilling>, ApiError> {
+    let subscription = call.fetch().await?;
+    if objects::is_final(&subscription.status) {
+        return Err(conflict(
+            "The subscription has ended. Buy again to keep the license and its key.",
+        ));
+    }
+    call.note("resume_subscription", b"").await?;
+    if subscription.cancel_at_period_end {
+        call.update(Form::of("cancel_at_period_end", false)).await?;
+    } else if subscription.cancel_at.is_some() {
+        call.update(Form::of("cancel_at", "")).await?;
+    }
+    call.synced().await.map(Resource::plain)
+}
+
+/// Charge the open invoices of a subscription now. A new card alone does not pay them.
+#[utoipa::path(
+    post, path = "/licenses/{id}/billing/pay", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
+)]
+pub(crate) async fn pay_open_invoices(
+    call: Subscribed,
+    _: MaybeJson<Nothing>,
+) -> Result<Resource<LicenseBilling>, ApiError> {
+    call.api.count_payment(&call.caller)?;
+    call.note("pay_open_invoices", b"").await?;
+    let mut invoices = call.stripe.invoices(&call.record.id).await?;
+    // After Stripe has stopped retrying, renewals stay drafts. Only the newest one makes the license work again.
+    if let Some(newest) = invoices.first_mut().filter(|invoice| invoice.status == "draft") {
+        *newest = call.stripe.finalize(&newest.id, &call.api.draw_name()).await?;
+    }
+    for invoice in invoices.into_iter().rev() {
+        if invoice.status == "open" {
+            // An invoice cannot be paid twice, and a reused key would repeat an earlier decline.
+            call.stripe
+                .post::<Value>(
+                    &format!("invoices/{}/pay", invoice.id),
+                    Form::default(),
+                    &call.api.draw_name(),
+                )
+                .await?;
+        }
+    }
+    call.synced().await.map(Resource::plain)
+}
+
+/// An invoice at Stripe.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Invoice {
+    id: String,
+    number: Option<String>,
+    /// `open`, `paid`, `uncollectible` or `void`.
+    status: String,
+    currency: String,
+    /// In the currency's smallest unit.
+    total: i64,
+    created_at: Timestamp,
+    due_at: Option<Timestamp>,
+    /// The page where it can be read and paid.
+    url: Option<String>,
+    pdf_url: Option<String>,
+}
+
+/// List the invoices of a license's present subscription, newest first.
+#[utoipa::path(
+    get, path = "/licenses/{id}/billing/invoices", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The invoices.", body = Page<Invoice>)),
+)]
+pub(crate) async fn list_invoices(call: Subscribed) -> Result<Resource<Page<Invoice>>, ApiError> {
+    let invoices = call.stripe.invoices(&call.record.id).await?.into_iter();
+    let items = invoices
+        .filter(|invoice| invoice.status != "draft")
+        .map(|invoice| Invoice {
+            id: invoice.id,
+            number: invoice.number,
+            status: invoice.status,
+            currency: invoice.currency,
+            total: invoice.total,
+            created_at: Timestamp(invoice.created.at()),
+            due_at: invoice.due_date.map(|due| Timestamp(due.at())),
+            url: invoice.url,
+            pdf_url: invoice.pdf_url,
+        });
+    Ok(Resource::plain(Page::whole(items.collect())))
+}

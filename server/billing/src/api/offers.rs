@@ -1,0 +1,319 @@
+//! Offers, and the prices at Stripe from which they are made.
+
+use axum::extract::State;
+use licensing::id;
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::{InPath, Json, NoQuery, Query};
+use usher_api::http::id::{Id, PlanId, ProductId};
+use usher_api::http::page::Page;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::resource::Resource;
+use usher_api::http::text::{Handle, Name};
+use usher_licenses::catalogue::plans::named;
+use usher_node::documents::{self, Transaction, id_of};
+use utoipa::{IntoParams, ToSchema};
+
+use super::settings::within;
+use super::state::BillingApi;
+use crate::offer::{Mapping, Offer, OfferKind, Price, SEATS_MAX, plan_of};
+use crate::queue::Task;
+use crate::record::Record;
+use crate::stripe::client::{Form, StripeError};
+use crate::stripe::objects;
+
+const PRICES_MAX: usize = 10;
+const FEATURES_MAX: usize = 20;
+const DAYS_MAX: u32 = 365;
+
+/// The conditions on which a plan is sold.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Offer)]
+pub(crate) struct OfferView {
+    plan_id: PlanId,
+    plan_code: String,
+    plan_name: String,
+    product_id: ProductId,
+    product_code: String,
+    product_name: String,
+    kind: OfferKind,
+    prices: Vec<Price>,
+    /// The seats of a free or trial license.
+    seats: u32,
+    seats_min: u32,
+    seats_max: u32,
+    trial_days: Option<u32>,
+    days_until_due: Option<u32>,
+    description: Option<String>,
+    features: Vec<String>,
+    position: u16,
+}
+
+impl OfferView {
+    fn of(ledger: &Ledger, offer: Offer) -> Option<Self> {
+        let plan = ledger.plan(offer.plan)?;
+        let product = ledger.product(plan.product)?;
+        Some(Self {
+            plan_id: Id(plan.id),
+            plan_code: plan.code.to_string(),
+            plan_name: plan.name.to_string(),
+            product_id: Id(product.id),
+            product_code: product.code.to_string(),
+            product_name: product.name.to_string(),
+            kind: offer.kind,
+            prices: offer.prices,
+            seats: plan.terms.seats,
+            seats_min: offer.seats_min,
+            seats_max: offer.seats_max,
+            trial_days: offer.trial_days,
+            days_until_due: offer.days_until_due,
+            description: offer.description,
+            features: offer.features,
+            position: offer.position,
+        })
+    }
+}
+
+fn shown(api: &Api, plan: id::PlanId) -> Result<Resource<OfferView>, ApiError> {
+    let view = api
+        .cluster()
+        .ledger(|ledger| OfferView::of(ledger, Offer::of(ledger, plan)));
+    view.map(Resource::plain).ok_or_else(|| not_found(Kind::Plan))
+}
+
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct OfferQuery {
+    /// Only offers of the product with this code.
+    product: Option<Handle>,
+}
+
+/// List what is for sale, by position. Needs no credentials.
+#[utoipa::path(
+    get, path = "/offers", tag = "billing", params(OfferQuery),
+    responses((status = 200, description = "All offers.", body = Page<OfferView>)),
+)]
+pub(crate) async fn list_offers(
+    State(api): State<BillingApi>,
+    Query(query): Query<OfferQuery>,
+) -> Resource<Page<OfferView>> {
+    let offers = api.cluster().ledger(documents::all::<Offer>);
+    let mut items: Vec<_> = offers
+        .filter_map(|offer| api.cluster().ledger(|ledger| OfferView::of(ledger, offer.value)))
+        .filter(|offer| query.product.as_deref().is_none_or(|code| code == offer.product_code))
+        .collect();
+    items.sort_by(|a, b| (a.position, &a.plan_code).cmp(&(b.position, &b.plan_code)));
+    Resource::plain(Page::whole(items))
+}
+
+/// Get the offer of a plan.
+#[utoipa::path(
+    get, path = "/plans/{id}/offer", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The plan's id, or PRODUCT:PLAN.")),
+    responses((status = 200, description = "The offer.", body = OfferView)),
+)]
+pub(crate) async fn get_offer(
+    State(api): State<BillingApi>,
+    _: Caller,
+    InPath(text): InPath,
+) -> Result<Resource<OfferView>, ApiError> {
+    shown(&api, named(&api, &text).await?)
+}
+
+/// How a plan is to be sold.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewOffer {
+    kind: OfferKind,
+    /// For `subscription` and `invoice`: the ids of 1 to 10 recurring prices per seat at Stripe.
+    #[serde(default)]
+    #[schema(max_items = 10)]
+    prices: Vec<Handle>,
+    /// For `trial`: 1 to 365; default 14.
+    #[schema(minimum = 1, maximum = 365)]
+    trial_days: Option<u32>,
+    /// For `invoice`: 1 to 365; default 30.
+    #[schema(minimum = 1, maximum = 365)]
+    days_until_due: Option<u32>,
+    /// The fewest seats that can be bought; default 1.
+    #[schema(minimum = 1, maximum = 999_999)]
+    seats_min: Option<u32>,
+    /// The most seats that can be bought; default 1,000, for `invoice` 10, and at least `seats_min`.
+    #[schema(minimum = 1, maximum = 999_999)]
+    seats_max: Option<u32>,
+    /// A sentence for buyers.
+    description: Option<Name>,
+    /// Up to 20 lines that say what the plan includes.
+    #[serde(default)]
+    #[schema(max_items = 20)]
+    features: Vec<Name>,
+    /// Its place among the offers, lowest first; default 0.
+    #[schema(maximum = 65_535)]
+    position: Option<u16>,
+}
+
+impl NewOffer {
+    /// The offer without its prices.
+    fn checked(&self, plan: id::PlanId) -> Result<Offer, ApiError> {
+        let is_paid = matches!(self.kind, OfferKind::Subscription | OfferKind::Invoice);
+        if is_paid == self.prices.is_empty() || self.prices.len() > PRICES_MAX {
+            let problem =
+                format!("expected 1 to {PRICES_MAX} for the kinds subscription and invoice, and none for others");
+            return Err(ApiError::field("prices", problem));
+        }
+        if self.features.len() > FEATURES_MAX {
+            return Err(ApiError::field("features", format!("expected at most {FEATURES_MAX}")));
+        }
+        let days = |field, kind, given: Option<u32>, default| match given {
+            _ if self.kind == kind => within(field, given.unwrap_or(default), 1, DAYS_MAX).map(Some),
+            Some(_) => Err(ApiError::field(field, "does not apply to this kind; leave it out")),
+            None => Ok(None),
+        };
+        let seats_min = within("seats_min", self.seats_min.unwrap_or(1), 1, SEATS_MAX)?;
+        let seats_max = match self.kind {
+            OfferKind::Invoice => Offer::SEATS_ON_CREDIT_DEFAULT,
+            _ => Offer::SEATS_MAX_DEFAULT,
+        };
+        Ok(Offer {
+            plan,
+            kind: self.kind,
+            prices: Vec::new(),
+            trial_days: days("trial_days", OfferKind::Trial, self.trial_days, 14)?,
+            days_until_due: days("days_until_due", OfferKind::Invoice, self.days_until_due, 30)?,
+            seats_min,
+            seats_max: within(
+                "seats_max",
+                self.seats_max.unwrap_or(seats_max.max(seats_min)),
+                seats_min,
+                SEATS_MAX,
+            )?,
+            description: self.description.as_deref().map(str::to_owned),
+            features: self.features.iter().map(|feature| feature.to_string()).collect(),
+            position: self.position.unwrap_or_default(),
+        })
+    }
+}
+
+/// Fetches the next price of an offer.
+async fn fetch_price(api: &BillingApi, caller: &Caller, offer: &Offer, id: &str) -> Result<Price, ApiError> {
+    let invalid = |problem| ApiError::field(format!("prices[{}]", offer.prices.len()), problem);
+    if offer.price(id).is_some() {
+        return Err(invalid("given twice; send it once"));
+    }
+    let price: objects::Price = match api.stripe(caller)?.get("prices", id).await {
+        Err(StripeError::Missing(_)) => {
+            return Err(invalid(
+                "Stripe has no such price in this mode; see `usher billing prices`",
+            ));
+        }
+        other => other?,
+    };
+    Price::of(&price)
+        .filter(|_| price.active)
+        .ok_or_else(|| invalid("expected an active, recurring price with a fixed amount per seat"))
+}
+
+/// Maps the prices of an offer to its plan. A price can move from another plan only if nothing uses it there.
+fn map_prices(api: &Api, transaction: &mut Transaction, offer: &Offer) -> Result<(), ApiError> {
+    for (at, price) in offer.prices.iter().enumerate() {
+        let id = id_of(&[&price.id]);
+        let old = api.cluster().ledger(|ledger| documents::get::<Mapping>(ledger, id));
+        match old.as_ref().map(|old| old.value.plan) {
+            Some(plan) if plan == offer.plan => {}
+            Some(plan) if is_used(api, plan, price) => {
+                let problem =
+                    format!("the plan {plan} is offered or subscribed to at this price; create another price");
+                return Err(ApiError::field(format!("prices[{at}]"), problem));
+            }
+            _ => {
+                transaction.put(id, old.map(|old| old.revision), &Mapping { plan: offer.plan });
+            }
+        }
+    }
+    Ok(())
+}
+
+fn is_used(api: &Api, plan: id::PlanId, price: &Price) -> bool {
+    let mut records = api
+        .cluster()
+        .ledger(documents::all::<Record>)
+        .map(|record| record.value);
+    api.cluster()
+        .ledger(|ledger| Offer::of(ledger, plan))
+        .price(&price.id)
+        .is_some()
+        || records.any(|record| record.license.is_some() && record.price.as_ref() == Some(price))
+}
+
+/// Replace the offer of a plan. Existing subscriptions keep their prices and their licenses.
+#[utoipa::path(
+    put, path = "/plans/{id}/offer", tag = "billing", security(("api_token" = [])), request_body = NewOffer,
+    params(("id" = String, Path, description = "The plan's id, or PRODUCT:PLAN.")),
+    responses((status = 200, description = "The offer.", body = OfferView)),
+)]
+pub(crate) async fn set_offer(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<NewOffer>,
+) -> Result<Resource<OfferView>, ApiError> {
+    let plan = named(&api, &text).await?;
+    let mut offer = request.value.checked(plan)?;
+    for id in &request.value.prices {
+        let price = fetch_price(&api, &caller, &offer, id).await?;
+        offer.prices.push(price);
+    }
+    let mut transaction = Transaction::default();
+    map_prices(&api, &mut transaction, &offer)?;
+    if !transaction.is_empty() {
+        // The new prices may have subscriptions already.
+        api.billing().queue(&mut transaction, Task::compare(false));
+    }
+    api.cluster().ledger(|ledger| offer.store(ledger, &mut transaction));
+    transaction.audit("set_offer", Some(&plan.to_string()));
+    caller.commit(&api, &request.bytes, transaction).await?;
+    shown(&api, plan)
+}
+
+/// A price of the Stripe account.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct StripePrice {
+    price: Price,
+    /// The name of its product at Stripe.
+    product_name: String,
+    nickname: Option<String>,
+    /// The plan that it buys. With `null`, usher never touches its subscriptions.
+    plan_id: Option<PlanId>,
+}
+
+/// List the active recurring prices at Stripe that have a fixed amount per seat, at most 1,000.
+#[utoipa::path(
+    get, path = "/billing/prices", tag = "billing", security(("api_token" = [])),
+    responses((status = 200, description = "The prices.", body = Page<StripePrice>)),
+)]
+pub(crate) async fn list_prices(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    _: NoQuery,
+) -> Result<Resource<Page<StripePrice>>, ApiError> {
+    let filter = Form::of("active", true)
+        .with("type", "recurring")
+        .with("expand[]", "data.product");
+    let prices: Vec<objects::Price> = api.stripe(&caller)?.list("prices", filter).await?;
+    let view = |price: objects::Price| {
+        Some(StripePrice {
+            price: Price::of(&price)?,
+            product_name: price.product["name"].as_str().unwrap_or_default().to_owned(),
+            plan_id: api.cluster().ledger(|ledger| plan_of(ledger, &price.id)).map(Id),
+            nickname: price.nickname,
+        })
+    };
+    Ok(Resource::plain(Page::whole(
+        prices.into_iter().filter_map(view).collect(),
+    )))
+}

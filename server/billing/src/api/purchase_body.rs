@@ -1,0 +1,102 @@
+//! The request and the response of a purchase.
+
+use licensing::id;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::http::id::{CustomerId, Id, LicenseId, PlanId};
+use usher_api::http::text::Handle;
+use usher_node::documents::Stored;
+use usher_notices::mail;
+use usher_notices::mail::message::Message;
+use utoipa::ToSchema;
+
+use super::state::BillingApi;
+use crate::key;
+use crate::record::{Record, Sale};
+use crate::stripe::objects::CheckoutSession;
+
+/// What to buy.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewPurchase {
+    pub(super) plan_id: PlanId,
+    /// The id of one of the offer's prices. Required if it has several.
+    pub(super) price: Option<Handle>,
+    /// For paid plans. The default is the offer's minimum.
+    #[schema(minimum = 1, maximum = 999_999)]
+    pub(super) seats: Option<u32>,
+    /// For paid plans: a license to continue with its key, such as a trial or one whose subscription has ended.
+    pub(super) license_id: Option<LicenseId>,
+    /// Only for the vendor's staff.
+    pub(super) customer_id: Option<CustomerId>,
+}
+
+/// The buyer has yet to pay, the payment is on its way, the license exists, or the purchase was given up.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum PurchaseStatus {
+    Checkout,
+    Pending,
+    Complete,
+    Expired,
+}
+
+/// A purchase.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Purchase {
+    status: PurchaseStatus,
+    /// Its id at Stripe; `null` for free plans and trials.
+    id: Option<String>,
+    /// Stripe's payment page.
+    checkout_url: Option<String>,
+    license_id: Option<LicenseId>,
+    /// The license key; `null` if it cannot be shown again.
+    key: Option<String>,
+    /// Whether the customer also gets a mail.
+    mailed: bool,
+}
+
+impl Purchase {
+    const fn new(status: PurchaseStatus, id: Option<String>) -> Self {
+        Self {
+            status,
+            id,
+            checkout_url: None,
+            license_id: None,
+            key: None,
+            mailed: false,
+        }
+    }
+
+    pub(super) fn unpaid(session: CheckoutSession) -> Self {
+        let status = match &*session.status {
+            "open" => PurchaseStatus::Checkout,
+            "expired" => PurchaseStatus::Expired,
+            _ => PurchaseStatus::Pending,
+        };
+        Self {
+            checkout_url: session.url,
+            ..Self::new(status, Some(session.id))
+        }
+    }
+
+    pub(super) fn complete(api: &Api, id: Option<String>, license: id::LicenseId) -> Self {
+        api.cluster().ledger(|ledger| {
+            let id_of = |sale: Stored<Sale>| Message::id(mail::Kind::Key, &sale.value.name(), 0);
+            Self {
+                license_id: Some(Id(license)),
+                key: key::current(api.lookup(), ledger, license).map(|key| key.reveal().to_owned()),
+                mailed: Sale::of(ledger, license).is_some_and(|sale| Message::is_mailed(ledger, id_of(sale))),
+                ..Self::new(PurchaseStatus::Complete, id)
+            }
+        })
+    }
+
+    pub(super) fn of(api: &BillingApi, id: String, record: &Record) -> Self {
+        match record.license {
+            Some(license) => Self::complete(api, Some(id), license),
+            None if record.is_final() => Self::new(PurchaseStatus::Expired, Some(id)),
+            None => Self::new(PurchaseStatus::Pending, Some(id)),
+        }
+    }
+}

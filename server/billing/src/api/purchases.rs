@@ -1,0 +1,396 @@
+//! Purchases: free, on Stripe's payment page, or by invoice.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use licensing::id;
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use licensing::time::Span;
+use serde_json::Value;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::extract::{InPath, Json, MaybeJson};
+use usher_api::http::id::Id;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::resource::Resource;
+use usher_node::documents::{Stored, Transaction};
+use usher_people::sign_up;
+
+use super::account::{Account, Order, buyer, member, note};
+use super::connection::conflict;
+use super::credit;
+use super::license::can_buy;
+use super::purchase_body::{NewPurchase, Purchase};
+use super::settings::within;
+use super::state::BillingApi;
+use super::subscriptions::has_subscription;
+use crate::offer::{Offer, OfferKind, SEATS_MAX};
+use crate::reconcile::same_product;
+use crate::record::Record;
+use crate::settings::Settings;
+use crate::stripe::client::{Form, Stripe, StripeError};
+use crate::stripe::objects::{CLUSTER, CUSTOMER, CheckoutSession, LICENSE, REPLACES, Subscription};
+use crate::wanted::State as SubscriptionState;
+use crate::{days, free};
+
+/// How long a bank debit can take.
+const DEBIT_MAX: Span = days(14);
+
+/// Buy a plan. Free plans, trials and purchases by invoice are complete at once; otherwise send the buyer to Stripe.
+#[utoipa::path(
+    post, path = "/billing/purchases", tag = "billing", security(("api_token" = [])), request_body = NewPurchase,
+    responses((status = 200, description = "The purchase.", body = Purchase)),
+)]
+pub(crate) async fn start_purchase(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    request: Json<NewPurchase>,
+) -> Result<Resource<Purchase>, ApiError> {
+    let buying = Buying {
+        customer: buyer(&api, &caller, request.value.customer_id)?,
+        offer: api
+            .cluster()
+            .ledger(|ledger| Offer::of(ledger, request.value.plan_id.0)),
+        api,
+        caller,
+        request,
+    };
+    let purchase = match buying.offer.kind {
+        OfferKind::NotForSale => {
+            return Err(ApiError::field(
+                "plan_id",
+                "this plan is not for sale; choose one of the offers",
+            ));
+        }
+        OfferKind::Free | OfferKind::Trial => buying.for_free().await?,
+        OfferKind::Subscription => buying.by_checkout().await?,
+        OfferKind::Invoice => buying.by_invoice().await?,
+    };
+    Ok(Resource::plain(purchase))
+}
+
+struct Buying {
+    api: BillingApi,
+    caller: Caller,
+    request: Json<NewPurchase>,
+    customer: id::CustomerId,
+    offer: Offer,
+}
+
+impl Buying {
+    async fn for_free(&self) -> Result<Purchase, ApiError> {
+        let Self {
+            api, caller, request, ..
+        } = self;
+        let NewPurchase {
+            price,
+            seats,
+            license_id,
+            ..
+        } = &request.value;
+        let given = [
+            ("price", price.is_some()),
+            ("seats", seats.is_some()),
+            ("license_id", license_id.is_some()),
+        ];
+        if let Some((field, _)) = given.into_iter().find(|(_, is_given)| *is_given) {
+            return Err(ApiError::field(field, "only for paid plans; leave it out"));
+        }
+        let email = self.confirmed_email()?;
+        let granted = api
+            .cluster()
+            .ledger(|ledger| free::grant(ledger, api.lookup(), &self.offer, self.customer, email.as_deref()));
+        let detail = "You have already had a free or trial license for this product. Choose a paid plan.";
+        let (license, transaction) = granted.ok_or_else(|| ApiError::new(Code::AlreadyExists, detail))?;
+        if transaction.is_empty() {
+            note(api, caller, "show_license_key", &license.to_string(), &request.bytes).await?;
+        } else {
+            caller.commit(api, &request.bytes, transaction).await?;
+        }
+        Ok(Purchase::complete(api, None, license))
+    }
+
+    /// The address of a buyer who gets a license without paying first; `None` for the vendor's staff.
+    fn confirmed_email(&self) -> Result<Option<Arc<str>>, ApiError> {
+        let confirmed = |person| {
+            self.api
+                .cluster()
+                .ledger(|ledger| sign_up::confirmed_email(ledger, person))
+        };
+        match member(&self.caller).and_then(confirmed) {
+            None if self.caller.customer().is_some() => {
+                Err(ApiError::new(Code::Forbidden, "Confirm your e-mail address first."))
+            }
+            email => Ok(email),
+        }
+    }
+
+    async fn by_checkout(&self) -> Result<Purchase, ApiError> {
+        let api = &self.api;
+        let form = self.form("line_items", "subscription_data[metadata]")?;
+        let (stripe, account) = self.begin().await?;
+        let now = api.cluster().ledger(Ledger::at);
+        let is_debit = |record: &Record| {
+            record.standing.state == SubscriptionState::Waiting
+                && record.plan == Some(self.offer.plan)
+                && now.since(record.created) < DEBIT_MAX
+        };
+        if has_subscription(api, self.customer, is_debit).await {
+            return Err(conflict(
+                "Your payment for this plan is on its way. You get the license when it arrives.",
+            ));
+        }
+        let settings = api.cluster().ledger(Settings::of);
+        let mut form = form
+            .with("mode", "subscription")
+            .with("customer", &account.value.payer)
+            .with("client_reference_id", self.customer)
+            .with("success_url", api.return_url("/buy/done?session={CHECKOUT_SESSION_ID}"))
+            .with(
+                "cancel_url",
+                api.return_url(&format!("/buy?{}", self.choice().unwrap_or_default())),
+            )
+            .maybe("allow_promotion_codes", settings.promotion_codes.then_some(true));
+        if settings.automatic_tax {
+            form = form
+                .with("tax_id_collection[enabled]", true)
+                .with("customer_update[address]", "auto")
+                .with("customer_update[name]", "auto");
+        }
+        let session: CheckoutSession = stripe
+            .post("checkout/sessions", form, &api.stripe_key(&self.caller, "checkout"))
+            .await?;
+        if let Some(Id(license)) = self.request.value.license_id {
+            self.replace_page(&stripe, account, license, &session.id).await?;
+        }
+        Ok(Purchase::unpaid(session))
+    }
+
+    /// Closes the previous payment page for a license, so that two browser tabs cannot both pay for it.
+    async fn replace_page(
+        &self,
+        stripe: &Stripe,
+        mut account: Stored<Account>,
+        license: id::LicenseId,
+        page: &str,
+    ) -> Result<(), ApiError> {
+        let previous = account.value.page.replace((license, page.to_owned()));
+        if let Some((_, old)) = previous.filter(|(of, old)| *of == license && old != page) {
+            let path = format!("checkout/sessions/{old}/expire");
+            // Stripe refuses if the page is closed already.
+            if let Err(error @ StripeError::Unavailable(_)) = stripe
+                .post::<Value>(&path, Form::default(), &self.api.draw_name())
+                .await
+            {
+                return Err(error.into());
+            }
+        }
+        let order = account.value.order.take();
+        self.store(account, order, Transaction::default()).await
+    }
+
+    /// The query with which the buying page shows this purchase again.
+    fn choice(&self) -> Option<String> {
+        let request = &self.request.value;
+        let plan = self.api.cluster().ledger(|ledger| {
+            let plan = ledger.plan(self.offer.plan)?;
+            Some(Form::of("product", &ledger.product(plan.product)?.code).with("plan", &plan.code))
+        })?;
+        let price = request.price.as_deref().and_then(|id| self.offer.price(id));
+        let choice = plan
+            .maybe("seats", request.seats)
+            .maybe("interval", price.map(|price| &price.interval));
+        Some(choice.maybe("license", request.license_id).encoded())
+    }
+
+    async fn by_invoice(&self) -> Result<Purchase, ApiError> {
+        let api = &self.api;
+        let email = self.confirmed_email()?;
+        let (stripe, account) = self.begin().await?;
+        let call = api.stripe_key(&self.caller, "order");
+        let repeated = account.value.order.as_ref().filter(|order| order.call == call);
+        let subscription = match repeated.and_then(|order| order.subscription.clone()) {
+            Some(subscription) => subscription,
+            None => self.order(&stripe, account, call, email.as_deref()).await?,
+        };
+        // Stripe would leave the first invoice a draft for an hour.
+        for invoice in stripe.invoices(&subscription).await? {
+            if invoice.status == "draft" {
+                stripe.finalize(&invoice.id, &api.draw_name()).await?;
+            }
+        }
+        let record = api.billing().sync(&stripe, &subscription).await?;
+        Ok(Purchase::of(api, subscription, &record))
+    }
+
+    /// `email` is `None` for the vendor's staff, whose orders have no limit.
+    async fn order(
+        &self,
+        stripe: &Stripe,
+        account: Stored<Account>,
+        call: String,
+        email: Option<&str>,
+    ) -> Result<String, ApiError> {
+        let Self { api, caller, .. } = self;
+        let form = self
+            .form("items", "metadata")?
+            .with("customer", &account.value.payer)
+            .with("collection_method", "send_invoice")
+            .maybe("days_until_due", self.offer.days_until_due);
+        let earlier = account.value.order.as_ref().filter(|order| order.call != call);
+        let claim = match email {
+            Some(email) => credit::claim(api, self.customer, earlier, email).await?,
+            None => Transaction::default(),
+        };
+        let at = api.cluster().ledger(Ledger::at);
+        let begun = Order {
+            call: call.clone(),
+            at,
+            subscription: None,
+        };
+        self.store(account, Some(begun), claim).await?;
+        let created = stripe
+            .post::<Subscription>("subscriptions", form, &call)
+            .await
+            .map(|created| created.id);
+        let was_refused = matches!(created, Err(StripeError::Refused(_)));
+        let order = (!was_refused).then(|| Order {
+            call,
+            at,
+            subscription: created.as_ref().ok().cloned(),
+        });
+        let account = Account::open(api, caller, stripe, self.customer).await?;
+        self.store(account, order, Transaction::default()).await?;
+        Ok(created?)
+    }
+
+    async fn store(
+        &self,
+        mut account: Stored<Account>,
+        order: Option<Order>,
+        mut transaction: Transaction,
+    ) -> Result<(), ApiError> {
+        account.value.order = order;
+        transaction.update(&account);
+        Ok(self.api.billing().commit(transaction).await?)
+    }
+
+    async fn begin(&self) -> Result<(Stripe, Stored<Account>), ApiError> {
+        let Self { api, caller, .. } = self;
+        let stripe = api.stripe(caller)?;
+        api.count_payment(caller)?;
+        note(
+            api,
+            caller,
+            "start_purchase",
+            &self.customer.to_string(),
+            &self.request.bytes,
+        )
+        .await?;
+        let account = Account::open(api, caller, &stripe, self.customer).await?;
+        Ok((stripe, account))
+    }
+
+    /// Checks the request, and describes the subscription under the given parameter names.
+    fn form(&self, items: &str, metadata: &str) -> Result<Form, ApiError> {
+        let (api, offer, request) = (&self.api, &self.offer, &self.request.value);
+        let price = match (&request.price, &offer.prices[..]) {
+            (Some(id), _) => offer.price(id),
+            (None, [only]) => Some(only),
+            (None, _) => None,
+        };
+        let price = price.ok_or_else(|| ApiError::field("price", "expected the id of one of this offer's prices"))?;
+        // The vendor's staff can give more credit than the offer does.
+        let is_approved = offer.kind == OfferKind::Invoice && self.caller.customer().is_none();
+        let seats = within(
+            "seats",
+            request.seats.unwrap_or(offer.seats_min),
+            offer.seats_min,
+            if is_approved { SEATS_MAX } else { offer.seats_max },
+        )?;
+        let replaces = request
+            .license_id
+            .map(|Id(id)| api.cluster().ledger(|ledger| self.check_kept(ledger, id)));
+        Ok(Form::of(&format!("{items}[0][price]"), &price.id)
+            .with(&format!("{items}[0][quantity]"), seats)
+            .with(&format!("{metadata}[{CUSTOMER}]"), self.customer)
+            .maybe(
+                &format!("{metadata}[{CLUSTER}]"),
+                api.cluster().ledger(Ledger::cluster_id),
+            )
+            .maybe(&format!("{metadata}[{LICENSE}]"), request.license_id)
+            .maybe(&format!("{metadata}[{REPLACES}]"), replaces.transpose()?.flatten())
+            .maybe(
+                "automatic_tax[enabled]",
+                api.cluster().ledger(Settings::of).automatic_tax.then_some(true),
+            ))
+    }
+
+    /// Checks a license that is to be continued, and returns its ended subscription.
+    fn check_kept(&self, ledger: &Ledger, id: id::LicenseId) -> Result<Option<String>, ApiError> {
+        let license = ledger
+            .license(id)
+            .filter(|license| license.customer == self.customer)
+            .ok_or_else(|| not_found(Kind::License))?;
+        if !same_product(ledger, license.plan, self.offer.plan) {
+            return Err(ApiError::field(
+                "license_id",
+                "it is for another product; leave it out to get a new license",
+            ));
+        }
+        if !can_buy(ledger, id) {
+            return Err(conflict(
+                "This license is still running, suspended or revoked. Change its subscription, or buy a new license.",
+            ));
+        }
+        Ok(Record::of_license(ledger, id).map(|record| record.id))
+    }
+}
+
+/// Get the license of a purchase without waiting for Stripe's webhook. Repeat the call while the purchase is `pending`.
+#[utoipa::path(
+    post, path = "/billing/purchases/{id}/complete", tag = "billing", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The purchase's id.")),
+    responses((status = 200, description = "The purchase.", body = Purchase)),
+)]
+pub(crate) async fn complete_purchase(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    InPath(id): InPath,
+    _: MaybeJson<Nothing>,
+) -> Result<Resource<Purchase>, ApiError> {
+    let missing = || {
+        ApiError::new(
+            Code::NotFound,
+            "You have no purchase with this id. Sign in as the buyer.",
+        )
+    };
+    let check = |buyer: Option<id::CustomerId>| buyer.filter(|buyer| caller.sees(*buyer)).ok_or_else(missing);
+    if !(id.starts_with("cs_") || id.starts_with("sub_")) {
+        return Err(missing());
+    }
+    let stripe = api.stripe(&caller)?;
+    let subscription = if let Some(record) = api.cluster().ledger(|ledger| Record::of(ledger, &id)) {
+        check(record.value.customer)?;
+        record.value.id
+    } else {
+        let session: CheckoutSession = match stripe.get("checkout/sessions", &id).await {
+            Err(StripeError::Missing(_)) => return Err(missing()),
+            other => other?,
+        };
+        check(session.client_reference_id.as_deref().and_then(|id| id.parse().ok()))?;
+        match session.subscription {
+            Some(subscription) => subscription,
+            None => return Ok(Resource::plain(Purchase::unpaid(session))),
+        }
+    };
+    let record = api.billing().sync(&stripe, &subscription).await?;
+    check(record.customer)?;
+    if let Some(license) = record.license {
+        note(&api, &caller, "show_license_key", &license.to_string(), b"").await?;
+    }
+    Ok(Resource::plain(Purchase::of(&api, id, &record)))
+}

@@ -1,0 +1,346 @@
+//! Connecting Stripe, and the state of that connection.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use licensing::ledger::Ledger;
+use serde::{Deserialize, Serialize};
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::{Json, MaybeJson, NoQuery};
+use usher_api::http::problem::ApiError;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::resource::{Edit, Resource, given};
+use usher_api::http::time::Timestamp;
+use usher_api::{Api, BASE};
+use usher_node::config::ApiUrl;
+use usher_node::documents::{self, ONLY, Transaction};
+use usher_people::accounts::secret_text::ClientSecretText;
+use utoipa::ToSchema;
+
+use super::state::BillingApi;
+use crate::queue::{Job, Progress, Task};
+use crate::settings::{OnDispute, OnRefund, Secret, Settings};
+use crate::stripe::client::API_VERSION;
+use crate::stripe::event;
+
+const WEBHOOK_SECRETS_MAX: usize = 5;
+const GRACE_DAYS_MAX: u32 = 90;
+
+/// The collections that the API key must be able to read.
+const READ: [&str; 10] = [
+    "prices",
+    "customers",
+    "subscriptions",
+    "invoices",
+    "invoice_payments",
+    "charges",
+    "refunds",
+    "disputes",
+    "events",
+    "checkout/sessions",
+];
+
+/// The settings of billing and the state of its worker. Secrets are never returned.
+#[derive(Serialize, ToSchema)]
+#[allow(clippy::struct_excessive_bools, reason = "the members are independent")]
+pub(crate) struct BillingSettings {
+    /// Whether this cluster has an API key. A copy of a cluster has none.
+    connected: bool,
+    /// `test` or `live`.
+    mode: Option<&'static str>,
+    /// The last characters of the API key.
+    api_key_hint: Option<String>,
+    /// The last characters of each webhook secret.
+    webhook_secret_hints: Vec<String>,
+    /// The address for the webhook endpoint at Stripe.
+    webhook_url: String,
+    /// The events to select for it.
+    webhook_events: Vec<&'static str>,
+    /// The version of Stripe's API that usher calls.
+    api_version: &'static str,
+    return_url: Option<String>,
+    grace_days: u32,
+    on_refund: OnRefund,
+    on_dispute: OnDispute,
+    automatic_tax: bool,
+    promotion_codes: bool,
+    /// When Stripe's list of events was last read.
+    events_read_at: Option<Timestamp>,
+    /// When all subscriptions were last compared.
+    compared_at: Option<Timestamp>,
+    /// Whether a comparison is running.
+    comparing: bool,
+    /// The error of a job that is waiting for a retry.
+    last_error: Option<String>,
+    /// The number of queued jobs.
+    pending: usize,
+}
+
+fn view(api: &BillingApi) -> Resource<BillingSettings> {
+    let (settings, progress) = api
+        .cluster()
+        .ledger(|ledger| (Settings::of(ledger), Progress::of(ledger)));
+    let jobs: Vec<Job> = api.cluster().ledger(documents::all).map(|job| job.value).collect();
+    Resource::plain(BillingSettings {
+        connected: settings.api_key.is_some(),
+        mode: settings.api_key.is_some().then_some(settings.mode()),
+        api_key_hint: settings.api_key.map(|key| key.hint),
+        webhook_secret_hints: settings.webhook_secrets.into_iter().map(|secret| secret.hint).collect(),
+        webhook_url: api.return_url(&format!("{BASE}/billing/webhook")),
+        webhook_events: event::TYPES.into(),
+        api_version: API_VERSION,
+        return_url: settings.return_url,
+        grace_days: settings.policy.grace_days,
+        on_refund: settings.policy.on_refund,
+        on_dispute: settings.policy.on_dispute,
+        automatic_tax: settings.automatic_tax,
+        promotion_codes: settings.promotion_codes,
+        events_read_at: progress.events_read_at.map(Timestamp),
+        compared_at: progress.compared_at.map(Timestamp),
+        comparing: jobs.iter().any(|job| matches!(job.task, Task::Compare { .. })),
+        pending: jobs.len(),
+        last_error: jobs.into_iter().find_map(|job| job.error),
+    })
+}
+
+/// Get the billing settings.
+#[utoipa::path(
+    get, path = "/billing/settings", tag = "billing", security(("api_token" = [])),
+    responses((status = 200, description = "The settings.", body = BillingSettings)),
+)]
+pub(crate) async fn get_billing_settings(
+    State(api): State<BillingApi>,
+    _: Caller,
+    _: NoQuery,
+) -> Resource<BillingSettings> {
+    view(&api)
+}
+
+/// Changes to the billing settings. Members that are left out stay unchanged.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct BillingSettingsChange {
+    /// A restricted or secret key of the Stripe account.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    api_key: Option<ClientSecretText>,
+    /// The signing secrets of up to 5 webhook endpoints. Replaces all.
+    #[schema(max_items = 5)]
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    webhook_secrets: Option<Vec<ClientSecretText>>,
+    /// The address at which buyers reach usher. With `null`, it is the one in the links of mails.
+    #[serde(default)]
+    #[schema(value_type = Option<String>, max_length = 200, pattern = "^https?://")]
+    return_url: Edit<String>,
+    /// How long a license works after the paid period, while a payment is still expected.
+    #[schema(minimum = 1, maximum = 90)]
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    grace_days: Option<u32>,
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    on_refund: Option<OnRefund>,
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    on_dispute: Option<OnDispute>,
+    /// Whether Stripe Tax calculates taxes for new subscriptions.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    automatic_tax: Option<bool>,
+    /// Whether buyers can enter promotion codes.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    promotion_codes: Option<bool>,
+}
+
+impl BillingSettingsChange {
+    fn set_credentials(&self, api: &Api, settings: &mut Settings) -> Result<(), ApiError> {
+        let encrypt = |text: &ClientSecretText| Secret::encrypt(api.lookup(), &text.0);
+        if let Some(key) = &self.api_key {
+            settings.live = match key.0.get(..8) {
+                Some("rk_live_" | "sk_live_") => true,
+                Some("rk_test_" | "sk_test_") => false,
+                _ => {
+                    return Err(ApiError::field(
+                        "api_key",
+                        "expected a restricted key (rk_…) or a secret key (sk_…) of Stripe",
+                    ));
+                }
+            };
+            settings.api_key = Some(encrypt(key));
+        }
+        if let Some(secrets) = &self.webhook_secrets {
+            let is_secret =
+                |text: &ClientSecretText| text.0.strip_prefix("whsec_").is_some_and(|rest| !rest.is_empty());
+            if secrets.len() > WEBHOOK_SECRETS_MAX || !secrets.iter().all(is_secret) {
+                let problem = format!("expected at most {WEBHOOK_SECRETS_MAX} signing secrets (whsec_…)");
+                return Err(ApiError::field("webhook_secrets", problem));
+            }
+            settings.webhook_secrets = secrets.iter().map(encrypt).collect();
+        }
+        Ok(())
+    }
+
+    fn set_policies(self, settings: &mut Settings) -> Result<(), ApiError> {
+        let url = self.return_url.apply(settings.return_url.take());
+        let url = url.map(|url| ApiUrl::parse(&url).map_err(|problem| ApiError::field("return_url", problem)));
+        settings.return_url = url.transpose()?.map(|url| url.to_string());
+        let policy = &mut settings.policy;
+        policy.grace_days = within(
+            "grace_days",
+            self.grace_days.unwrap_or(policy.grace_days),
+            1,
+            GRACE_DAYS_MAX,
+        )?;
+        policy.on_refund = self.on_refund.unwrap_or(policy.on_refund);
+        policy.on_dispute = self.on_dispute.unwrap_or(policy.on_dispute);
+        settings.automatic_tax = self.automatic_tax.unwrap_or(settings.automatic_tax);
+        settings.promotion_codes = self.promotion_codes.unwrap_or(settings.promotion_codes);
+        Ok(())
+    }
+}
+
+/// Checks the range of a number in a request.
+pub(super) fn within(field: &str, value: u32, min: u32, max: u32) -> Result<u32, ApiError> {
+    let problem = || ApiError::field(field, format!("expected {min} to {max}, not {value}"));
+    (min..=max).contains(&value).then_some(value).ok_or_else(problem)
+}
+
+/// Change the billing settings. A new key or policy is then applied to all subscriptions.
+#[utoipa::path(
+    patch, path = "/billing/settings", tag = "billing", security(("api_token" = [])),
+    request_body = BillingSettingsChange,
+    responses((status = 200, description = "The settings.", body = BillingSettings)),
+)]
+pub(crate) async fn change_billing_settings(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    request: Json<BillingSettingsChange>,
+) -> Result<Resource<BillingSettings>, ApiError> {
+    let (mut settings, read) = api.cluster().ledger(Settings::with_revision);
+    let (policy, has_new_key) = (settings.policy, request.value.api_key.is_some());
+    request.value.set_credentials(&api, &mut settings)?;
+    request.value.set_policies(&mut settings)?;
+    let mut transaction = Transaction::default();
+    transaction
+        .put(ONLY, read, &settings)
+        .audit("change_billing_settings", None);
+    if has_new_key || policy != settings.policy {
+        queue_sync(&api, &mut transaction, true);
+    }
+    caller.commit(&api, &request.bytes, transaction).await?;
+    Ok(view(&api))
+}
+
+/// Delete the API key and the webhook secrets. Stripe continues to charge, but licenses are no longer extended.
+#[utoipa::path(
+    delete, path = "/billing/settings", tag = "billing", security(("api_token" = [])),
+    responses((status = 204, description = "Stripe is disconnected.")),
+)]
+pub(crate) async fn disconnect_stripe(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    _: MaybeJson<Nothing>,
+) -> Result<StatusCode, ApiError> {
+    let (mut settings, read) = api.cluster().ledger(Settings::with_revision);
+    settings.disconnect();
+    let mut transaction = Transaction::default();
+    transaction.put(ONLY, read, &settings).audit("disconnect_stripe", None);
+    caller.commit(&api, b"", transaction).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// What to fetch from Stripe.
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct BillingSync {
+    /// Also compare all subscriptions.
+    #[serde(default)]
+    full: bool,
+}
+
+fn queue_sync(api: &BillingApi, transaction: &mut Transaction, full: bool) {
+    api.billing()
+        .queue(transaction, Task::read_events(api.cluster().ledger(Ledger::at)));
+    if full {
+        api.billing().queue(transaction, Task::compare(true));
+    }
+}
+
+/// Look for missed events now. The work is done when `pending` is 0.
+#[utoipa::path(
+    post, path = "/billing/sync", tag = "billing", security(("api_token" = [])), request_body = BillingSync,
+    responses((status = 202, description = "The work is queued.", body = BillingSettings)),
+)]
+pub(crate) async fn sync_with_stripe(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    request: MaybeJson<BillingSync>,
+) -> Result<(StatusCode, Resource<BillingSettings>), ApiError> {
+    api.stripe(&caller)?;
+    let mut transaction = Transaction::default();
+    queue_sync(&api, transaction.audit("sync_with_stripe", None), request.value.full);
+    caller.commit(&api, &request.bytes, transaction).await?;
+    Ok((StatusCode::ACCEPTED, view(&api)))
+}
+
+/// The result of a connection test.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct StripeTest {
+    /// Whether all checks passed.
+    ok: bool,
+    checks: Vec<StripeCheck>,
+}
+
+/// One check of the connection.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct StripeCheck {
+    name: &'static str,
+    ok: bool,
+    /// What was found, or what to do.
+    detail: String,
+}
+
+impl StripeCheck {
+    fn new(name: &'static str, result: Result<&str, String>) -> Self {
+        Self {
+            name,
+            ok: result.is_ok(),
+            detail: result.map_or_else(|problem| problem, str::to_owned),
+        }
+    }
+}
+
+/// Test the connection to Stripe. It changes nothing there, so it cannot check write permissions.
+#[utoipa::path(
+    post, path = "/billing/test", tag = "billing", security(("api_token" = [])),
+    responses((status = 200, description = "The checks.", body = StripeTest)),
+)]
+pub(crate) async fn test_stripe(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    _: MaybeJson<Nothing>,
+) -> Result<Resource<StripeTest>, ApiError> {
+    let stripe = &api.stripe(&caller)?;
+    let has_any = |collection| async move { stripe.has_any(collection).await.map_err(|error| error.to_string()) };
+    let (read, portal) = tokio::join!(
+        futures::future::join_all(READ.map(has_any)),
+        has_any("billing_portal/configurations")
+    );
+    let readable = |(name, found): (_, Result<bool, String>)| StripeCheck::new(name, found.map(|_| "Readable."));
+    let mut checks: Vec<_> = READ.into_iter().zip(read).map(readable).collect();
+    let set_up = |is_set: bool, remedy: &str| is_set.then_some("Set up.").ok_or_else(|| remedy.to_owned());
+    let portal =
+        portal.and_then(|found| set_up(found, "Save the settings of the customer portal in Stripe's dashboard."));
+    checks.push(StripeCheck::new("customer portal", portal));
+    let has_secret = !api.cluster().ledger(Settings::of).webhook_secrets.is_empty();
+    let secret = set_up(
+        has_secret,
+        "Add a webhook endpoint at Stripe, and enter its signing secret.",
+    );
+    checks.push(StripeCheck::new("webhook secret", secret));
+    Ok(Resource::plain(StripeTest {
+        ok: checks.iter().all(|check| check.ok),
+        checks,
+    }))
+}

@@ -1,0 +1,148 @@
+//! Subscriptions as usher last saw them.
+
+use axum::extract::State;
+use licensing::id::DocumentId;
+use licensing::ledger::Ledger;
+use serde::{Deserialize, Serialize};
+use tokio::task::coop::consume_budget;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::Query;
+use usher_api::http::id::{CustomerId, Id, LicenseId, PlanId};
+use usher_api::http::page::{Limit, Page, read_cursor};
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Resource;
+use usher_api::http::time::Timestamp;
+use usher_node::documents::{self, id_of};
+use utoipa::{IntoParams, ToSchema};
+
+use super::state::BillingApi;
+use crate::offer::Price;
+use crate::queue::Progress;
+use crate::record::Record;
+use crate::settings::Settings;
+use crate::wanted::State as SubscriptionState;
+
+/// What Stripe says about a subscription, and what usher made of it.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Subscription {
+    /// Its id at Stripe.
+    id: String,
+    license_id: Option<LicenseId>,
+    customer_id: Option<CustomerId>,
+    customer_name: Option<String>,
+    plan_id: Option<PlanId>,
+    /// Its status at Stripe.
+    status: String,
+    state: SubscriptionState,
+    /// What the state means for the license.
+    explanation: &'static str,
+    /// Whether the vendor should look at it.
+    alert: bool,
+    seats: u32,
+    price: Option<Price>,
+    by_invoice: bool,
+    /// What paying its open invoices charges, in the smallest unit of the price's currency.
+    amount_due: i64,
+    /// The end of the current period, paid or not.
+    period_end: Option<Timestamp>,
+    paid_until: Option<Timestamp>,
+    /// When a cancellation takes effect.
+    cancel_at: Option<Timestamp>,
+    /// The end that follows from the payments. A person may have given the license another.
+    license_ends_at: Option<Timestamp>,
+    /// When usher last saw a change.
+    changed_at: Timestamp,
+    /// When usher last fetched it with its invoices.
+    checked_at: Timestamp,
+}
+
+impl Subscription {
+    pub(super) fn of(ledger: &Ledger, record: Record) -> Self {
+        let customer = record.customer.and_then(|id| ledger.customer(id));
+        let alert = record.alert(ledger.at(), Progress::of(ledger).compared_at);
+        Self {
+            alert: alert.is_some(),
+            id: record.id,
+            license_id: record.license.map(Id),
+            customer_id: record.customer.map(Id),
+            customer_name: customer.map(|customer| customer.name.to_string()),
+            plan_id: record.plan.map(Id),
+            status: record.standing.status,
+            state: record.standing.state,
+            explanation: alert.unwrap_or(record.standing.state.explanation()),
+            seats: record.standing.seats,
+            price: record.price,
+            by_invoice: record.by_invoice,
+            amount_due: record.amount_due,
+            period_end: record.period_end.map(Timestamp),
+            paid_until: record.paid_until.map(Timestamp),
+            cancel_at: record.cancel_at.map(Timestamp),
+            license_ends_at: record.standing.usable_until.map(Timestamp),
+            changed_at: Timestamp(record.history.first().map_or(record.checked_at, |(at, _)| *at)),
+            checked_at: Timestamp(record.checked_at),
+        }
+    }
+}
+
+/// The records of the present mode.
+pub(super) fn records(api: &Api, after: Option<DocumentId>) -> impl Iterator<Item = Record> {
+    let live = api.cluster().ledger(Settings::of).live;
+    documents::each::<Record>(api.cluster(), after)
+        .map(|record| record.value)
+        .filter(move |record| record.live == live)
+}
+
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct SubscriptionQuery {
+    /// Only subscriptions in this state.
+    state: Option<SubscriptionState>,
+    /// The maximum number of items.
+    #[serde(default)]
+    limit: Limit,
+    /// The `next_cursor` of the previous page.
+    #[param(pattern = "^doc_[0-9a-z]{26}$")]
+    cursor: Option<String>,
+}
+
+/// List subscriptions, also those without a license.
+#[utoipa::path(
+    get, path = "/billing/subscriptions", tag = "billing", params(SubscriptionQuery), security(("api_token" = [])),
+    responses((status = 200, description = "A page of subscriptions.", body = Page<Subscription>)),
+)]
+pub(crate) async fn list_subscriptions(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    Query(query): Query<SubscriptionQuery>,
+) -> Result<Resource<Page<Subscription>>, ApiError> {
+    let mut page = Page::<Subscription>::whole(Vec::new());
+    for record in records(&api, read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?) {
+        let is_visible = caller.customer().is_none() || caller.customer() == record.customer;
+        if is_visible && query.state.is_none_or(|state| state == record.standing.state) {
+            if page.items.len() == query.limit.get() {
+                page.next_cursor = page.items.last().map(|last| id_of(&[&last.id]).to_string());
+                break;
+            }
+            page.items
+                .push(api.cluster().ledger(|ledger| Subscription::of(ledger, record)));
+        }
+        consume_budget().await;
+    }
+    Ok(Resource::plain(page))
+}
+
+pub(super) async fn has_subscription(
+    api: &Api,
+    customer: licensing::id::CustomerId,
+    matches: impl Fn(&Record) -> bool,
+) -> bool {
+    for record in records(api, None) {
+        if record.customer == Some(customer) && matches(&record) {
+            return true;
+        }
+        tokio::task::coop::consume_budget().await;
+    }
+    false
+}

@@ -1,0 +1,151 @@
+//! Stripe's webhook: verify, queue, answer. The worker does the rest.
+
+use axum::body::{Body, HttpBody};
+use axum::extract::{Request, State};
+use axum::http::StatusCode;
+use raft::ProposeError;
+use serde::Serialize;
+use tokio::sync::{Semaphore, SemaphorePermit};
+use usher_api::http::extract::{NoQuery, read_body};
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Resource;
+use utoipa::ToSchema;
+
+use super::connection::not_connected;
+use super::state::BillingApi;
+use crate::settings::Settings;
+use crate::stripe::event::{Event, TOLERANCE_SECONDS, signed_at};
+
+const BODY_BYTES_MAX: usize = 1 << 20;
+const LARGE_BODY_BYTES: u64 = 64 << 10;
+const LARGE_BODIES_MAX: usize = 16;
+const SIGNATURE: &str = "Stripe-Signature";
+
+/// The label in the metric, and the response.
+type Refusal = (&'static str, ApiError);
+
+/// Anyone can send a body, and it is verified only when it is complete. So only a few that are larger than those of other
+/// calls are read at the same time.
+pub(crate) struct LargeEvents(Semaphore);
+
+impl Default for LargeEvents {
+    fn default() -> Self {
+        Self(Semaphore::new(LARGE_BODIES_MAX))
+    }
+}
+
+impl LargeEvents {
+    fn place_for(&self, body: &Body) -> Result<Option<SemaphorePermit<'_>>, Refusal> {
+        let is_large = body.size_hint().upper().is_none_or(|bytes| bytes > LARGE_BODY_BYTES);
+        let place = is_large.then(|| self.0.try_acquire()).transpose();
+        place.map_err(|_| ("unavailable", ProposeError::Overloaded.into()))
+    }
+}
+
+/// What became of an event.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct StripeEventReceipt {
+    /// `accepted`, `duplicate`, or `ignored` if its type cannot change a license.
+    result: &'static str,
+}
+
+/// Receive a classic or thin event from Stripe, of up to 1 MiB. Its signature authorises the call.
+#[utoipa::path(
+    post, path = "/billing/webhook", tag = "billing", request_body = Object,
+    params(("Stripe-Signature" = String, Header, pattern = "t=", description = "Stripe's signature of the time and the body.")),
+    responses((status = 200, description = "Stripe need not send the event again.", body = StripeEventReceipt)),
+)]
+pub(crate) async fn receive_stripe_event(
+    State(api): State<BillingApi>,
+    _: NoQuery,
+    request: Request,
+) -> Result<Resource<StripeEventReceipt>, ApiError> {
+    let result = match verified(&api, request).await {
+        Ok(event) => store(&api, event).await,
+        Err(refusal) => Err(refusal),
+    };
+    let (Ok(label) | Err((label, _))) = &result;
+    api.metrics().billing().webhook(label);
+    result
+        .map(|result| Resource::plain(StripeEventReceipt { result }))
+        .map_err(|(_, error)| error)
+}
+
+async fn verified(api: &BillingApi, request: Request) -> Result<Event, Refusal> {
+    let (parts, body) = request.into_parts();
+    let settings = api.cluster().ledger(Settings::of);
+    let secrets: Vec<_> = settings
+        .webhook_secrets
+        .iter()
+        .filter_map(|secret| secret.decrypt(api.lookup()))
+        .collect();
+    let forged = || {
+        let problem = format!(
+            "matches none of the {} known secrets; add this endpoint's signing secret to the billing settings",
+            secrets.len()
+        );
+        ("forged", ApiError::field(SIGNATURE, problem))
+    };
+    if secrets.is_empty() {
+        return Err(forged());
+    }
+    let _place = api.large_events.place_for(&body)?;
+    let body = read_body(body, BODY_BYTES_MAX, api).await.map_err(|error| {
+        let is_large = error.problem("").status == StatusCode::PAYLOAD_TOO_LARGE;
+        (if is_large { "oversized" } else { "malformed" }, error)
+    })?;
+    let header = parts.headers.get(SIGNATURE).and_then(|value| value.to_str().ok());
+    let time = header.and_then(|header| signed_at(header, &body, &secrets));
+    let time = time.ok_or_else(forged)?;
+    if time.abs_diff(api.unix_ms() / 1_000) > TOLERANCE_SECONDS {
+        let problem = format!("its time is more than {TOLERANCE_SECONDS} s from this server's clock");
+        return Err(("stale", ApiError::field(SIGNATURE, problem)));
+    }
+    let event: Event = serde_json::from_slice(&body)
+        .map_err(|_| ("malformed", ApiError::field("body", "expected an event of Stripe")))?;
+    if settings.api_key.is_none() {
+        return Err(("unavailable", not_connected()));
+    }
+    if event.livemode != settings.live {
+        let problem = format!(
+            "the API key is for {} mode; use an endpoint of the same mode",
+            settings.mode()
+        );
+        return Err(("wrong_mode", ApiError::field("livemode", problem)));
+    }
+    Ok(event)
+}
+
+async fn store(api: &BillingApi, event: Event) -> Result<&'static str, Refusal> {
+    if event.object().is_none() {
+        return Ok("ignored");
+    }
+    match api
+        .stripe_events
+        .store(api.billing(), api.metrics().workers(), event)
+        .await
+    {
+        Ok(true) => Ok("accepted"),
+        // After any status but 2xx, Stripe would send it again for three days.
+        Ok(false) => Ok("duplicate"),
+        Err(error) => Err(("unavailable", error.into())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_few_large_bodies_are_read_at_a_time_and_small_ones_always() {
+        let events = LargeEvents::default();
+        let large = Body::from(vec![0; BODY_BYTES_MAX]);
+        let places: Vec<_> = (0..100).map_while(|_| events.place_for(&large).ok()).collect();
+        assert_eq!(places.len(), LARGE_BODIES_MAX);
+        let chunked = Body::from_stream(futures::stream::pending::<std::io::Result<Vec<u8>>>());
+        assert!(events.place_for(&chunked).is_err());
+        assert!(events.place_for(&Body::from("{}")).is_ok());
+        drop(places);
+        assert!(events.place_for(&large).is_ok());
+    }
+}

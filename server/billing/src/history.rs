@@ -1,0 +1,157 @@
+//! The history of sales, from which the figures are calculated. An entry joins the transaction that causes it, and is
+//! never changed. docs/decisions/0013-history-of-sales.md says why it is not part of the audit log.
+
+use std::ops::Range;
+
+use licensing::document::Collection;
+use licensing::id::{CustomerId, DocumentId, LicenseId, ProductId};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, Stored, Transaction, id_of};
+
+use crate::days;
+use crate::record::Record;
+use crate::wanted::State;
+
+/// How far back figures can be calculated.
+const KEPT: Span = days(400);
+
+/// An id consists of this many bytes for the subject, and then the ledger's position.
+const SUBJECT_BYTES: usize = 8;
+
+/// What holds for a subject until its next entry. The entries of a subject are adjacent, oldest first.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Entry {
+    /// When usher learned it.
+    pub(crate) at: At,
+    /// What it learned.
+    pub(crate) fact: Fact,
+}
+
+impl Document for Entry {
+    const COLLECTION: Collection = Collection::named("sales_history");
+}
+
+/// The content of an entry.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Fact {
+    Free(LicenseId),
+    Trial {
+        license: LicenseId,
+        buyer: (CustomerId, ProductId),
+        end: At,
+    },
+    Subscription(Summary),
+}
+
+/// What the figures need to know about a subscription.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Summary {
+    /// Its id at Stripe.
+    pub(crate) id: String,
+    /// Whether it belongs to live mode.
+    pub(crate) live: bool,
+    /// Its license.
+    pub(crate) license: Option<LicenseId>,
+    /// Who has paid, and for what; `None` without a payment.
+    pub(crate) buyer: Option<(CustomerId, ProductId)>,
+    /// usher's state.
+    pub(crate) state: State,
+    /// The quantity.
+    pub(crate) seats: u32,
+    /// Whether the seats count as sold.
+    pub(crate) is_sold: bool,
+    /// The currency, and the list price for twelve months.
+    pub(crate) yearly: Option<(String, i64)>,
+    /// The end of the license that follows from it.
+    pub(crate) end: Option<At>,
+    /// When it is at risk.
+    pub(crate) risk: Option<Range<At>>,
+}
+
+impl Fact {
+    pub(crate) fn of(ledger: &Ledger, record: &Record) -> Self {
+        let (standing, price) = (&record.standing, record.price.as_ref());
+        let buyer = |id| {
+            // A new license is created in the same transaction.
+            let plan = record.plan.or_else(|| Some(ledger.license(id)?.plan))?;
+            Some((record.customer?, ledger.plan(plan)?.product))
+        };
+        Self::Subscription(Summary {
+            id: record.id.clone(),
+            live: record.live,
+            license: record.license,
+            buyer: record.license.filter(|_| record.has_paid).and_then(buyer),
+            state: standing.state,
+            seats: standing.seats,
+            is_sold: standing.state.is_sold() && matches!(&*standing.status, "active" | "past_due"),
+            yearly: price.map(|price| (price.currency.clone(), price.yearly(standing.seats))),
+            end: standing.usable_until,
+            risk: record.risk(),
+        })
+    }
+
+    /// Appends it, unless it is the latest fact about its subject.
+    pub(crate) fn append(self, ledger: &Ledger, transaction: &mut Transaction) {
+        let subject = match &self {
+            Self::Free(license) | Self::Trial { license, .. } => id_of(&[&license.to_string()]),
+            Self::Subscription(summary) => id_of(&[&summary.id]),
+        };
+        let id = |position: u64| {
+            let mut bytes = *subject.as_bytes();
+            bytes[SUBJECT_BYTES..].copy_from_slice(&position.to_be_bytes());
+            DocumentId::from_bytes(bytes)
+        };
+        let rows = ledger.documents(Entry::COLLECTION, Some(id(0)));
+        let latest = rows.take_while(|row| same_subject(row.key.id, subject)).last();
+        if latest
+            .and_then(Stored::<Entry>::decode)
+            .is_none_or(|latest| latest.value.fact != self)
+        {
+            transaction.put(
+                id(ledger.seq().get()),
+                None,
+                &Entry {
+                    at: ledger.at(),
+                    fact: self,
+                },
+            );
+        }
+    }
+}
+
+fn same_subject(one: DocumentId, other: DocumentId) -> bool {
+    one.as_bytes()[..SUBJECT_BYTES] == other.as_bytes()[..SUBJECT_BYTES]
+}
+
+/// Adds to each entry the time when the next one replaced it.
+pub fn with_ends(entries: impl Iterator<Item = Stored<Entry>>) -> impl Iterator<Item = (Stored<Entry>, At)> {
+    let mut entries = entries.peekable();
+    std::iter::from_fn(move || {
+        let entry = entries.next()?;
+        let next = entries.peek().filter(|next| same_subject(next.id, entry.id));
+        Some((entry, next.map_or(At::MAX, |next| next.value.at)))
+    })
+}
+
+/// The facts that held at a time, one for each subject.
+pub(crate) fn facts_at(entries: impl Iterator<Item = Stored<Entry>>, at: At) -> impl Iterator<Item = Fact> {
+    with_ends(entries)
+        .filter(move |(entry, end)| (entry.value.at..*end).contains(&at))
+        .map(|(entry, _)| entry.value.fact)
+}
+
+/// The earliest time for which the history is complete.
+pub(crate) const fn kept_from(now: At) -> At {
+    At::from_ms(now.ms().saturating_sub(KEPT.ms()))
+}
+
+impl Entry {
+    /// Whether it was replaced long ago, or is about a subscription that never had a license and is forgotten.
+    pub fn is_obsolete(&self, ledger: &Ledger, replaced_at: At) -> bool {
+        let is_known = |id: &str| documents::exists::<Record>(ledger, id_of(&[id]));
+        replaced_at <= kept_from(ledger.at()) || matches!(&self.fact, Fact::Subscription(of) if !is_known(&of.id))
+    }
+}

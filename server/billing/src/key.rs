@@ -1,0 +1,56 @@
+//! The ids and keys of sold licenses. They are derived, so every node and every repetition gets the same ones, also
+//! after a restore, and a key can be shown again without being stored.
+
+use licensing::catalogue::Entitlements;
+use licensing::command::CreateLicense;
+use licensing::id::{CustomerId, LicenseId, PlanId};
+use licensing::ledger::Ledger;
+use pasted::LicenseKey;
+use usher_node::keyed_hash::LookupKey;
+
+pub(crate) fn derive(lookup: &LookupKey, purpose: &str, name: &str) -> [u8; 16] {
+    let bytes = lookup.derive(purpose, b"billing", name);
+    std::array::from_fn(|at| bytes[at])
+}
+
+/// The id of the license for a sale, such as a subscription's id.
+pub(crate) fn license_id(lookup: &LookupKey, sale: &str) -> LicenseId {
+    LicenseId::from_bytes(derive(lookup, "license id", sale))
+}
+
+/// The key with which a license is created.
+pub(crate) fn first(lookup: &LookupKey, ledger: &Ledger, license: LicenseId, plan: PlanId) -> Option<LicenseKey> {
+    let product = ledger.product(ledger.plan(plan)?.product)?;
+    Some(LicenseKey::new(
+        &product.key_prefix,
+        derive(lookup, "license key", &license.to_string()),
+    ))
+}
+
+/// The key of a license; `None` if it was rotated, or if billing did not create the license.
+pub fn current(lookup: &LookupKey, ledger: &Ledger, license: LicenseId) -> Option<LicenseKey> {
+    let license = ledger.license(license)?;
+    first(lookup, ledger, license.id, license.plan).filter(|key| lookup.license_key(key.reveal()) == license.key)
+}
+
+/// A license with its derived key, the seats of its plan, and no end. The plan must exist.
+pub(crate) fn new_license(
+    lookup: &LookupKey,
+    ledger: &Ledger,
+    id: LicenseId,
+    plan: PlanId,
+    customer: CustomerId,
+) -> CreateLicense {
+    let key = first(lookup, ledger, id, plan).expect("plans and products are never deleted");
+    CreateLicense {
+        id,
+        plan,
+        customer,
+        key: lookup.license_key(key.reveal()),
+        key_hint: key.hint().into(),
+        seats: None,
+        starts_at: None,
+        expires_at: None,
+        entitlements: Entitlements::new(),
+    }
+}

@@ -1,0 +1,35 @@
+//! Selling: licenses follow subscriptions at Stripe.
+//!
+//! An event only says that something has changed; the current objects are always fetched. Billing must never store a
+//! license key, and never lift a suspension or revocation that a person made.
+//!
+//! Reading order: [`wanted`] maps Stripe's objects to the terms of a license, and [`reconcile`] turns the difference
+//! into transactions; both are pure. `sync` runs them against Stripe and the cluster, and `worker` does so for each job
+//! in the `queue`, which `intake` and [`compare`] fill. [`offer`], [`record`] and [`settings`] define what is
+//! stored. [`figures`] are calculated from the [`history`].
+#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
+
+pub mod api;
+pub mod compare;
+pub mod figures;
+mod free;
+pub mod history;
+mod intake;
+pub mod key;
+mod notices;
+pub mod offer;
+mod queue;
+pub mod reconcile;
+pub mod record;
+pub mod settings;
+pub mod stripe;
+mod sync;
+pub mod wanted;
+pub mod worker;
+
+use licensing::time::Span;
+
+/// A number of days of 24 hours.
+pub const fn days(count: u32) -> Span {
+    Span::from_secs(count as u64 * 86_400)
+}

@@ -1,0 +1,197 @@
+//! The mails and outgoing events of billing. They join the transaction that records their cause, so a crash neither
+//! loses nor repeats one.
+
+use licensing::catalogue::LicenseStatus;
+use licensing::id::{CustomerId, LicenseId, PlanId};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
+use serde_json::json;
+use usher_node::documents::Transaction;
+use usher_node::encrypted::Encrypted;
+use usher_node::keyed_hash::LookupKey;
+use usher_notices::mail::{self, Mail, Notice};
+use usher_notices::webhooks::{self, Event, EventType};
+
+use crate::record::{LicenseSource, Record, Sale};
+use crate::settings::OnRefund;
+use crate::wanted::State;
+use crate::{days, key};
+
+/// How many days before a yearly renewal the customer is reminded.
+const RENEWAL_DAYS: [u32; 3] = [3, 14, 30];
+
+/// How long before the end of a trial it is announced, and how long after the end of a license it is still reported.
+const END_NOTICE: Span = days(3);
+
+/// How long after the end of a license a change at Stripe still reports it. The outbox knows a duplicate for longer.
+const END_RECENT: Span = days(30);
+
+/// The mail for a purchase. The license may be created in the same transaction; one that exists keeps its key.
+pub(crate) fn key_mail(ledger: &Ledger, lookup: &LookupKey, sale: &Sale, plan: PlanId, customer: CustomerId) -> Mail {
+    let key = key::first(lookup, ledger, sale.license, plan).filter(|_| ledger.license(sale.license).is_none());
+    Mail {
+        customer,
+        license: sale.license,
+        object: sale.name(),
+        attempt: 0,
+        notice: Notice::Key {
+            key: key.map(|key| Encrypted::new(lookup, key.reveal())),
+        },
+    }
+}
+
+/// Reports the change of a subscription that has a license.
+pub(crate) fn of_change(ledger: &Ledger, transaction: &mut Transaction, before: &Record, now: &Record) {
+    let Some((license, customer)) = now.license.zip(now.customer) else {
+        return;
+    };
+    // A license that was bought again does not end with its old subscription.
+    let has_successor =
+        || before.license.is_some() && Sale::of(ledger, license).is_some_and(|sale| sale.value.name() != now.id);
+    // The record's revision guards against repeats. This only keeps two changes of one kind apart.
+    let attempt = ledger.seq().get();
+    for notice in notices(before, now, ledger.at())
+        .into_iter()
+        .filter(|_| !has_successor())
+    {
+        let mail = Mail {
+            customer,
+            license,
+            object: now.id.clone(),
+            attempt: if notice == Notice::Ended {
+                ended_attempt(now)
+            } else {
+                attempt
+            },
+            notice,
+        };
+        mail::queue(ledger, transaction, mail);
+    }
+    for kind in events(before, now) {
+        let data = json!({
+            "subscription": now.id, "license": license.to_string(), "customer": customer.to_string(),
+            "status": now.standing.status, "state": now.standing.state, "seats": now.standing.seats,
+        });
+        let event = Event {
+            kind,
+            object: now.id.clone(),
+            attempt,
+            data,
+        };
+        webhooks::queue(ledger, transaction, event);
+    }
+}
+
+fn events(before: &Record, now: &Record) -> Vec<EventType> {
+    let mut events = Vec::new();
+    if before.license.is_none() {
+        events.push(EventType::SubscriptionCreated);
+    } else if (&before.standing, &before.price) != (&now.standing, &now.price) {
+        events.push(EventType::SubscriptionUpdated);
+    }
+    if before.failure != now.failure {
+        events.push(EventType::SubscriptionPaymentFailed);
+    }
+    if now.is_final() && !before.is_final() {
+        events.push(EventType::SubscriptionEnded);
+    } else if now.cancel_at.is_some() && before.cancel_at.is_none() {
+        events.push(EventType::SubscriptionCancelled);
+    }
+    events
+}
+
+fn notices(before: &Record, now: &Record, at: At) -> Vec<Notice> {
+    let is_cancelled = |record: &Record| record.cancel_at.is_some() || record.is_final();
+    let (has_failed, was_cancelled) = (
+        before.failure != now.failure,
+        is_cancelled(now) && !is_cancelled(before),
+    );
+    // Stripe's clock can be ahead when a cancellation takes effect.
+    let time_left = now
+        .standing
+        .usable_until
+        .filter(|end| Some(*end) > now.ended_at.max(Some(at)) && now.on_refund != Some(OnRefund::Revoke));
+    let Some(ends_at) = time_left else {
+        let has_stopped =
+            now.standing.status != before.standing.status && (now.is_final() || now.standing.status == "unpaid");
+        let is_recent = before
+            .standing
+            .usable_until
+            .is_none_or(|end| at.since(end) <= END_RECENT);
+        return Vec::from_iter(((has_failed || was_cancelled || has_stopped) && is_recent).then_some(Notice::Ended));
+    };
+    let failed = has_failed.then_some(Notice::PaymentFailed { usable_until: ends_at });
+    failed
+        .into_iter()
+        .chain(was_cancelled.then_some(Notice::Cancelled { ends_at }))
+        .collect()
+}
+
+/// Several changes and the date can each report the same end. Only another payment makes it a new one.
+fn ended_attempt(record: &Record) -> u64 {
+    record.paid_until.unwrap_or_default().ms()
+}
+
+/// Queues the mail that is due for a license because of the date, unless it was queued before.
+pub(crate) fn reminder(ledger: &Ledger, license: LicenseId) -> Transaction {
+    let mut transaction = Transaction::default();
+    if let Some(mail) = due_reminder(ledger, license) {
+        mail::queue(ledger, &mut transaction, mail);
+    }
+    transaction
+}
+
+fn due_reminder(ledger: &Ledger, id: LicenseId) -> Option<Mail> {
+    let license = ledger
+        .license(id)
+        .filter(|license| license.status == LicenseStatus::Active)?;
+    let (sale, now) = (Sale::of(ledger, id)?.value, ledger.at());
+    let (attempt, notice) = match sale.source() {
+        LicenseSource::Trial => trial_reminder(license.expires_at?, now)?,
+        LicenseSource::Subscription => {
+            subscription_reminder(&Record::of_license(ledger, id)?, license.expires_at, now)?
+        }
+        LicenseSource::Manual | LicenseSource::Free => return None,
+    };
+    Some(Mail {
+        customer: license.customer,
+        license: id,
+        object: sale.name(),
+        attempt,
+        notice,
+    })
+}
+
+fn trial_reminder(ends_at: At, now: At) -> Option<(u64, Notice)> {
+    let notice = if now < ends_at {
+        Notice::TrialEnding { ends_at }
+    } else {
+        Notice::Ended
+    };
+    (ends_at.ms().abs_diff(now.ms()) <= END_NOTICE.ms()).then_some((ends_at.ms(), notice))
+}
+
+fn subscription_reminder(record: &Record, license_end: Option<At>, now: At) -> Option<(u64, Notice)> {
+    if matches!(
+        record.standing.state,
+        State::Ended | State::Refunded | State::Unpaid | State::PaymentFailed
+    ) {
+        let has_just_ended = license_end.is_some_and(|end| end <= now && now.since(end) <= END_NOTICE);
+        return has_just_ended.then(|| (ended_attempt(record), Notice::Ended));
+    }
+    let renews_at = record.period_end.filter(|end| *end > now)?;
+    match record.standing.state {
+        State::Trial => trial_reminder(renews_at, now),
+        State::Active if record.price.as_ref()?.interval == "year" => {
+            let before = RENEWAL_DAYS
+                .map(days)
+                .into_iter()
+                .find(|before| renews_at.since(now) <= *before)?;
+            Some((
+                renews_at.ms().saturating_sub(before.ms()),
+                Notice::Renewal { renews_at },
+            ))
+        }
+        _ => None,
+    }
+}

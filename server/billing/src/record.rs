@@ -1,0 +1,319 @@
+//! What is stored about subscriptions and sold licenses.
+
+use std::ops::Range;
+
+use licensing::document::Collection;
+use licensing::id::{CustomerId, DocumentId, LicenseId, PlanId};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, Stored, id_of};
+use utoipa::ToSchema;
+
+use crate::days;
+use crate::offer::Price;
+use crate::settings::OnRefund;
+use crate::stripe::objects::is_final;
+use crate::wanted::{Block, State};
+
+/// How many changes of a subscription are kept. The audit log has all changes of its license.
+const HISTORY_MAX: usize = 20;
+
+/// Stripe's list of subscriptions shows no refunds and disputes, so even an unchanged one is fetched after this time.
+pub(crate) const FETCH_AFTER: Span = days(7);
+
+/// How long a payment or a weekly fetch may be late, or Stripe unreadable, before the vendor is alerted.
+const SILENT_MAX: Span = days(3);
+
+/// How long before the end of its license a subscription that does not renew is at risk.
+const AT_RISK_WITHIN: Span = days(30);
+
+/// How long the vendor is alerted to a lost dispute.
+const LOST_SHOWN: Span = days(30);
+
+/// What Stripe said about a subscription, and what usher made of it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Standing {
+    /// Stripe's status.
+    pub status: String,
+    /// usher's state.
+    pub state: State,
+    /// The quantity.
+    pub seats: u32,
+    /// The end of the license that follows from it.
+    pub(crate) usable_until: Option<At>,
+}
+
+/// A subscription as it was last fetched.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[allow(clippy::struct_excessive_bools, reason = "the members are independent")]
+pub struct Record {
+    /// Its id at Stripe.
+    pub id: String,
+    /// When it was created at Stripe.
+    pub(crate) created: At,
+    /// Whether it belongs to live mode.
+    pub live: bool,
+    /// Its customer at Stripe.
+    pub(crate) payer: String,
+    /// Its customer in usher.
+    pub customer: Option<CustomerId>,
+    /// Its license. Once set, it never changes.
+    pub license: Option<LicenseId>,
+    /// The id of the item that buys the plan.
+    pub item: String,
+    /// The plan.
+    pub plan: Option<PlanId>,
+    /// The item's price.
+    pub(crate) price: Option<Price>,
+    /// Whether Stripe sends invoices instead of charging automatically.
+    pub(crate) by_invoice: bool,
+    /// The end of the current period, paid or not.
+    pub(crate) period_end: Option<At>,
+    /// The end of the last paid period.
+    pub(crate) paid_until: Option<At>,
+    /// Whether an invoice that cost something is paid.
+    #[serde(default)]
+    pub(crate) has_paid: bool,
+    /// How many disputes were lost, and when the last of them was first seen.
+    #[serde(default)]
+    pub lost: Option<(usize, At)>,
+    /// Whether an invoice that was sent is neither paid nor void.
+    pub(crate) on_credit: bool,
+    /// Whether an invoice is open after its grace period, or a change was not paid for.
+    pub(crate) in_arrears: bool,
+    /// Whether the license has the plan and seats from before a change that was not paid for.
+    #[serde(default)]
+    pub(crate) change_withheld: bool,
+    /// The sum that the customer can pay now.
+    #[serde(default)]
+    pub(crate) amount_due: i64,
+    /// The digest of Stripe's object.
+    pub(crate) digest: Option<DocumentId>,
+    /// When a change of seats or price was last seen.
+    pub(crate) item_changed_at: At,
+    /// When it ended.
+    pub(crate) ended_at: Option<At>,
+    /// The policy when its refund was first seen. A later one does not apply.
+    pub on_refund: Option<OnRefund>,
+    /// When a cancellation takes effect.
+    pub(crate) cancel_at: Option<At>,
+    /// The creation time of the invoice, and the attempt, of the last failed payment.
+    pub failure: Option<(At, u32)>,
+    /// The present standing.
+    pub standing: Standing,
+    /// The standings and when each was first seen, newest first.
+    pub history: Vec<(At, Standing)>,
+    /// When it was last fetched.
+    pub(crate) checked_at: At,
+    /// The reconciliation that wrote this.
+    pub run: u64,
+}
+
+impl Document for Record {
+    const COLLECTION: Collection = Collection::named("subscriptions");
+}
+
+impl Record {
+    /// The record of a subscription.
+    pub fn of(ledger: &Ledger, subscription: &str) -> Option<Stored<Self>> {
+        documents::get(ledger, id_of(&[subscription]))
+    }
+
+    /// The record of the subscription that a license follows.
+    pub(crate) fn of_license(ledger: &Ledger, license: LicenseId) -> Option<Self> {
+        Some(Self::of(ledger, &Sale::of(ledger, license)?.value.subscription?)?.value)
+    }
+
+    pub fn is_final(&self) -> bool {
+        is_final(&self.standing.status)
+    }
+
+    /// Whether it must be canceled at Stripe, which would otherwise charge again after a refund.
+    pub fn must_be_canceled(&self) -> bool {
+        self.standing.state == State::Refunded && !self.is_final()
+    }
+
+    /// Whether it includes time or seats that are not paid yet.
+    pub(crate) fn owes(&self) -> bool {
+        self.on_credit || self.in_arrears || self.paid_until < self.period_end
+    }
+
+    /// Why the vendor should look at it. `compared_at` is the end of the last comparison.
+    pub(crate) fn alert(&self, now: At, compared_at: Option<At>) -> Option<&'static str> {
+        let lost = match self.standing.state {
+            State::Refunded => "A dispute was lost. The subscription ends, and only time that is still paid remains.",
+            _ => "A dispute about a change of seats or plan was lost. It does not end the subscription.",
+        };
+        self.problem(now, compared_at)
+            .or(self.lost_shown_until(now).map(|_| lost))
+    }
+
+    /// The end of the alert for a lost dispute, if it is after `now`.
+    fn lost_shown_until(&self, now: At) -> Option<At> {
+        let (_, seen_at) = self.lost?;
+        Some(seen_at.after(LOST_SHOWN)).filter(|until| now < *until)
+    }
+
+    /// What is wrong until Stripe or the vendor changes it.
+    fn problem(&self, now: At, compared_at: Option<At>) -> Option<&'static str> {
+        // A comparison confirms it without a fetch, but only until the weekly fetch is due.
+        let confirmed_at = compared_at
+            .unwrap_or_default()
+            .clamp(self.checked_at, self.checked_at.after(FETCH_AFTER));
+        let (state, is_old) = (self.standing.state, |at| now.since(at) > SILENT_MAX);
+        Some(match state {
+            State::Disputed | State::UnknownCustomer | State::Unsupported => state.explanation(),
+            State::UnmappedPrice if self.customer.is_some() => state.explanation(),
+            _ if self.is_final() || self.license.is_none() => return None,
+            _ if is_old(confirmed_at) => {
+                "Stripe has not confirmed this subscription for days. The vendor should check the API key."
+            }
+            _ if self.in_arrears => {
+                "An invoice was not paid. A change of seats or plan that it charges for is withheld."
+            }
+            State::Active if self.paid_until.is_some_and(is_old) => {
+                "This period has no paid invoice. The license works until the grace period ends."
+            }
+            _ => return None,
+        })
+    }
+
+    /// When it is at risk, unless it changes.
+    pub(crate) fn risk(&self) -> Option<Range<At>> {
+        let always = At::default()..At::MAX;
+        let lost_until = self.license.and(self.lost_shown_until(self.checked_at));
+        match self.standing.state {
+            State::PaymentFailed | State::Unpaid => Some(always),
+            _ if self.license.is_some() && self.problem(self.checked_at, None).is_some() => Some(always),
+            _ if lost_until.is_some() => {
+                // One that has ended is not fetched again, so the range must also cover the end of its license.
+                let end = self.standing.usable_until.filter(|_| self.is_final());
+                Some(At::default()..lost_until.max(end)?)
+            }
+            State::Active => self
+                .license
+                .and(self.paid_until)
+                .map(|paid| paid.after(SILENT_MAX)..At::MAX),
+            _ => {
+                let end = self.standing.usable_until?;
+                Some(At::from_ms(end.ms().saturating_sub(AT_RISK_WITHIN.ms()))..end)
+            }
+        }
+    }
+
+    pub(crate) fn extend_history(&mut self) {
+        if self.history.first().is_none_or(|(_, last)| *last != self.standing) {
+            self.history.insert(0, (self.checked_at, self.standing.clone()));
+            self.history.truncate(HISTORY_MAX);
+        }
+    }
+}
+
+/// Where a license comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum LicenseSource {
+    Manual,
+    Free,
+    Trial,
+    Subscription,
+}
+
+/// What billing last set on a license. It sets a value again only when Stripe's changes, so a person's edit lasts until then.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Sale {
+    /// The license.
+    pub(crate) license: LicenseId,
+    /// How the license was created.
+    pub(crate) origin: LicenseSource,
+    /// The one subscription that it follows.
+    pub(crate) subscription: Option<String>,
+    /// The plan that billing set.
+    pub(crate) plan: Option<PlanId>,
+    /// The seats that billing set.
+    pub(crate) seats: Option<u32>,
+    /// The end that billing set.
+    pub(crate) end: Option<At>,
+    /// The suspension or revocation that billing made.
+    pub(crate) block: Option<Block>,
+}
+
+impl Document for Sale {
+    const COLLECTION: Collection = Collection::named("sales");
+}
+
+impl Sale {
+    pub(crate) const fn new(license: LicenseId, origin: LicenseSource) -> Self {
+        Self {
+            license,
+            origin,
+            subscription: None,
+            plan: None,
+            seats: None,
+            end: None,
+            block: None,
+        }
+    }
+
+    pub(crate) const fn id(license: LicenseId) -> DocumentId {
+        DocumentId::from_bytes(*license.as_bytes())
+    }
+
+    pub(crate) fn of(ledger: &Ledger, license: LicenseId) -> Option<Stored<Self>> {
+        documents::get(ledger, Self::id(license))
+    }
+
+    /// What its mails are about.
+    pub(crate) fn name(&self) -> String {
+        self.subscription.clone().unwrap_or_else(|| self.license.to_string())
+    }
+
+    pub(crate) const fn source(&self) -> LicenseSource {
+        if self.subscription.is_some() {
+            LicenseSource::Subscription
+        } else {
+            self.origin
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn three_days_without_a_comparison_or_a_due_fetch_cause_an_alert() {
+        let day = |nth| At::default().after(days(nth));
+        let record = Record {
+            license: Some(LicenseId::from_bytes([1; 16])),
+            checked_at: day(1),
+            ..Record::default()
+        };
+        for (compared, last_quiet) in [(None, 4), (Some(0), 4), (Some(3), 6), (Some(11), 11)] {
+            let alerts = |now| record.alert(now, compared.map(day)).is_some();
+            assert!(!alerts(day(last_quiet)), "{compared:?}");
+            assert!(alerts(day(last_quiet).after(Span::from_secs(1))), "{compared:?}");
+        }
+    }
+
+    #[test]
+    fn a_lost_dispute_is_shown_for_thirty_days() {
+        let day = |nth| At::default().after(days(nth));
+        let record = Record {
+            license: Some(LicenseId::from_bytes([1; 16])),
+            lost: Some((1, day(1))),
+            checked_at: day(1),
+            standing: Standing {
+                status: "canceled".to_owned(),
+                state: State::Refunded,
+                ..Standing::default()
+            },
+            ..Record::default()
+        };
+        for (nth, is_shown) in [(30, true), (31, false)] {
+            assert_eq!(record.alert(day(nth), None).is_some(), is_shown);
+            assert_eq!(record.risk().is_some_and(|risk| risk.contains(&day(nth))), is_shown);
+        }
+    }
+}

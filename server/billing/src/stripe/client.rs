@@ -1,0 +1,202 @@
+//! Calls to Stripe: forms in, JSON out, limited in time and size.
+
+use std::fmt::Display;
+use std::sync::Arc;
+
+use reqwest::header::CONTENT_TYPE;
+use reqwest::{Method, StatusCode};
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use usher_node::http_client::{Address, CallFailed, Outgoing, no_answer, read_limited, shortened};
+use zeroize::Zeroizing;
+
+use super::objects::{Invoice, List};
+
+/// The API version for which the objects are written.
+pub const API_VERSION: &str = "2026-11-18.endive";
+
+const ANSWER_BYTES_MAX: usize = 8 << 20;
+const PAGE_OBJECTS: usize = 50;
+
+/// How many of the newest objects of a list [`Stripe::list`] reads.
+const LIST_OBJECTS_MAX: usize = 1_000;
+
+/// Why a call failed. Contains no secrets.
+#[derive(Debug, thiserror::Error)]
+pub enum StripeError {
+    /// A retry can succeed.
+    #[error("Stripe is not available: {0}")]
+    Unavailable(String),
+    #[error("Stripe refused the call: {0}")]
+    Refused(String),
+    #[error("Stripe does not know the object: {0}")]
+    Missing(String),
+    #[error("Stripe's response does not match API version {API_VERSION}: {0}")]
+    Unreadable(#[from] serde_json::Error),
+}
+
+impl From<CallFailed> for StripeError {
+    fn from(error: CallFailed) -> Self {
+        Self::Unavailable(error.to_string())
+    }
+}
+
+impl StripeError {
+    fn of(status: StatusCode, body: &[u8]) -> Self {
+        let body: Value = serde_json::from_slice(body).unwrap_or_default();
+        let message = body["error"]["message"].as_str().unwrap_or(status.as_str());
+        // Errors about the key quote it.
+        let is_key = |word: &str| word.contains("k_test_") || word.contains("k_live_");
+        let words: Vec<_> = message
+            .split(' ')
+            .map(|word| if is_key(word) { "(hidden)" } else { word })
+            .collect();
+        let message = shortened(&words.join(" "));
+        match status.as_u16() {
+            404 => Self::Missing(message),
+            400..=403 => Self::Refused(message),
+            _ => Self::Unavailable(message),
+        }
+    }
+}
+
+/// Whether a text can be the id of an object, and is therefore safe in a path.
+pub(crate) fn is_id(text: &str) -> bool {
+    (1..=255).contains(&text.len())
+        && text
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte))
+}
+
+/// The encoded parameters of a call.
+#[derive(Debug, Clone, Default)]
+pub struct Form(String);
+
+impl Form {
+    pub fn of(name: &str, value: impl Display) -> Self {
+        Self::default().with(name, value)
+    }
+
+    pub fn with(self, name: &str, value: impl Display) -> Self {
+        Self(
+            form_urlencoded::Serializer::for_suffix(self.0, 0)
+                .append_pair(name, &value.to_string())
+                .finish(),
+        )
+    }
+
+    pub(crate) fn encoded(self) -> String {
+        self.0
+    }
+
+    pub(crate) fn maybe(self, name: &str, value: Option<impl Display>) -> Self {
+        match value {
+            Some(value) => self.with(name, value),
+            None => self,
+        }
+    }
+}
+
+/// A Stripe account.
+pub struct Stripe {
+    pub http: Arc<Outgoing>,
+    pub url: String,
+    pub key: Zeroizing<String>,
+}
+
+impl Stripe {
+    /// Fetches an object of a collection, such as `invoices`.
+    pub async fn get<T: DeserializeOwned>(&self, collection: &str, id: &str) -> Result<T, StripeError> {
+        if !is_id(id) {
+            return Err(StripeError::Missing("the id is malformed".to_owned()));
+        }
+        Ok(serde_json::from_value(
+            self.call(Method::GET, &format!("{collection}/{id}"), None).await?,
+        )?)
+    }
+
+    /// Creates or changes an object. Stripe executes a call only once for each `idempotency_key`.
+    pub async fn post<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        form: Form,
+        idempotency_key: &str,
+    ) -> Result<T, StripeError> {
+        Ok(serde_json::from_value(
+            self.call(Method::POST, path, Some((form, idempotency_key))).await?,
+        )?)
+    }
+
+    /// Makes a draft payable.
+    pub async fn finalize(&self, invoice: &str, idempotency_key: &str) -> Result<Invoice, StripeError> {
+        self.post(
+            &format!("invoices/{invoice}/finalize"),
+            Form::default(),
+            idempotency_key,
+        )
+        .await
+    }
+
+    /// Cancels a subscription immediately.
+    pub(crate) async fn cancel(&self, subscription: &str) -> Result<(), StripeError> {
+        self.call(Method::DELETE, &format!("subscriptions/{subscription}"), None)
+            .await
+            .map(drop)
+    }
+
+    /// Whether a collection has any object.
+    pub(crate) async fn has_any(&self, collection: &str) -> Result<bool, StripeError> {
+        let list = self.call(Method::GET, &format!("{collection}?limit=1"), None).await?;
+        Ok(list["data"][0].is_object())
+    }
+
+    /// One page of a list, newest first, and the `after` of the next page.
+    pub async fn page(
+        &self,
+        collection: &str,
+        filter: Form,
+        after: Option<&str>,
+    ) -> Result<(Vec<Value>, Option<String>), StripeError> {
+        let Form(query) = filter.with("limit", PAGE_OBJECTS).maybe("starting_after", after);
+        let page: List<Value> =
+            serde_json::from_value(self.call(Method::GET, &format!("{collection}?{query}"), None).await?)?;
+        let last = page.data.last().filter(|_| page.has_more);
+        let next = last.and_then(|last| last["id"].as_str()).map(str::to_owned);
+        Ok((page.data, next))
+    }
+
+    /// A list, newest first.
+    pub async fn list<T: DeserializeOwned>(&self, collection: &str, filter: Form) -> Result<Vec<T>, StripeError> {
+        let (mut objects, mut after) = (Vec::new(), None);
+        loop {
+            let (page, next) = self.page(collection, filter.clone(), after.as_deref()).await?;
+            objects.extend(serde_json::from_value::<Vec<T>>(page.into())?);
+            if next.is_none() || objects.len() >= LIST_OBJECTS_MAX {
+                return Ok(objects);
+            }
+            after = next;
+        }
+    }
+
+    async fn call(&self, method: Method, path: &str, body: Option<(Form, &str)>) -> Result<Value, StripeError> {
+        let address = Address::parse(&format!("{}/v1/{path}", self.url))?;
+        let request = self.http.client(&address)?.request(method, address.as_str());
+        let mut request = request.bearer_auth(&*self.key).header("Stripe-Version", API_VERSION);
+        if let Some((Form(form), key)) = body {
+            request = request
+                .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
+                .header("Idempotency-Key", key)
+                .body(form);
+        }
+        let answer = request.send().await.map_err(|error| no_answer(&address, &error))?;
+        let status = answer.status();
+        let too_long = || StripeError::Unavailable(format!("it returned more than {ANSWER_BYTES_MAX} bytes"));
+        let bytes = read_limited(&address, answer, ANSWER_BYTES_MAX)
+            .await?
+            .ok_or_else(too_long)?;
+        if !status.is_success() {
+            return Err(StripeError::of(status, &bytes));
+        }
+        Ok(serde_json::from_slice(&bytes)?)
+    }
+}

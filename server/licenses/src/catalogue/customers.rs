@@ -1,0 +1,281 @@
+//! Customers: the organisations and people that hold licenses.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::catalogue::Customer as Row;
+use licensing::command::{Command, CreateCustomer, UpdateCustomer};
+use licensing::id::CustomerId;
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use pasted::name;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::email_text::Email;
+use usher_api::http::extract::{InPath, Json, Query};
+use usher_api::http::id::{self, Id};
+use usher_api::http::page::{Limit, Page, contains};
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::resource::{Edit, Resource, SeenVersion};
+use usher_api::http::sorted_page::{Order, SortBy, SortKey, list_by};
+use usher_api::http::text::{Handle, Name, Reference, Search};
+use usher_api::http::time::Timestamp;
+use utoipa::{IntoParams, ToSchema};
+
+use super::license_status::Status;
+
+/// A customer: the organisation or person that holds licenses.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Customer {
+    id: id::CustomerId,
+    /// The display name.
+    name: String,
+    /// The contact address.
+    email: Option<String>,
+    /// The vendor's own identifier, such as a CRM id. Unique if present.
+    reference: Option<String>,
+    /// Totals over all its licenses.
+    holding: Holding,
+    created_at: Timestamp,
+    /// Starts at 1 and increases with every change. Also sent as `ETag`.
+    version: u32,
+}
+
+/// Totals over a customer's licenses.
+#[derive(Debug, Clone, Copy, Default, Serialize, ToSchema)]
+pub(crate) struct Holding {
+    /// The number of licenses.
+    licenses: u32,
+    /// The total seat limit of the active licenses.
+    limit: u32,
+    /// The number of seats in use.
+    in_use: u32,
+}
+
+impl Holding {
+    fn of(ledger: &Ledger, customer: CustomerId) -> Self {
+        let mut sum = Self::default();
+        for license in ledger.licenses_of(customer) {
+            sum.licenses += 1;
+            if let Some(seats) = ledger.seats_of(license) {
+                let usable = Status::of(ledger, license) == Status::Active;
+                sum.limit = sum.limit.saturating_add(if usable { seats.limit } else { 0 });
+                sum.in_use = sum.in_use.saturating_add(seats.in_use);
+            }
+        }
+        sum
+    }
+}
+
+impl Customer {
+    fn of(ledger: &Ledger, customer: &Row) -> Self {
+        Self {
+            id: Id(customer.id),
+            name: customer.name.to_string(),
+            email: customer.email.as_deref().map(str::to_owned),
+            reference: customer.reference.as_deref().map(str::to_owned),
+            holding: Holding::of(ledger, customer.id),
+            created_at: Timestamp(customer.created_at),
+            version: customer.version,
+        }
+    }
+}
+
+/// A customer to create.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewCustomer {
+    name: Name,
+    email: Option<Email>,
+    reference: Option<Reference>,
+}
+
+/// Changes to a customer. Missing members are not changed.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CustomerChange {
+    /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
+    if_version: Option<u32>,
+    name: Option<Name>,
+    /// `null` removes it.
+    #[serde(default)]
+    #[schema(value_type = Option<Email>)]
+    email: Edit<Email>,
+    /// `null` removes it.
+    #[serde(default)]
+    #[schema(value_type = Option<Reference>)]
+    reference: Edit<Reference>,
+}
+
+/// Filters and order for the list of customers.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct CustomerQuery {
+    /// The maximum number of items per page.
+    #[serde(default)]
+    limit: Limit,
+    /// The `next_cursor` of the previous page.
+    #[param(pattern = "^(([0-9a-f]{2}){0,64}\\.)?cus_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
+    cursor: Option<String>,
+    /// The sort field; default: id. With `sort`, the response has a `total`.
+    sort: Option<CustomerSort>,
+    /// The sort direction.
+    #[serde(default)]
+    order: Order,
+    /// Only customers whose name, e-mail address or reference contains this text.
+    search: Option<Search>,
+    /// Only the customer with exactly this reference.
+    reference: Option<Handle>,
+}
+
+/// The sort fields for customers.
+#[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum CustomerSort {
+    /// The name.
+    Name,
+    /// The creation time.
+    Created,
+    /// The number of licenses.
+    Licenses,
+    /// The number of seats in use.
+    InUse,
+}
+
+impl SortBy<Row> for CustomerSort {
+    fn key(self, ledger: &Ledger, customer: &Row) -> SortKey {
+        let licenses = || ledger.license_ids_of(customer.id);
+        match self {
+            Self::Name => SortKey::text(&customer.name),
+            Self::Created => SortKey::number(customer.created_at.ms()),
+            Self::Licenses => SortKey::number(licenses().count() as u64),
+            Self::InUse => SortKey::number(licenses().map(|id| u64::from(ledger.seats_in_use(id))).sum::<u64>()),
+        }
+    }
+}
+
+impl CustomerQuery {
+    fn matches(&self, customer: &Row) -> bool {
+        let search = self.search.as_deref().unwrap_or_default();
+        let texts = [
+            Some(&customer.name),
+            customer.email.as_ref(),
+            customer.reference.as_ref(),
+        ];
+        let found = texts.into_iter().flatten().any(|text| contains(text, search));
+        let has = |wanted: &Handle| {
+            let reference = customer.reference.as_deref();
+            reference == Some(&**wanted) || reference == Some(name(wanted))
+        };
+        found && self.reference.as_ref().is_none_or(has)
+    }
+}
+
+/// Finds a customer by its id or reference.
+pub fn customer_id(ledger: &Ledger, text: &str) -> Option<CustomerId> {
+    let by_id = || name(text).parse().ok().and_then(|id| ledger.customer(id));
+    // Version 0.1 stored references with surrounding white space.
+    let by_reference = || {
+        let exact = ledger.customer_by_reference(text);
+        exact.or_else(|| ledger.customer_by_reference(name(text)))
+    };
+    by_id().or_else(by_reference).map(|customer| customer.id)
+}
+
+fn shown(api: &Api, id: CustomerId) -> Result<Resource<Customer>, ApiError> {
+    let look = |ledger: &Ledger| ledger.customer(id).map(|customer| Customer::of(ledger, customer));
+    let customer = api.cluster().ledger(look);
+    let customer = customer.ok_or_else(|| not_found(Kind::Customer))?;
+    let version = customer.version;
+    Ok(Resource::at_version(customer, version))
+}
+
+/// Finds a customer by its id or reference, if the caller may see it.
+async fn named(api: &Api, caller: &Caller, text: &str) -> Result<CustomerId, ApiError> {
+    api.cluster().barrier().await?;
+    api.cluster()
+        .ledger(|ledger| customer_id(ledger, text))
+        .filter(|id| caller.sees(*id))
+        .ok_or_else(|| not_found(Kind::Customer))
+}
+
+/// List customers, in id order or sorted.
+#[utoipa::path(
+    get, path = "/customers", tag = "catalogue", params(CustomerQuery), security(("api_token" = [])),
+    responses((status = 200, description = "A page of customers.", body = Page<Customer>)),
+)]
+pub(crate) async fn list_customers(
+    State(api): State<Api>,
+    caller: Caller,
+    Query(query): Query<CustomerQuery>,
+) -> Result<Answer<Page<Customer>>, ApiError> {
+    let matches = |_: &Ledger, customer: &Row| caller.sees(customer.id) && query.matches(customer);
+    let show = |ledger: &Ledger, customer: &Row| Some(Customer::of(ledger, customer));
+    let sort = query.sort.map(|sort| (sort, query.order));
+    list_by(&api, query.limit, query.cursor.as_deref(), sort, matches, show).await
+}
+
+/// Create a customer.
+#[utoipa::path(
+    post, path = "/customers", tag = "catalogue", request_body = NewCustomer, security(("api_token" = [])),
+    responses((status = 201, description = "The customer.", body = Customer)),
+)]
+pub(crate) async fn create_customer(
+    State(api): State<Api>,
+    caller: Caller,
+    request: Json<NewCustomer>,
+) -> Result<Resource<Customer>, ApiError> {
+    let id = CustomerId::from_bytes(caller.derive(&api, "id"));
+    let new = request.value;
+    let command = Command::CreateCustomer(CreateCustomer {
+        id,
+        name: new.name.into(),
+        email: new.email.map(Into::into),
+        reference: new.reference.map(Into::into),
+    });
+    caller.change(&api, &request.bytes, command).await?;
+    Ok(shown(&api, id)?.created(&format!("/customers/{id}")))
+}
+
+/// Get a customer.
+#[utoipa::path(
+    get, path = "/customers/{id}", tag = "catalogue", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The customer's id or reference.")),
+    responses((status = 200, description = "The customer.", body = Customer)),
+)]
+pub(crate) async fn get_customer(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+) -> Result<Resource<Customer>, ApiError> {
+    let id = named(&api, &caller, &text).await?;
+    shown(&api, id)
+}
+
+/// Change a customer.
+#[utoipa::path(
+    patch, path = "/customers/{id}", tag = "catalogue", request_body = CustomerChange, security(("api_token" = [])),
+    params(("id" = String, Path, description = "The customer's id or reference.")),
+    responses((status = 200, description = "The updated customer.", body = Customer)),
+)]
+pub(crate) async fn change_customer(
+    State(api): State<Api>,
+    caller: Caller,
+    seen: SeenVersion,
+    InPath(text): InPath,
+    request: Json<CustomerChange>,
+) -> Result<Resource<Customer>, ApiError> {
+    let id = named(&api, &caller, &text).await?;
+    let change = request.value;
+    let command = Command::UpdateCustomer(UpdateCustomer {
+        id,
+        if_version: seen.or(change.if_version),
+        name: change.name.map(Into::into),
+        email: change.email.into_command(),
+        reference: change.reference.into_command(),
+    });
+    caller.change(&api, &request.bytes, command).await?;
+    shown(&api, id)
+}

@@ -1,0 +1,42 @@
+//! The status of a license.
+
+use licensing::catalogue::{License, LicenseStatus};
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The current status of a license.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Status {
+    /// The license can be used.
+    Active,
+    /// The license is suspended and can be reinstated.
+    Suspended,
+    /// The license was permanently revoked.
+    Revoked,
+    /// The license has expired.
+    Expired,
+    /// The license has not started yet.
+    NotStarted,
+}
+
+impl Status {
+    /// The license's status on the cluster clock. Suspension and revocation take precedence over the dates.
+    pub fn of(ledger: &Ledger, license: &License) -> Self {
+        match &license.status {
+            LicenseStatus::Suspended { .. } => Self::Suspended,
+            LicenseStatus::Revoked { .. } => Self::Revoked,
+            LicenseStatus::Active if license.starts_at > ledger.at() => Self::NotStarted,
+            LicenseStatus::Active if license.expires_at.is_some_and(|end| end <= ledger.at()) => Self::Expired,
+            LicenseStatus::Active => Self::Active,
+        }
+    }
+}
+
+/// Whether a license is still to expire, by this time.
+pub fn expires_by(ledger: &Ledger, license: &License, by: At) -> bool {
+    let is_revoked = matches!(license.status, LicenseStatus::Revoked { .. });
+    !is_revoked && license.expires_at.is_some_and(|end| ledger.at() < end && end <= by)
+}

@@ -1,0 +1,23 @@
+//! Products, plans and customers.
+
+pub mod customers;
+pub mod entitlements;
+pub mod license_status;
+pub mod plan_terms;
+pub mod plans;
+pub(crate) mod products;
+
+use usher_api::Api;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+/// The routes of this subject.
+pub fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::default()
+        .routes(routes!(products::list_products, products::create_product))
+        .routes(routes!(products::get_product, products::change_product))
+        .routes(routes!(plans::list_plans, plans::create_plan))
+        .routes(routes!(plans::get_plan, plans::change_plan))
+        .routes(routes!(customers::list_customers, customers::create_customer))
+        .routes(routes!(customers::get_customer, customers::change_customer))
+}

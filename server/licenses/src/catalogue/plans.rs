@@ -1,0 +1,374 @@
+//! Plans: the editions of a product.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::catalogue::{Entitlements, PlanTerms};
+use licensing::command::{Command, CreatePlan, UpdatePlan};
+use licensing::id::PlanId;
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::extract::{InPath, Json, Query};
+use usher_api::http::id::{self, Id};
+use usher_api::http::page::{Limit, Page, contains, list};
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::resource::{Edit, Resource, SeenVersion};
+use usher_api::http::text::{Handle, Name, Search, ShortName};
+use usher_api::http::time::Timestamp;
+use utoipa::{IntoParams, ToSchema};
+
+use super::entitlements::{EntitlementsBody, check_field};
+use super::plan_terms::{Holder, OfflineModeName, Terms, TermsChange};
+use crate::request_with_terms;
+use super::products::product_id;
+
+/// The maximum number of attempts for a change without a version, when the plan is changed concurrently.
+const TRIES_MAX: usize = 4;
+
+/// A plan: an edition of a product.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Plan {
+    id: id::PlanId,
+    /// The plan's product.
+    product: id::ProductId,
+    /// The product's code.
+    product_code: String,
+    /// A short name, unique within the product.
+    code: String,
+    /// The display name.
+    name: String,
+    #[serde(flatten)]
+    terms: Terms,
+    created_at: Timestamp,
+    /// Starts at 1 and increases with every change. Also sent as `ETag`.
+    version: u32,
+}
+
+impl Plan {
+    fn of(ledger: &Ledger, plan: &licensing::catalogue::Plan) -> Self {
+        Self {
+            id: Id(plan.id),
+            product: Id(plan.product),
+            product_code: ledger
+                .product(plan.product)
+                .map(|product| product.code.to_string())
+                .unwrap_or_default(),
+            code: plan.code.to_string(),
+            name: plan.name.to_string(),
+            terms: Terms::of(&plan.terms),
+            created_at: Timestamp(plan.created_at),
+            version: plan.version,
+        }
+    }
+}
+
+request_with_terms! {
+    /// A plan to create. Product, code and name are required; everything else has a default.
+    pub(crate) struct NewPlan {
+        /// The product's id or code.
+        product: Handle,
+        code: ShortName,
+        name: Name,
+    }
+}
+
+request_with_terms! {
+    /// Changes to a plan. Missing members are not changed. New terms apply to live sessions from their next heartbeat.
+    pub(crate) struct PlanChange {
+        /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
+        if_version: Option<u32>,
+        name: Option<Name>,
+    }
+}
+
+/// Filters for the list of plans.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct PlanQuery {
+    /// The maximum number of items per page.
+    #[serde(default)]
+    limit: Limit,
+    /// The `next_cursor` of the previous page.
+    #[param(value_type = Option<id::PlanId>)]
+    cursor: Option<id::PlanId>,
+    /// Only plans of the product with this id or code.
+    product: Option<Handle>,
+    /// Only plans whose code or name contains this text.
+    search: Option<Search>,
+}
+
+/// Why a plan was not found.
+enum Missing {
+    /// No plan matches. The message explains what exists instead.
+    None(String),
+    /// Several products have a plan with this code. Contains two of them.
+    Several(String),
+}
+
+impl Missing {
+    /// Explains that no plan matches `text`.
+    fn of(ledger: &Ledger, text: &str) -> Self {
+        let Some((product, code)) = text.split_once(':') else {
+            let id = of_code(text);
+            return Self::None(format!("there is no plan {id}; run `usher plan list` to see all plans"));
+        };
+        let Some(product) = product_id(ledger, product).and_then(|id| ledger.product(id)) else {
+            let code = of_code(product);
+            return Self::None(format!(
+                "there is no product {code}; run `usher product list` to see all products"
+            ));
+        };
+        let has = some_of(ledger.plans(None).filter(|plan| plan.product == product.id));
+        let has = match has.as_str() {
+            "" => format!(
+                "; it has no plans yet: create one with `usher plan create {} CODE`",
+                product.code
+            ),
+            has => format!(
+                ", only {has}; run `usher plan list --product {}` to see all",
+                product.code
+            ),
+        };
+        let code = of_code(code);
+        Self::None(format!("the product `{}` has no plan {code}{has}", product.code))
+    }
+
+    /// The error for the field `plan` of a request.
+    fn of_request(self) -> ApiError {
+        match self {
+            Self::None(message) => ApiError::field("plan", message),
+            Self::Several(plans) => ApiError::field(
+                "plan",
+                format!("several products have a plan with this code; specify the product too, such as {plans}"),
+            ),
+        }
+    }
+}
+
+impl From<Missing> for ApiError {
+    fn from(missing: Missing) -> Self {
+        match missing {
+            Missing::None(message) => Self::new(Code::NotFound, format!("{}.", with_capital(&message))),
+            Missing::Several(plans) => Self::new(
+                Code::Conflict,
+                format!(
+                    "Several products have a plan with this code. Specify it as product:plan, such as {plans}, or by \
+                     its id."
+                ),
+            ),
+        }
+    }
+}
+
+/// The requested code for a message, if it is short and printable.
+fn of_code(text: &str) -> String {
+    if text.is_empty() || text.len() > 100 || text.chars().any(char::is_control) {
+        return "with this id or code".to_owned();
+    }
+    format!("`{text}`")
+}
+
+fn with_capital(text: &str) -> String {
+    let mut text = text.to_owned();
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
+}
+
+/// How many plans an error message lists.
+const NAMED_MAX: usize = 10;
+
+/// The first plan codes, for an error message.
+fn some_of<'a>(plans: impl Iterator<Item = &'a licensing::catalogue::Plan>) -> String {
+    let mut codes: Vec<String> = plans.map(|plan| format!("`{}`", plan.code)).collect();
+    codes.sort_unstable();
+    if codes.len() > NAMED_MAX {
+        codes.truncate(NAMED_MAX);
+        codes.push("others".to_owned());
+    }
+    codes.join(", ")
+}
+
+/// Finds a plan by its id, by the codes `product:plan`, or by its code if that is unique.
+pub(crate) fn plan_id(ledger: &Ledger, text: &str) -> Option<PlanId> {
+    find(ledger, text).ok()
+}
+
+fn find(ledger: &Ledger, text: &str) -> Result<PlanId, Missing> {
+    let text = pasted::name(text);
+    let missing = || Missing::of(ledger, text);
+    if let Some(plan) = text.parse().ok().and_then(|id| ledger.plan(id)) {
+        return Ok(plan.id);
+    }
+    if let Some((product, code)) = text.split_once(':') {
+        let product = product_id(ledger, product).ok_or_else(missing)?;
+        return ledger
+            .plan_by_code(product, code)
+            .map(|plan| plan.id)
+            .ok_or_else(missing);
+    }
+    let mut of_code = ledger.plans(None).filter(|plan| &*plan.code == text);
+    let plan = of_code.next().ok_or_else(missing)?;
+    let name = |plan: &licensing::catalogue::Plan| {
+        let product = ledger.product(plan.product)?;
+        Some(format!("{}:{}", product.code, plan.code))
+    };
+    match of_code.next() {
+        None => Ok(plan.id),
+        Some(other) => {
+            let both: Vec<String> = [plan, other].into_iter().filter_map(name).collect();
+            Err(Missing::Several(both.join(" or ")))
+        }
+    }
+}
+
+/// The plan from the member `plan` of a request.
+pub fn plan_of_request(ledger: &Ledger, plan: &Handle) -> Result<PlanId, ApiError> {
+    find(ledger, plan).map_err(Missing::of_request)
+}
+
+fn shown(api: &Api, id: PlanId) -> Result<Resource<Plan>, ApiError> {
+    let plan = api
+        .cluster()
+        .ledger(|ledger| ledger.plan(id).map(|plan| Plan::of(ledger, plan)));
+    let plan = plan.ok_or_else(|| not_found(Kind::Plan))?;
+    let version = plan.version;
+    Ok(Resource::at_version(plan, version))
+}
+
+pub async fn named(api: &Api, text: &str) -> Result<PlanId, ApiError> {
+    api.cluster().barrier().await?;
+    Ok(api.cluster().ledger(|ledger| find(ledger, text))?)
+}
+
+/// List plans, in id order.
+#[utoipa::path(
+    get, path = "/plans", tag = "catalogue", params(PlanQuery), security(("api_token" = [])),
+    responses((status = 200, description = "A page of plans.", body = Page<Plan>)),
+)]
+pub(crate) async fn list_plans(
+    State(api): State<Api>,
+    _: Caller,
+    Query(query): Query<PlanQuery>,
+) -> Result<Answer<Page<Plan>>, ApiError> {
+    let search = query.search.as_deref().unwrap_or_default();
+    let product = query.product.as_deref();
+    list(
+        &api,
+        query.limit,
+        query.cursor,
+        |ledger, plan: &licensing::catalogue::Plan| {
+            let of_product = product.is_none_or(|text| product_id(ledger, text) == Some(plan.product));
+            let matches = of_product && (contains(&plan.code, search) || contains(&plan.name, search));
+            matches.then(|| Plan::of(ledger, plan))
+        },
+    )
+    .await
+}
+
+/// Create a plan.
+#[utoipa::path(
+    post, path = "/plans", tag = "catalogue", request_body = NewPlan, security(("api_token" = [])),
+    responses((status = 201, description = "The plan.", body = Plan)),
+)]
+pub(crate) async fn create_plan(
+    State(api): State<Api>,
+    caller: Caller,
+    request: Json<NewPlan>,
+) -> Result<Resource<Plan>, ApiError> {
+    let id = PlanId::from_bytes(caller.derive(&api, "id"));
+    let terms = request.value.terms().make();
+    check_field(&terms.entitlements, &Entitlements::new())?;
+    let new = request.value;
+    api.cluster().barrier().await?;
+    let product = api.cluster().ledger(|ledger| product_id(ledger, &new.product));
+    let product = product.ok_or_else(|| ApiError::field("product", "no product has this id or code"))?;
+    let command = Command::CreatePlan(CreatePlan {
+        id,
+        product,
+        code: new.code.into(),
+        name: new.name.into(),
+        terms,
+    });
+    caller.change(&api, &request.bytes, command).await?;
+    Ok(shown(&api, id)?.created(&format!("/plans/{id}")))
+}
+
+/// Get a plan.
+#[utoipa::path(
+    get, path = "/plans/{id}", tag = "catalogue", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The plan's id, `product:plan`, or a unique code.")),
+    responses((status = 200, description = "The plan.", body = Plan)),
+)]
+pub(crate) async fn get_plan(
+    State(api): State<Api>,
+    _: Caller,
+    InPath(text): InPath,
+) -> Result<Resource<Plan>, ApiError> {
+    let id = named(&api, &text).await?;
+    shown(&api, id)
+}
+
+/// Change a plan.
+#[utoipa::path(
+    patch, path = "/plans/{id}", tag = "catalogue", request_body = PlanChange, security(("api_token" = [])),
+    params(("id" = String, Path, description = "The plan's id, `product:plan`, or a unique code.")),
+    responses((status = 200, description = "The updated plan.", body = Plan)),
+)]
+pub(crate) async fn change_plan(
+    State(api): State<Api>,
+    caller: Caller,
+    seen: SeenVersion,
+    InPath(text): InPath,
+    request: Json<PlanChange>,
+) -> Result<Resource<Plan>, ApiError> {
+    let id = named(&api, &text).await?;
+    let if_version = seen.or(request.value.if_version);
+    let change = request.value.terms();
+    let (mut caller, mut tries) = (caller, 1);
+    loop {
+        let update = update_of(&api, id, &request.value, &change, if_version)?;
+        let result = caller.change(&api, &request.bytes, Command::UpdatePlan(update)).await;
+        // Without a version from the caller, the command contains the version that was read, so that concurrent changes
+        // of other terms are not lost.
+        let overtaken = result.as_ref().is_err_and(|error| error.code() == Code::Conflict);
+        if !overtaken || if_version.is_some() || tries == TRIES_MAX {
+            return result.and_then(|_| shown(&api, id));
+        }
+        api.cluster().barrier().await?;
+        caller = caller.again();
+        tries += 1;
+    }
+}
+
+/// The command with the complete new terms. Without a version from the caller, it applies only to the version that was
+/// read.
+fn update_of(
+    api: &Api,
+    id: PlanId,
+    request: &PlanChange,
+    change: &TermsChange,
+    if_version: Option<u32>,
+) -> Result<UpdatePlan, ApiError> {
+    let read = |plan: &licensing::catalogue::Plan| (plan.terms.clone(), plan.version);
+    let (terms, version): (PlanTerms, u32) = api
+        .cluster()
+        .ledger(|ledger| ledger.plan(id).map(read))
+        .ok_or_else(|| not_found(Kind::Plan))?;
+    if let Some(new) = &change.entitlements {
+        check_field(&new.0, &terms.entitlements)?;
+    }
+    let changes_terms = *change != TermsChange::default();
+    Ok(UpdatePlan {
+        id,
+        if_version: if_version.or(changes_terms.then_some(version)),
+        name: request.name.clone().map(Into::into),
+        terms: changes_terms.then(|| change.apply(terms)),
+    })
+}

@@ -1,0 +1,85 @@
+//! The plans that a table can name.
+
+use licensing::catalogue;
+use licensing::id::PlanId;
+use licensing::ledger::Ledger;
+
+use crate::catalogue::entitlements::EntitlementsBody;
+
+/// How many bytes of codes and entitlements the ledger allows in a token.
+const TOKEN_TEXT_BYTES_MAX: usize = 256;
+
+/// A plan with everything that people call it.
+#[derive(Debug)]
+pub(super) struct Plan {
+    pub(super) id: PlanId,
+    /// `product:plan` with both codes.
+    pub(super) handle: String,
+    pub(super) key_prefix: String,
+    pub(super) seats: u32,
+    /// The room that its tokens have for a license's own entitlements.
+    pub(super) entitlement_bytes_max: usize,
+    /// Its id, code and name, in lower case.
+    names: [String; 3],
+    /// The same of its product.
+    product: [String; 3],
+}
+
+/// All plans of the server.
+pub(super) struct Plans(Vec<Plan>);
+
+impl Plans {
+    pub(super) fn of(ledger: &Ledger) -> Self {
+        let plan = |plan: &catalogue::Plan| {
+            let product = ledger.product(plan.product)?;
+            let entitlements = EntitlementsBody(plan.terms.entitlements.clone().into());
+            let used = product.code.len() + plan.code.len() + json_bytes(&entitlements);
+            Some(Plan {
+                id: plan.id,
+                handle: format!("{}:{}", product.code, plan.code),
+                key_prefix: product.key_prefix.to_string(),
+                seats: plan.terms.seats,
+                entitlement_bytes_max: TOKEN_TEXT_BYTES_MAX.saturating_sub(used),
+                names: [plan.id.to_string(), plan.code.to_string(), plan.name.to_lowercase()],
+                product: [
+                    product.id.to_string(),
+                    product.code.to_string(),
+                    product.name.to_lowercase(),
+                ],
+            })
+        };
+        Self(ledger.plans(None).filter_map(plan).collect())
+    }
+
+    /// Finds a plan by its id, code, name or `product:plan`.
+    pub(super) fn find(&self, product: Option<&str>, plan: &str) -> Result<&Plan, String> {
+        let (name, product_name) = (plan.to_lowercase(), product.map(str::to_lowercase));
+        let called = self
+            .0
+            .iter()
+            .filter(|found| found.handle == name || found.names.contains(&name));
+        let of_product = |found: &&Plan| product_name.as_ref().is_none_or(|name| found.product.contains(name));
+        let found: Vec<&Plan> = called.filter(of_product).collect();
+        match found[..] {
+            [one] => Ok(one),
+            [] => {
+                let of = product.map(|product| format!(" of {product}")).unwrap_or_default();
+                Err(format!(
+                    "there is no plan {plan}{of}; correct the name, or create the plan first"
+                ))
+            }
+            _ => {
+                let handles: Vec<&str> = found.iter().map(|found| &*found.handle).collect();
+                Err(format!(
+                    "{plan} can mean {}; write the one that you mean",
+                    handles.join(" or ")
+                ))
+            }
+        }
+    }
+}
+
+/// The size of entitlements in a token.
+pub(super) fn json_bytes(entitlements: &EntitlementsBody) -> usize {
+    serde_json::json!(entitlements).to_string().len()
+}

@@ -1,0 +1,256 @@
+//! Assigned (named) seats: list, assign and unassign.
+
+use std::sync::Arc;
+
+use axum::Json as Answer;
+use axum::extract::State;
+use axum::http::StatusCode;
+use licensing::assignment::Assignment as Row;
+use licensing::command::{Actor, Command};
+use licensing::id::{HolderKey, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::outcome::{Kind, Rejection};
+use licensing::person::Person;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::{Caller, actor_text};
+use usher_api::http::code::Code;
+use usher_api::http::email_text::Email;
+use usher_api::http::extract::{InPath, Json, Query};
+use usher_api::http::id::{self, Id};
+use usher_api::http::page::{Limit, Page, ROWS_PER_LOCK, contains, fill, read_cursor, read_id};
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Resource;
+use usher_api::http::sorted_page::{Order, SortKey, read_place_cursor, sorted_by};
+use usher_api::http::text::Search;
+use usher_api::http::time::Timestamp;
+use utoipa::{IntoParams, ToSchema};
+
+use super::view::named;
+
+/// An assigned seat.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Assignment {
+    /// The e-mail address that the seat is assigned to. Users can take the seat if their token contains this address as
+    /// verified.
+    email: String,
+    /// The `holder` of sessions that use this seat.
+    holder: id::HolderKey,
+    /// The person with this address, if there is one and the caller may see them.
+    person: Option<Assignee>,
+    /// When it was assigned.
+    assigned_at: Timestamp,
+    /// The id of the person or API token that assigned it.
+    assigned_by: String,
+    /// The name of that person or token, if the caller may see it.
+    assigned_by_name: Option<String>,
+    /// The number of live sessions that use this seat. They end when the seat is unassigned.
+    sessions: u32,
+}
+
+/// A person with an assigned seat.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Assignee {
+    id: id::PersonId,
+    name: String,
+}
+
+impl Assignment {
+    fn of(ledger: &Ledger, caller: &Caller, row: &Row) -> Self {
+        let person = person(ledger, caller, &row.email);
+        let sessions = ledger
+            .sessions_of(row.license, Some((row.holder, licensing::id::SessionNo::default())))
+            .take_while(|session| session.holder == row.holder);
+        Self {
+            email: row.email.to_string(),
+            holder: Id(row.holder),
+            person: person.map(|person| Assignee {
+                id: Id(person.id),
+                name: person.name.to_string(),
+            }),
+            assigned_at: Timestamp(row.assigned_at),
+            assigned_by: actor_text(row.assigned_by),
+            assigned_by_name: actor_name(ledger, caller, row.assigned_by),
+            sessions: u32::try_from(sessions.count()).unwrap_or(u32::MAX),
+        }
+    }
+}
+
+/// The person with an address, if the caller may see them.
+fn person<'a>(ledger: &'a Ledger, caller: &Caller, email: &str) -> Option<&'a Person> {
+    ledger
+        .person_by_email(email)
+        .filter(|person| caller.sees_person(person))
+}
+
+/// The name of a person or an API token, if the caller may see it.
+pub fn actor_name(ledger: &Ledger, caller: &Caller, actor: Actor) -> Option<String> {
+    let name = match actor {
+        Actor::Person(id) => &ledger.person(id).filter(|person| caller.sees_person(person))?.name,
+        Actor::Token(id) if caller.customer().is_none() => &ledger.api_token(id)?.name,
+        Actor::Token(_) | Actor::System | Actor::Client => return None,
+    };
+    Some(name.to_string())
+}
+
+/// The user to assign or unassign a seat.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct AssignmentRequest {
+    /// The e-mail address. Case is ignored.
+    email: Email,
+}
+
+/// Filters and order for the list of assigned seats.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct AssignmentQuery {
+    /// The maximum number of items per page.
+    #[serde(default)]
+    limit: Limit,
+    /// The `next_cursor` of the previous page.
+    #[param(pattern = "^(([0-9a-f]{2}){0,64}\\.)?hld_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
+    cursor: Option<String>,
+    /// The sort field; default: holder. With `sort`, the response has a `total`.
+    sort: Option<AssignmentSort>,
+    /// The sort direction.
+    #[serde(default)]
+    order: Order,
+    /// Only seats whose e-mail address or person's name contains this text.
+    search: Option<Search>,
+}
+
+/// The sort fields for assigned seats.
+#[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum AssignmentSort {
+    /// The e-mail address.
+    Email,
+}
+
+/// List the assigned seats of a license, in holder order or sorted.
+#[utoipa::path(
+    get, path = "/licenses/{id}/assignments", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id."), AssignmentQuery),
+    responses((status = 200, description = "A page of assigned seats.", body = Page<Assignment>)),
+)]
+pub(crate) async fn list_assignments(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath<true>,
+    Query(query): Query<AssignmentQuery>,
+) -> Result<Answer<Page<Assignment>>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let search = query.search.as_deref().unwrap_or_default();
+    let matches = |ledger: &Ledger, row: &Row| {
+        contains(&row.email, search)
+            || person(ledger, &caller, &row.email).is_some_and(|person| contains(&person.name, search))
+    };
+    let place = query.cursor.as_deref();
+    if let Some(AssignmentSort::Email) = query.sort {
+        let key = |ledger: &Ledger, row: &Row| matches(ledger, row).then(|| SortKey::text(&row.email));
+        let look = |ledger: &Ledger, after| {
+            let rows = ledger.assignments_of(license, after).take(ROWS_PER_LOCK);
+            rows.map(|row| (row.holder, key(ledger, row))).collect()
+        };
+        let show = |ledger: &Ledger, holder| {
+            let row = ledger.assignment(license, holder)?;
+            Some(Assignment::of(ledger, &caller, row))
+        };
+        return sorted_by(&api, query.limit, query.order, read_place_cursor(place)?, look, show).await;
+    }
+    let after = read_cursor(place, read_id)?.map(|Id(holder)| holder);
+    let cursor = |holder: HolderKey| holder.to_string();
+    let page = fill(&api, query.limit, after, cursor, |ledger, after, filling| {
+        let _ = ledger.assignments_of(license, after).try_for_each(|row| {
+            let item = matches(ledger, row).then(|| Assignment::of(ledger, &caller, row));
+            filling.look_at(row.holder, item)
+        });
+    });
+    page.await.map(Answer)
+}
+
+/// Assign a seat to an e-mail address. The user does not need to have signed in before. Repeating the call changes
+/// nothing.
+#[utoipa::path(
+    post, path = "/licenses/{id}/assign", tag = "licenses", request_body = AssignmentRequest,
+    security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The assigned seat.", body = Assignment)),
+)]
+pub(crate) async fn assign_seat(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<AssignmentRequest>,
+) -> Result<Resource<Assignment>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let Target { holder, email } = Target::new(&api, license, &request.value.email);
+    let command = Command::AssignSeat { license, holder, email };
+    caller.change(&api, &request.bytes, command).await?;
+    let shown = |ledger: &Ledger| {
+        let row = ledger.assignment(license, holder)?;
+        Some(Assignment::of(ledger, &caller, row))
+    };
+    let shown = api.cluster().ledger(shown).map(Resource::plain);
+    shown.ok_or_else(|| {
+        ApiError::new(
+            Code::Conflict,
+            "This call assigned the seat, but it has been unassigned since. To assign it again, repeat the call; with \
+             an Idempotency-Key, use a new one.",
+        )
+    })
+}
+
+/// Unassign a seat. Sessions that use it end immediately; their clients are informed, with the reason, at their next
+/// heartbeat.
+#[utoipa::path(
+    post, path = "/licenses/{id}/unassign", tag = "licenses", request_body = AssignmentRequest,
+    security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 204, description = "The seat is unassigned.")),
+)]
+pub(crate) async fn unassign_seat(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<AssignmentRequest>,
+) -> Result<StatusCode, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let Target { holder, email } = Target::new(&api, license, &request.value.email);
+    let command = Command::UnassignSeat { license, holder, email };
+    match caller.decide(&api, &request.bytes, command).await? {
+        Ok(_) => Ok(StatusCode::NO_CONTENT),
+        Err(Rejection::NotFound { kind: Kind::Assignment }) => Err(none_to_take(&request.value.email)),
+        Err(rejection) => Err(rejection.into()),
+    }
+}
+
+fn none_to_take(email: &str) -> ApiError {
+    let detail = format!(
+        "No seat of this license is assigned to {email}. List the license's assignments to see all assigned seats."
+    );
+    ApiError::new(Code::NotFound, detail).missing(Kind::Assignment)
+}
+
+/// The user in a request, as stored in the ledger.
+pub struct Target {
+    pub holder: HolderKey,
+    email: Arc<str>,
+}
+
+impl Target {
+    pub fn new(api: &Api, license: LicenseId, email: &Email) -> Self {
+        let holder = |email: &str| api.lookup().address_holder(license, email);
+        let is_stored = |email: &str| {
+            let assignment = |ledger: &Ledger| ledger.assignment(license, holder(email)).is_some();
+            api.cluster().ledger(assignment)
+        };
+        let email = email.stored(is_stored);
+        Self {
+            holder: holder(email),
+            email: Arc::clone(email),
+        }
+    }
+}

@@ -1,0 +1,395 @@
+//! List, create and get licenses. `change` updates them.
+
+use std::sync::OnceLock;
+
+use axum::Json as Answer;
+use axum::extract::State;
+use axum::http::{HeaderMap, HeaderName};
+use licensing::catalogue::{Entitlements, License as Row};
+use licensing::command::{Command, CreateLicense};
+use licensing::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
+use licensing::ledger::Ledger;
+use pasted::{LicenseKey, RANDOM_BYTES};
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::extract::{InPath, Json, Query, only};
+use usher_api::http::page::{Limit, Page, contains};
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Resource;
+use usher_api::http::seat_text::KeyText;
+use usher_api::http::sorted_page::{Order, SortBy, SortKey, list_among, list_by};
+use usher_api::http::text::{Handle, Reference, Search};
+use usher_api::http::time::{Timestamp, end};
+use usher_node::email;
+use utoipa::{IntoParams, ToSchema};
+
+use super::view::{License, named, shown, view};
+use crate::catalogue::customers::customer_id;
+use crate::catalogue::entitlements::{EntitlementsBody, check_field};
+use crate::catalogue::license_status::{Status, expires_by};
+use crate::catalogue::plans::{plan_id, plan_of_request};
+use crate::catalogue::products::product_id;
+
+/// A license to create.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewLicense {
+    /// The plan's id, `product:plan` with both codes, or the plan's code if it is unique.
+    plan: Handle,
+    /// The customer's id or reference.
+    customer: Handle,
+    /// The license's own number of seats. Default: the plan's number.
+    #[schema(maximum = 10_000_000)]
+    seats: Option<u32>,
+    /// The start of the license. Default: now.
+    starts_at: Option<Timestamp>,
+    /// When the license expires. Default: never. A date without a time means its last moment in UTC.
+    #[serde(default, deserialize_with = "end")]
+    expires_at: Option<Timestamp>,
+    /// Entitlements that override or extend those of the plan.
+    #[serde(default)]
+    entitlements: EntitlementsBody,
+    /// Your own reference for the license, unique for its customer. A later call with the same reference returns the
+    /// same license and key instead of creating another one. It is not stored.
+    reference: Option<Reference>,
+}
+
+/// A license with its key. The key is shown only once.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct LicenseWithKey {
+    /// The complete license key. It is not stored and cannot be shown again, except when this same call is repeated.
+    license_key: String,
+    #[serde(flatten)]
+    license: License,
+}
+
+impl LicenseWithKey {
+    pub fn new(key: &LicenseKey, license: License) -> Self {
+        Self {
+            license_key: key.reveal().to_owned(),
+            license,
+        }
+    }
+}
+
+/// Filters and order for the list of licenses.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct LicenseQuery {
+    /// The maximum number of items per page.
+    #[serde(default)]
+    limit: Limit,
+    /// The `next_cursor` of the previous page.
+    #[param(pattern = "^(([0-9a-f]{2}){0,64}\\.)?lic_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
+    cursor: Option<String>,
+    /// The sort field; default: id. With `sort`, the response has a `total`.
+    sort: Option<LicenseSort>,
+    /// The sort direction.
+    #[serde(default)]
+    order: Order,
+    /// Only licenses of the customer with this id or reference.
+    customer: Option<Handle>,
+    /// Only licenses for the product with this id or code.
+    product: Option<Handle>,
+    /// Only licenses with this plan: its id, `product:plan`, or a unique code.
+    plan: Option<Handle>,
+    /// Only licenses with this status.
+    status: Option<Status>,
+    /// Only licenses that are not revoked or expired yet and expire by this time. A date without a time means its last
+    /// moment in UTC.
+    #[serde(default, deserialize_with = "end")]
+    #[param(value_type = Option<Timestamp>)]
+    ends_by: Option<Timestamp>,
+    /// Only licenses whose key hint, id, customer name or customer reference contains this text. A complete license key
+    /// finds the license with this key, and a complete e-mail address also finds licenses with a seat assigned to it.
+    search: Option<Search>,
+}
+
+/// The sort fields for licenses.
+#[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum LicenseSort {
+    /// The customer's name.
+    Customer,
+    /// The names of the product and plan.
+    Product,
+    /// The number of seats in use.
+    InUse,
+    /// The number of free seats.
+    Free,
+    /// The expiry. Licenses that never expire are last.
+    Ends,
+    /// The creation time.
+    Created,
+}
+
+impl SortBy<Row> for LicenseSort {
+    fn key(self, ledger: &Ledger, license: &Row) -> SortKey {
+        let seats = || ledger.seats_of(license);
+        match self {
+            Self::Customer => SortKey::text(ledger.customer(license.customer).map_or("", |customer| &customer.name)),
+            Self::Product => {
+                let plan = ledger.plan(license.plan);
+                let product = plan.and_then(|plan| ledger.product(plan.product));
+                let (product, plan) = (product.map_or("", |row| &row.name), plan.map_or("", |row| &row.name));
+                SortKey::text(&format!("{product} {plan}"))
+            }
+            Self::InUse => SortKey::number(ledger.seats_in_use(license.id)),
+            Self::Free => SortKey::number(seats().map_or(0, |seats| seats.limit.saturating_sub(seats.in_use))),
+            Self::Ends => SortKey::end(license.expires_at),
+            Self::Created => SortKey::number(license.created_at.ms()),
+        }
+    }
+}
+
+/// A filter by id or code, after the lookup.
+pub(crate) enum Wanted<T> {
+    /// There is no filter, so everything matches.
+    All,
+    /// The resource that was found.
+    One(T),
+    /// No such resource exists, so nothing matches.
+    Unknown,
+}
+
+impl<T: PartialEq> Wanted<T> {
+    pub(crate) fn new(name: Option<&str>, find: impl Fn(&str) -> Option<T>) -> Self {
+        name.map_or(Self::All, |name| find(name).map_or(Self::Unknown, Self::One))
+    }
+
+    pub(crate) fn is(&self, found: &T) -> bool {
+        match self {
+            Self::All => true,
+            Self::One(wanted) => wanted == found,
+            Self::Unknown => false,
+        }
+    }
+}
+
+/// A query with its ids and codes resolved.
+struct Filter<'a> {
+    api: &'a Api,
+    query: &'a LicenseQuery,
+    keys: &'a WantedKeys,
+    customer: Wanted<CustomerId>,
+    product: Wanted<ProductId>,
+    plan: Wanted<PlanId>,
+    /// The searched e-mail address.
+    email: Option<String>,
+}
+
+impl<'a> Filter<'a> {
+    fn new(api: &'a Api, ledger: &Ledger, query: &'a LicenseQuery, keys: &'a WantedKeys) -> Self {
+        Self {
+            api,
+            query,
+            keys,
+            customer: Wanted::new(query.customer.as_deref(), |text| customer_id(ledger, text)),
+            product: Wanted::new(query.product.as_deref(), |text| product_id(ledger, text)),
+            plan: Wanted::new(query.plan.as_deref(), |text| plan_id(ledger, text)),
+            email: query.search.as_deref().and_then(email::parse),
+        }
+    }
+
+    fn matches(&self, ledger: &Ledger, license: &Row) -> bool {
+        let product = ledger.plan(license.plan).map(|plan| plan.product);
+        let previous = || ledger.previous_key(license.id).map(|previous| &previous.key);
+        let has_key = |key: &SecretHash| *key == license.key || previous() == Some(key);
+        self.customer.is(&license.customer)
+            && self.plan.is(&license.plan)
+            && product.is_some_and(|product| self.product.is(&product))
+            && self
+                .query
+                .status
+                .is_none_or(|wanted| wanted == Status::of(ledger, license))
+            && self
+                .query
+                .ends_by
+                .is_none_or(|Timestamp(by)| expires_by(ledger, license, by))
+            && self.keys.header.as_ref().is_none_or(has_key)
+            && self.query.search.as_deref().is_none_or(|search| {
+                self.keys.searched.as_ref().is_some_and(has_key)
+                    || found(ledger, license, search)
+                    || self.is_assigned(ledger, license.id)
+            })
+    }
+
+    /// Whether a seat of the license is assigned to the searched address.
+    fn is_assigned(&self, ledger: &Ledger, license: LicenseId) -> bool {
+        let holder = |email: &String| self.api.lookup().address_holder(license, email);
+        self.email
+            .as_ref()
+            .is_some_and(|email| ledger.assigned(license) > 0 && ledger.assignment(license, holder(email)).is_some())
+    }
+}
+
+/// The header for finding a license by its complete key. The key is secret, so it must not be in the URL.
+const LICENSE_KEY: HeaderName = HeaderName::from_static("license-key");
+
+/// The hashes of complete license keys in a call.
+struct WantedKeys {
+    /// From the header: only this license matches.
+    header: Option<SecretHash>,
+    /// From the search text.
+    searched: Option<SecretHash>,
+}
+
+impl WantedKeys {
+    fn read(api: &Api, headers: &HeaderMap, query: &LicenseQuery) -> Result<Self, ApiError> {
+        let hash = |key: LicenseKey| api.lookup().license_key(key.reveal());
+        let given = only(headers, &LICENSE_KEY)?.map(|value| {
+            let key = LicenseKey::parse_any(&String::from_utf8_lossy(value.as_bytes()));
+            key.map_err(|fault| ApiError::field("License-Key", format!("it {fault}")))
+        });
+        let searched = query
+            .search
+            .as_deref()
+            .and_then(|text| LicenseKey::parse_any(text).ok());
+        Ok(Self {
+            header: given.transpose()?.map(hash),
+            searched: searched.map(hash),
+        })
+    }
+}
+
+fn found(ledger: &Ledger, license: &Row, search: &str) -> bool {
+    let customer = ledger.customer(license.customer);
+    contains(&license.key_hint, search)
+        || ledger
+            .previous_key(license.id)
+            .is_some_and(|previous| contains(&previous.key_hint, search))
+        || contains(&license.id.to_string(), search)
+        || customer.is_some_and(|customer| contains(&customer.name, search))
+        || customer
+            .and_then(|customer| customer.reference.as_deref())
+            .is_some_and(|text| contains(text, search))
+}
+
+/// List licenses, in id order or sorted.
+#[utoipa::path(
+    get, path = "/licenses", tag = "licenses", security(("api_token" = [])),
+    params(LicenseQuery, ("License-Key" = Option<KeyText>, Header, description = "Find a license by its complete key.")),
+    responses((status = 200, description = "A page of licenses.", body = Page<License>)),
+)]
+pub(crate) async fn list_licenses(
+    State(api): State<Api>,
+    caller: Caller,
+    headers: HeaderMap,
+    Query(query): Query<LicenseQuery>,
+) -> Result<Answer<Page<License>>, ApiError> {
+    let keys = WantedKeys::read(&api, &headers, &query)?;
+    // Created inside the query, after this node has caught up.
+    let filter = OnceLock::new();
+    let matches = |ledger: &Ledger, license: &Row| {
+        let filter = filter.get_or_init(|| Filter::new(&api, ledger, &query, &keys));
+        caller.sees(license.customer) && filter.matches(ledger, license)
+    };
+    let sort = query.sort.map(|sort| (sort, query.order));
+    let (limit, cursor) = (query.limit, query.cursor.as_deref());
+    let Some(customer) = caller.customer() else {
+        return list_by(&api, limit, cursor, sort, matches, License::of).await;
+    };
+    let own: Vec<_> = api.cluster().ledger(|ledger| ledger.license_ids_of(customer).collect());
+    list_among(&api, &own, limit, cursor, sort, matches, License::of).await
+}
+
+/// Create a license. The response contains the license key, which the server does not store.
+#[utoipa::path(
+    post, path = "/licenses", tag = "licenses", request_body = NewLicense, security(("api_token" = [])),
+    responses(
+        (status = 201, description = "The license with its key.", body = LicenseWithKey),
+        (status = 200, description = "The existing license with this `reference`.", body = LicenseWithKey),
+    ),
+)]
+pub(crate) async fn create_license(
+    State(api): State<Api>,
+    caller: Caller,
+    request: Json<NewLicense>,
+) -> Result<Resource<LicenseWithKey>, ApiError> {
+    api.cluster().barrier().await?;
+    let terms = api.cluster().ledger(|ledger| Parts::look_up(ledger, &request.value))?;
+    let new = request.value;
+    let (id, random) = match &new.reference {
+        Some(reference) => by_reference(&api, terms.customer, reference),
+        None => (caller.derive(&api, "id"), caller.derive(&api, "license key")),
+    };
+    let id = LicenseId::from_bytes(id);
+    let key = LicenseKey::new(&terms.key_prefix, random);
+    if new.reference.is_some() && api.cluster().ledger(|ledger| ledger.license(id).is_some()) {
+        return existing(&api, id, &key);
+    }
+    check_field(&new.entitlements.0, &Entitlements::new())?;
+    let command = Command::CreateLicense(CreateLicense {
+        id,
+        plan: terms.plan,
+        customer: terms.customer,
+        key: api.lookup().license_key(key.reveal()),
+        key_hint: key.hint().into(),
+        seats: new.seats,
+        starts_at: new.starts_at.map(|Timestamp(at)| at),
+        expires_at: new.expires_at.map(|Timestamp(at)| at),
+        entitlements: (*new.entitlements.0).clone(),
+    });
+    caller.change(&api, &request.bytes, command).await?;
+    Ok(existing(&api, id, &key)?.created(&format!("/licenses/{id}")))
+}
+
+/// The bytes of the id and the key of a license with the caller's own reference.
+pub(crate) fn by_reference(api: &Api, customer: CustomerId, reference: &str) -> ([u8; 16], [u8; RANDOM_BYTES]) {
+    let derived = |purpose| api.lookup().derive(purpose, customer.as_bytes(), reference);
+    let (id, key) = (derived("license by reference"), derived("key by reference"));
+    (std::array::from_fn(|at| id[at]), std::array::from_fn(|at| key[at]))
+}
+
+/// The license with its key, unless the key was rotated.
+pub fn existing(api: &Api, id: LicenseId, key: &LicenseKey) -> Result<Resource<LicenseWithKey>, ApiError> {
+    let hash = api.lookup().license_key(key.reveal());
+    let has_key = |ledger: &Ledger| ledger.license(id).is_some_and(|license| license.key == hash);
+    if !api.cluster().ledger(has_key) {
+        let detail = format!("The license with this reference, {id}, has a new key, which cannot be shown again.");
+        return Err(ApiError::new(Code::AlreadyExists, detail));
+    }
+    let license = view(api, id)?;
+    let version = license.version();
+    Ok(Resource::at_version(LicenseWithKey::new(key, license), version))
+}
+
+/// The resolved parts of a new license.
+struct Parts {
+    plan: PlanId,
+    customer: CustomerId,
+    key_prefix: String,
+}
+
+impl Parts {
+    fn look_up(ledger: &Ledger, new: &NewLicense) -> Result<Self, ApiError> {
+        let plan = plan_of_request(ledger, &new.plan)?;
+        let customer = customer_id(ledger, &new.customer);
+        let customer = customer.ok_or_else(|| ApiError::field("customer", "no customer has this id or reference"))?;
+        let product = ledger.plan(plan).and_then(|plan| ledger.product(plan.product));
+        let key_prefix = product.map(|product| product.key_prefix.to_string());
+        Ok(Self {
+            plan,
+            customer,
+            key_prefix: key_prefix.ok_or_else(|| ApiError::internal("a plan without a product"))?,
+        })
+    }
+}
+
+/// Get a license.
+#[utoipa::path(
+    get, path = "/licenses/{id}", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The license.", body = License)),
+)]
+pub(crate) async fn get_license(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+) -> Result<Resource<License>, ApiError> {
+    let id = named(&api, &caller, &text).await?;
+    shown(&api, id)
+}

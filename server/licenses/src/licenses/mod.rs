@@ -1,0 +1,33 @@
+//! Licenses: the right to a number of seats of a plan until a date.
+
+pub mod assignments;
+pub(crate) mod change;
+pub(crate) mod ghosts;
+pub mod list;
+pub mod recorded_hosts;
+pub(crate) mod rotate_key;
+pub(crate) mod temporary;
+pub mod view;
+
+use usher_api::Api;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+/// The routes of this subject.
+pub fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::default()
+        .routes(routes!(list::list_licenses, list::create_license))
+        .routes(routes!(list::get_license, change::change_license))
+        .routes(routes!(change::suspend_license))
+        .routes(routes!(change::reinstate_license))
+        .routes(routes!(change::revoke_license))
+        .routes(routes!(change::extend_license))
+        .routes(routes!(rotate_key::rotate_license_key))
+        .routes(routes!(temporary::set_extra_seats))
+        .routes(routes!(temporary::end_extra_seats))
+        .routes(routes!(temporary::end_previous_key))
+        .routes(routes!(assignments::list_assignments))
+        .routes(routes!(assignments::assign_seat))
+        .routes(routes!(assignments::unassign_seat))
+        .routes(routes!(ghosts::list_ghosts))
+}

@@ -1,0 +1,27 @@
+//! The host names of sessions that have ended, from the records of their grants.
+
+use std::collections::BTreeMap;
+
+use licensing::audit::{AuditEvent, AuditLeaf};
+use licensing::id::{HolderKey, Seq, SessionNo};
+use storage::checkpoint::StateFile;
+use usher_api::http::problem::ApiError;
+
+/// The names by holder, as far as they are recorded.
+pub async fn recorded_hosts(
+    file: &StateFile,
+    sessions: Vec<SessionNo>,
+) -> Result<BTreeMap<HolderKey, String>, ApiError> {
+    // A session's number is that of the command that granted it.
+    let commands = sessions.into_iter().map(|no| Seq::new(no.get())).collect();
+    let mut hosts = BTreeMap::new();
+    for record in file.audit_of_commands(commands).await.map_err(ApiError::internal)? {
+        let (leaf, host) = AuditLeaf::decode(&record.leaf)
+            .map_err(ApiError::internal)?
+            .into_parts();
+        if let (AuditEvent::Granted { holder, .. }, Some(host)) = (leaf.event, host) {
+            hosts.insert(holder, host.to_string());
+        }
+    }
+    Ok(hosts)
+}

@@ -1,0 +1,90 @@
+//! What a license has only until a date: extra seats, and its previous key.
+
+use axum::extract::State;
+use licensing::command::Command;
+use licensing::temporary;
+use serde::Deserialize;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::{InPath, Json, MaybeJson};
+use usher_api::http::problem::ApiError;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::resource::Resource;
+use usher_api::http::time::{Timestamp, until};
+use utoipa::ToSchema;
+
+use super::view::{License, named, shown};
+
+/// Extra seats until a date.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewExtraSeats {
+    /// The license's expected version. If the current version differs, the change fails with a conflict.
+    if_version: Option<u32>,
+    /// The number of seats in addition to the license's own or its plan's.
+    #[schema(minimum = 1, maximum = 10_000_000)]
+    seats: u32,
+    /// When they end. A date without a time means its last moment in UTC.
+    #[serde(deserialize_with = "until")]
+    until: Timestamp,
+}
+
+/// Give a license extra seats until a date. They replace any extra seats that it has, and end by themselves.
+#[utoipa::path(
+    post, path = "/licenses/{id}/extra-seats", tag = "licenses", request_body = NewExtraSeats,
+    security(("api_token" = [])), params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The updated license.", body = License)),
+)]
+pub(crate) async fn set_extra_seats(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<NewExtraSeats>,
+) -> Result<Resource<License>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let NewExtraSeats {
+        if_version,
+        seats,
+        until: Timestamp(until),
+    } = request.value;
+    let extra = temporary::ExtraSeats { license, seats, until };
+    let command = Command::SetExtraSeats { extra, if_version };
+    caller.change(&api, &request.bytes, command).await?;
+    shown(&api, license)
+}
+
+/// End a license's extra seats now. Live sessions continue.
+#[utoipa::path(
+    post, path = "/licenses/{id}/end-extra-seats", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The updated license.", body = License)),
+)]
+pub(crate) async fn end_extra_seats(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<Resource<License>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let command = Command::EndExtraSeats { license };
+    caller.change(&api, &request.bytes, command).await?;
+    shown(&api, license)
+}
+
+/// Stop accepting a license's previous key now. Live sessions continue.
+#[utoipa::path(
+    post, path = "/licenses/{id}/end-previous-key", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The updated license.", body = License)),
+)]
+pub(crate) async fn end_previous_key(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<Resource<License>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let command = Command::EndPreviousKey { license };
+    caller.change(&api, &request.bytes, command).await?;
+    shown(&api, license)
+}

@@ -1,0 +1,251 @@
+//! The license resource.
+
+use licensing::catalogue::{Customer, LicenseStatus, Plan, Product};
+use licensing::id::LicenseId;
+use licensing::ledger::{Ledger, Seats};
+use licensing::outcome::Kind;
+use pasted::{LicenseKey, name};
+use serde::Serialize;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::id::{self, Id};
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::resource::Resource;
+use usher_api::http::time::Timestamp;
+use utoipa::ToSchema;
+
+use crate::catalogue::entitlements::EntitlementsBody;
+use crate::catalogue::license_status::Status;
+use crate::catalogue::plan_terms::Holder;
+
+/// A license: the right to a number of seats of a plan until a date.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct License {
+    id: id::LicenseId,
+    /// The last characters of its key.
+    key_hint: String,
+    /// The key before the last rotation, while it still works.
+    previous_key: Option<PreviousKey>,
+    product: LicensedProduct,
+    plan: LicensedPlan,
+    customer: Licensee,
+    /// The current status.
+    status: Status,
+    /// The operator's reason for the suspension or revocation.
+    reason: Option<String>,
+    /// The start of the license.
+    starts_at: Timestamp,
+    /// When it expires; `null` means never.
+    expires_at: Option<Timestamp>,
+    seats: SeatCount,
+    /// The license's own entitlements. They override those of the plan.
+    entitlements: EntitlementsBody,
+    /// The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    borrow_days: Option<u64>,
+    created_at: Timestamp,
+    /// Starts at 1 and increases with every change. Also sent as `ETag`.
+    version: u32,
+}
+
+/// A key that was replaced and still works.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PreviousKey {
+    /// Its last characters.
+    key_hint: String,
+    /// When it stops working.
+    until: Timestamp,
+}
+
+/// Seats that a license has until a date.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct ExtraSeats {
+    /// Their number.
+    seats: u32,
+    /// When they end.
+    until: Timestamp,
+}
+
+impl ExtraSeats {
+    pub fn of(extra: &licensing::temporary::ExtraSeats) -> Self {
+        Self {
+            seats: extra.seats,
+            until: Timestamp(extra.until),
+        }
+    }
+}
+
+/// The product of a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct LicensedProduct {
+    id: id::ProductId,
+    code: String,
+    name: String,
+}
+
+impl LicensedProduct {
+    pub(crate) fn of(product: &Product) -> Self {
+        Self {
+            id: Id(product.id),
+            code: product.code.to_string(),
+            name: product.name.to_string(),
+        }
+    }
+}
+
+/// The plan of a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct LicensedPlan {
+    id: id::PlanId,
+    code: String,
+    name: String,
+    /// What a seat is counted for.
+    holder: Holder,
+}
+
+impl LicensedPlan {
+    pub(crate) fn of(plan: &Plan) -> Self {
+        Self {
+            id: Id(plan.id),
+            code: plan.code.to_string(),
+            name: plan.name.to_string(),
+            holder: plan.terms.holder.into(),
+        }
+    }
+}
+
+/// The customer that holds a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Licensee {
+    id: id::CustomerId,
+    name: String,
+    reference: Option<String>,
+}
+
+impl Licensee {
+    pub(crate) fn of(customer: &Customer) -> Self {
+        Self {
+            id: Id(customer.id),
+            name: customer.name.to_string(),
+            reference: customer.reference.as_deref().map(str::to_owned),
+        }
+    }
+}
+
+/// The current seats of a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct SeatCount {
+    /// The maximum number of seats in use, including overage and extra seats.
+    limit: u32,
+    /// The part of `limit` that is overage.
+    overage: u32,
+    /// The part of `limit` that ends on a date.
+    extra: Option<ExtraSeats>,
+    /// The license's own number of seats; `null` if the plan's number applies.
+    own: Option<u32>,
+    /// The number of seats in use: holders with a live session.
+    in_use: u32,
+    /// The number of live sessions.
+    sessions: u32,
+    /// The number of ghosts: holders whose session has expired, but whose client may still be running in its offline
+    /// grace.
+    ghosts: u32,
+    /// The number of assigned seats. They have an effect if the plan's `holder` is `named_user`.
+    assigned: u32,
+    /// The number of borrowed sessions. Missing if there are none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    loans: Option<usize>,
+}
+
+impl License {
+    /// The license with its plan, product and customer.
+    pub fn of(ledger: &Ledger, license: &licensing::catalogue::License) -> Option<Self> {
+        let plan = ledger.plan(license.plan)?;
+        let product = ledger.product(plan.product)?;
+        let customer = ledger.customer(license.customer)?;
+        let Seats {
+            limit,
+            overage,
+            in_use,
+            sessions,
+            ghosts,
+        } = ledger.seats(license.id)?;
+        Some(Self {
+            id: Id(license.id),
+            key_hint: license.key_hint.to_string(),
+            previous_key: ledger.previous_key(license.id).map(|previous| PreviousKey {
+                key_hint: previous.key_hint.to_string(),
+                until: Timestamp(previous.until),
+            }),
+            product: LicensedProduct::of(product),
+            plan: LicensedPlan::of(plan),
+            customer: Licensee::of(customer),
+            status: Status::of(ledger, license),
+            reason: reason(&license.status),
+            starts_at: Timestamp(license.starts_at),
+            expires_at: license.expires_at.map(Timestamp),
+            seats: SeatCount {
+                limit,
+                overage,
+                extra: ledger.extra_seats(license.id).map(ExtraSeats::of),
+                own: license.seats,
+                in_use,
+                sessions,
+                ghosts,
+                assigned: ledger.assigned(license.id),
+                loans: Some(ledger.loan_count(license.id)).filter(|count| *count > 0),
+            },
+            entitlements: EntitlementsBody(license.entitlements.clone().into()),
+            borrow_days: Some(ledger.borrow_days(license.id)).filter(|days| *days > 0),
+            created_at: Timestamp(license.created_at),
+            version: license.version,
+        })
+    }
+
+    /// The version.
+    pub fn version(&self) -> u32 {
+        self.version
+    }
+}
+
+pub fn reason(status: &LicenseStatus) -> Option<String> {
+    match status {
+        LicenseStatus::Active => None,
+        LicenseStatus::Suspended { reason } | LicenseStatus::Revoked { reason } => Some(reason.to_string()),
+    }
+}
+
+/// The license from this node's ledger.
+pub(crate) fn shown(api: &Api, id: LicenseId) -> Result<Resource<License>, ApiError> {
+    let license = view(api, id)?;
+    let version = license.version;
+    Ok(Resource::at_version(license, version))
+}
+
+pub(crate) fn view(api: &Api, id: LicenseId) -> Result<License, ApiError> {
+    let license = api
+        .cluster()
+        .ledger(|ledger| ledger.license(id).and_then(|license| License::of(ledger, license)));
+    license.ok_or_else(|| not_found(Kind::License))
+}
+
+/// Finds a license by its id or complete key, if the caller may see it. Includes everything that was acknowledged
+/// before the call.
+pub async fn named(api: &Api, caller: &Caller, text: &str) -> Result<LicenseId, ApiError> {
+    let missing = || not_found(Kind::License);
+    let id = name(text).parse().ok();
+    let key = LicenseKey::parse(text)
+        .ok()
+        .map(|key| api.lookup().license_key(key.reveal()));
+    if id.is_none() && key.is_none() {
+        return Err(missing());
+    }
+    api.cluster().barrier().await?;
+    let find = |ledger: &Ledger| {
+        let by_id = id.and_then(|id| ledger.license(id));
+        let license = by_id.or_else(|| ledger.license_by_key(key.as_ref()?))?;
+        caller.sees(license.customer).then_some(license.id)
+    };
+    api.cluster().ledger(find).ok_or_else(missing)
+}

@@ -1,0 +1,219 @@
+//! When a node makes a backup: on request, and as the leader when the last good one has reached the interval.
+//!
+//! The last good backup is read from the destination, so restarts and new leaders neither delay nor repeat a backup. Only
+//! those of the node's own epoch count: after a mistaken recovery, another epoch writes to the same destination.
+
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+use backup::{Listed, Name, Receipt, Store};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
+use tokio::runtime::Handle;
+use tokio::sync::oneshot;
+use tokio::task::JoinError;
+use tokio::time::{Instant, timeout};
+
+use super::create::Source;
+use super::report::Good;
+use super::settings::BackupSettings;
+use super::time::cluster_time;
+
+/// The name under which panics are reported.
+pub const WORKER: &str = "backups";
+
+/// How often to check whether a backup is due.
+const TICK: Duration = Duration::from_millis(500);
+
+/// How often every node lists its destination.
+const LOOK_EVERY: Duration = Duration::from_secs(60);
+
+/// The pause after a failure doubles from the first to the longest.
+const RETRY_FIRST: Duration = Duration::from_secs(1);
+const RETRY_MAX: Duration = Duration::from_secs(300);
+
+/// A backup that is dated further ahead was made before the cluster clock was set back. It must not delay the next one.
+const AHEAD_MAX: Span = Span::from_secs(60);
+
+/// Makes backups on a separate thread until this future is dropped.
+pub async fn run((source, settings): (Source, BackupSettings)) {
+    let backups = source.backups.clone();
+    let (_running, dropped) = oneshot::channel::<()>();
+    let schedule = Schedule {
+        source,
+        settings,
+        store: None,
+        is_probed: false,
+        last_good: None,
+    };
+    let work = async move || {
+        tokio::select! {
+            biased;
+            _ = dropped => {}
+            () = schedule.run() => {}
+        }
+    };
+    let ended = tokio::task::spawn_blocking(|| Handle::current().block_on(work())).await;
+    if let Err(Ok(panic)) = ended.map_err(JoinError::try_into_panic) {
+        // The next look at the destination clears this.
+        backups.update(|report| report.no_access = Some("its worker restarts after an internal error".to_owned()));
+        std::panic::resume_unwind(panic);
+    }
+}
+
+struct Schedule {
+    source: Source,
+    settings: BackupSettings,
+    /// The destination, while it works.
+    store: Option<Store>,
+    /// Whether the node had all permissions when it last tried them.
+    is_probed: bool,
+    last_good: Option<Receipt>,
+}
+
+impl Schedule {
+    async fn run(mut self) {
+        let (backups, workers) = (self.source.backups.clone(), self.source.workers.clone());
+        let (mut look_at, mut retry_at, mut pause) = (Instant::now(), Instant::now(), RETRY_FIRST);
+        let mut looked = self.now();
+        loop {
+            // A node that was still catching up took newer backups for those of the future, or of another epoch.
+            let has_caught_up = self.now().since(looked) > AHEAD_MAX;
+            let request = timeout(TICK, backups.requested()).await.ok().flatten();
+            if request.is_some() || (self.is_due() && Instant::now() >= retry_at) {
+                // A panic is a failed attempt like any other: it answers the request, and delays the next one.
+                let attempt = workers.catch(WORKER, self.attempt(request.is_some())).await;
+                let attempt = attempt.unwrap_or_else(|panicked| Err(panicked.into()));
+                let failure = attempt.err().map(|error| format!("{error:#}"));
+                if let Some(why) = &failure {
+                    tracing::error!(why, "the backup failed");
+                    (retry_at, pause) = (Instant::now() + pause, (pause * 2).min(RETRY_MAX));
+                } else {
+                    pause = RETRY_FIRST;
+                }
+                let failure = failure.map(|why| (self.now(), why));
+                backups.update(|report| {
+                    report.running = None;
+                    report.failures += u64::from(failure.is_some());
+                    report.failure = failure;
+                    report.requests_done = request.unwrap_or(report.requests_done);
+                });
+            } else if Instant::now() >= look_at || has_caught_up {
+                looked = self.now();
+                match workers.catch(WORKER, self.look()).await {
+                    Ok(Ok(_)) => {}
+                    Ok(Err(error)) => tracing::warn!(%error, "cannot use backup.destination"),
+                    Err(panicked) => backups.update(|report| report.no_access = Some(panicked.to_string())),
+                }
+                look_at = Instant::now() + LOOK_EVERY.min(Duration::from_millis(self.settings.interval.ms()));
+            }
+        }
+    }
+
+    fn now(&self) -> At {
+        self.source.cluster.ledger(Ledger::at)
+    }
+
+    fn is_due(&self) -> bool {
+        let cluster = &self.source.cluster;
+        let is_current = |Receipt { manifest, .. }: &Receipt| {
+            self.now() < cluster_time(manifest.at).after(self.settings.interval)
+                && manifest.audit_missing <= cluster.history().audit_missing()
+                && manifest.recovery_key == self.settings.recovery_key.to_string()
+        };
+        cluster.known_leader().leader == Some(cluster.me())
+            && cluster.ledger(Ledger::cluster_id).is_some()
+            && !cluster.is_forming()
+            && !self.last_good.as_ref().is_some_and(is_current)
+    }
+
+    async fn attempt(&mut self, is_requested: bool) -> Result<()> {
+        let caught_up = self.source.cluster.barrier().await;
+        caught_up.context("this node cannot confirm that its data is current")?;
+        let store = self.look().await?;
+        // The previous leader may have made one since the last look.
+        if !is_requested && !self.is_due() {
+            return Ok(());
+        }
+        let begun = Instant::now();
+        let (name, receipt) = self.source.create(&store, self.settings.recovery_key).await?;
+        tracing::info!(%name, bytes = receipt.bytes, seconds = begun.elapsed().as_secs(), "made a backup");
+        self.set_last_good(Some((name, receipt)));
+        let not_deleted = self
+            .delete_expired(&store, name)
+            .await
+            .err()
+            .map(|error| error.to_string());
+        if let Some(why) = &not_deleted {
+            tracing::warn!(why, "old backups were not deleted");
+        }
+        self.source.backups.update(|report| report.not_deleted = not_deleted);
+        Ok(())
+    }
+
+    async fn delete_expired(&self, store: &Store, new: Name) -> Result<(), backup::Error> {
+        if let Some(retention) = self.settings.retention {
+            retention.apply(store, new).await?;
+        }
+        Ok(())
+    }
+
+    /// Finds the last good backup, and reports missing permissions. Only a failure to list is an error.
+    async fn look(&mut self) -> Result<Store, backup::Error> {
+        let store = self.find_last_good().await;
+        let no_access = match &store {
+            Ok(store) if !self.is_probed && self.settings.retention.is_some() => {
+                let identity = &self.source.keys.identity;
+                let file = format!("probe-{}-{}", identity.cluster, identity.node);
+                store.probe(&file).await.err().map(|error| error.to_string())
+            }
+            Ok(_) => None,
+            Err(error) => Some(error.to_string()),
+        };
+        self.is_probed = no_access.is_none();
+        self.store = store.as_ref().ok().cloned();
+        self.source.backups.update(|report| report.no_access = no_access);
+        store
+    }
+
+    async fn find_last_good(&mut self) -> Result<Store, backup::Error> {
+        let destination = &self.settings.destination;
+        // A client of a bucket is kept for its connections and tokens. A directory may have to be created again.
+        let store = match self.store.take().filter(|_| destination.local().is_none()) {
+            Some(store) => store,
+            None => Store::create(destination)?,
+        };
+        let listed = store.list().await?;
+        let (cluster, latest) = (self.source.keys.identity.cluster, self.now().after(AHEAD_MAX));
+        let (epoch, epoch_id) = self
+            .source
+            .cluster
+            .ledger(|ledger| (ledger.seq().epoch(), ledger.epoch().map(|epoch| epoch.id.to_string())));
+        let counts = |backup: &&Listed| {
+            backup.is_good && backup.name.cluster == cluster && cluster_time(backup.name.at) <= latest
+        };
+        let mut found = None;
+        for backup in listed.iter().filter(counts) {
+            // A damaged receipt must not prevent the next backup.
+            if let Ok(receipt) = store.receipt(backup.name).await
+                && receipt.manifest.is_of_epoch(epoch, epoch_id.as_deref())
+            {
+                found = (receipt.bytes == backup.bytes).then_some((backup.name, receipt));
+                break;
+            }
+        }
+        self.set_last_good(found);
+        Ok(store)
+    }
+
+    fn set_last_good(&mut self, backup: Option<(Name, Receipt)>) {
+        let good = backup.as_ref().map(|(name, receipt)| Good {
+            location: self.settings.destination.join(&name.to_string()).to_string(),
+            at: cluster_time(name.at),
+            bytes: receipt.bytes,
+            audit_missing: receipt.manifest.audit_missing,
+        });
+        self.source.backups.update(|report| report.last_good = good);
+        self.last_good = backup.map(|(_, receipt)| receipt);
+    }
+}

@@ -1,0 +1,303 @@
+//! Calls to identity providers and Stripe: over TLS, except on loopback; only to addresses that an operator configured,
+//! without redirects; limited in time and size.
+
+use std::fmt;
+use std::sync::OnceLock;
+use std::time::Duration;
+
+use reqwest::header::{ACCEPT, CONTENT_TYPE, USER_AGENT};
+use reqwest::redirect::Policy;
+use reqwest::{Client, RequestBuilder, Response, Url};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+
+/// The time limits for connecting and for a whole call.
+const CONNECT_WITHIN: Duration = Duration::from_secs(3);
+const WITHIN: Duration = Duration::from_secs(8);
+
+/// The maximum size of a response. Discovery documents and key sets have a few thousand bytes.
+pub const ANSWER_BYTES_MAX: usize = 256 * 1_024;
+
+/// How much of a provider's explanation is logged.
+const TEXT_CHARS_MAX: usize = 300;
+
+const AGENT: &str = concat!("usher/", env!("CARGO_PKG_VERSION"));
+
+/// Why a call to a provider failed. For operators; contains no secrets.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum CallFailed {
+    #[error("{0} is neither an https:// address nor an http:// address on loopback")]
+    Address(String),
+    #[error("{url} did not respond: {why}")]
+    NoAnswer { url: String, why: String },
+    #[error("{url} returned status {status}{explanation}")]
+    Status {
+        url: String,
+        status: u16,
+        explanation: Explanation,
+    },
+    #[error("{url} returned more than {ANSWER_BYTES_MAX} bytes")]
+    TooLong { url: String },
+    #[error("{url} returned an unreadable response: {why}")]
+    Unreadable { url: String, why: String },
+}
+
+/// A provider's own explanation of an error: `error` and `error_description` of OAuth 2, or `message` of GitHub's API.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+pub struct Explanation {
+    error: Option<String>,
+    error_description: Option<String>,
+    message: Option<String>,
+}
+
+impl Explanation {
+    fn read(body: &[u8]) -> Self {
+        serde_json::from_slice(body).unwrap_or_default()
+    }
+}
+
+impl fmt::Display for Explanation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let parts = [&self.error, &self.error_description, &self.message];
+        parts
+            .into_iter()
+            .flatten()
+            .try_for_each(|text| write!(f, ": {}", shortened(text)))
+    }
+}
+
+/// A provider's text for the log, on one line and not too long.
+pub fn shortened(text: &str) -> String {
+    let plain = text
+        .chars()
+        .map(|character| if pasted::is_readable(character) { character } else { ' ' });
+    plain.take(TEXT_CHARS_MAX).collect()
+}
+
+/// An address that calls are allowed to.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Address(Url);
+
+impl Address {
+    /// Parses an address from an operator or a provider.
+    pub fn parse(text: &str) -> Result<Self, CallFailed> {
+        let refused = || CallFailed::Address(text.chars().take(200).collect());
+        let url = Url::parse(text).map_err(|_| refused())?;
+        let address = Self(url);
+        let is_plain = address.0.username().is_empty() && address.0.password().is_none();
+        match address.0.scheme() {
+            "https" if is_plain && address.0.host().is_some() => Ok(address),
+            "http" if is_plain && address.is_here() => Ok(address),
+            _ => Err(refused()),
+        }
+    }
+
+    /// Checks an address from a provider's discovery document: a provider on another machine must not direct this
+    /// server to its own loopback services.
+    pub fn named_by(self, provider: &Self) -> Result<Self, CallFailed> {
+        if self.is_here() && !provider.is_here() {
+            return Err(CallFailed::Address(self.0.into()));
+        }
+        Ok(self)
+    }
+
+    /// Whether the address is on loopback.
+    pub fn is_here(&self) -> bool {
+        let host = self.0.host_str().unwrap_or_default();
+        let bare = host.trim_start_matches('[').trim_end_matches(']');
+        bare == "localhost"
+            || bare
+                .parse::<std::net::IpAddr>()
+                .is_ok_and(|address| address.is_loopback())
+    }
+
+    pub fn as_str(&self) -> &str {
+        self.0.as_str()
+    }
+
+    /// Adds query parameters to the address.
+    pub fn with(&self, parameters: &[(&str, &str)]) -> String {
+        let mut url = self.0.clone();
+        url.query_pairs_mut().extend_pairs(parameters);
+        url.into()
+    }
+}
+
+/// The HTTP client. It is initialised at the first call, because most servers have no provider.
+#[derive(Debug, Default)]
+pub struct Outgoing {
+    far: OnceLock<Client>,
+    /// Loopback addresses are called without the proxy.
+    here: OnceLock<Client>,
+}
+
+/// How a call authenticates.
+pub enum Credentials<'a> {
+    Nothing,
+    Bearer(&'a str),
+    Basic { id: &'a str, secret: &'a str },
+}
+
+impl Outgoing {
+    /// Sends a GET request.
+    pub async fn get(&self, address: &Address, shown: Credentials<'_>) -> Result<Vec<u8>, CallFailed> {
+        let request = self.client(address)?.get(address.0.clone());
+        send(address, show(request, &shown)).await
+    }
+
+    /// Sends a GET request and parses the response as JSON.
+    pub async fn get_json<T: DeserializeOwned>(
+        &self,
+        address: &Address,
+        shown: Credentials<'_>,
+    ) -> Result<T, CallFailed> {
+        read(address, &self.get(address, shown).await?)
+    }
+
+    /// Sends a form and parses the response as JSON.
+    pub async fn post_form<T: DeserializeOwned>(
+        &self,
+        address: &Address,
+        shown: Credentials<'_>,
+        form: &[(&str, &str)],
+    ) -> Result<T, CallFailed> {
+        let body = form_urlencoded::Serializer::new(String::new())
+            .extend_pairs(form)
+            .finish();
+        let request = self.client(address)?.post(address.0.clone());
+        let request = request
+            .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
+            .body(body);
+        read(address, &send(address, show(request, &shown)).await?)
+    }
+
+    pub fn client(&self, address: &Address) -> Result<&Client, CallFailed> {
+        let (kept, is_here) = if address.is_here() {
+            (&self.here, true)
+        } else {
+            (&self.far, false)
+        };
+        if let Some(client) = kept.get() {
+            return Ok(client);
+        }
+        let mut builder = Client::builder()
+            .redirect(Policy::none())
+            .connect_timeout(CONNECT_WITHIN)
+            .timeout(WITHIN);
+        if is_here {
+            builder = builder.no_proxy();
+        }
+        let client = builder.build().map_err(|error| no_answer(address, &error))?;
+        Ok(kept.get_or_init(|| client))
+    }
+}
+
+fn show(request: RequestBuilder, shown: &Credentials<'_>) -> RequestBuilder {
+    match shown {
+        Credentials::Nothing => request,
+        Credentials::Bearer(token) => request.bearer_auth(token),
+        // RFC 6749, section 2.3.1: both are form-encoded first.
+        Credentials::Basic { id, secret } => {
+            let encoded = |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
+            request.basic_auth(encoded(id), Some(encoded(secret)))
+        }
+    }
+}
+
+async fn send(address: &Address, request: RequestBuilder) -> Result<Vec<u8>, CallFailed> {
+    let request = request.header(ACCEPT, "application/json").header(USER_AGENT, AGENT);
+    let answer = request.send().await.map_err(|error| no_answer(address, &error))?;
+    let status = answer.status();
+    let bytes = read_limited(address, answer, ANSWER_BYTES_MAX).await?;
+    let bytes = bytes.ok_or_else(|| CallFailed::TooLong { url: url(address) })?;
+    if !status.is_success() {
+        return Err(CallFailed::Status {
+            url: url(address),
+            status: status.as_u16(),
+            explanation: Explanation::read(&bytes),
+        });
+    }
+    Ok(bytes)
+}
+
+/// Reads the body of a response; `None` if it is longer than `bytes_max`.
+pub async fn read_limited(
+    address: &Address,
+    mut answer: Response,
+    bytes_max: usize,
+) -> Result<Option<Vec<u8>>, CallFailed> {
+    let mut bytes = Vec::new();
+    while let Some(chunk) = answer.chunk().await.map_err(|error| no_answer(address, &error))? {
+        if bytes.len() + chunk.len() > bytes_max {
+            return Ok(None);
+        }
+        bytes.extend_from_slice(&chunk);
+    }
+    Ok(Some(bytes))
+}
+
+fn read<T: DeserializeOwned>(address: &Address, bytes: &[u8]) -> Result<T, CallFailed> {
+    serde_json::from_slice(bytes).map_err(|error| CallFailed::Unreadable {
+        url: url(address),
+        why: error.to_string(),
+    })
+}
+
+/// The address for a log, without the query, which can contain secrets.
+fn url(address: &Address) -> String {
+    let mut url = address.0.clone();
+    url.set_query(None);
+    url.into()
+}
+
+pub fn no_answer(address: &Address, error: &reqwest::Error) -> CallFailed {
+    let mut cause: &dyn std::error::Error = error;
+    while let Some(source) = cause.source() {
+        cause = source;
+    }
+    let why = if error.is_timeout() {
+        "no response within 8 s".to_owned()
+    } else {
+        cause.to_string()
+    };
+    CallFailed::NoAnswer { url: url(address), why }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use super::*;
+
+    #[test]
+    fn addresses_must_be_https_except_on_loopback() {
+        for valid in [
+            "https://id.example/realms/acme",
+            "http://127.0.0.1:8080/",
+            "http://[::1]:8080",
+            "http://localhost/x",
+        ] {
+            assert!(Address::parse(valid).is_ok(), "{valid}");
+        }
+        for bad in [
+            "http://id.example",
+            "http://10.0.0.1/",
+            "http://localhost.example/",
+            "https://user:password@id.example",
+            "ftp://127.0.0.1",
+            "file:///etc/passwd",
+            "id.example",
+            "",
+        ] {
+            assert!(Address::parse(bad).is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn a_remote_provider_cannot_name_a_loopback_address() {
+        let named = |text, by| Address::parse(text).unwrap().named_by(&Address::parse(by).unwrap());
+        assert!(named("https://127.0.0.1/keys", "https://id.example").is_err());
+        assert!(named("https://keys.example/", "https://id.example").is_ok());
+        assert!(named("http://127.0.0.1:1/keys", "http://localhost:2").is_ok());
+    }
+}

@@ -1,0 +1,35 @@
+//! What a node needs below its API: settings, keys, listeners, documents, backups and metrics.
+//!
+//! It must never know a route or a status code of the API.
+//!
+//! Reading order: [`config`]; [`keys`], [`keyed_hash`] and [`signer`] handle secrets, and [`sealing`] protects the key
+//! file; [`founding`] and [`joining`] create a node, and [`bootstrap`] does so without a command; [`documents`] and
+//! [`outbox`] keep the state of subjects in the ledger, and [`workers`] supervises their tasks.
+#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
+
+pub mod backups;
+pub mod bootstrap;
+pub mod cipher;
+pub mod config;
+pub mod documents;
+pub mod email;
+pub mod encrypted;
+pub mod founding;
+pub mod http_client;
+pub mod joining;
+pub mod keyed_hash;
+pub mod keys;
+pub mod limits;
+pub mod listener;
+pub mod lost_access;
+pub mod metrics;
+pub mod networks;
+pub mod outbox;
+pub mod private_files;
+pub mod sealing;
+pub mod signer;
+pub mod telemetry;
+pub mod tls;
+pub mod vendor_root;
+pub mod workers;
+pub mod x509;

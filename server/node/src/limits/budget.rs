@@ -1,0 +1,187 @@
+//! Budgets that refill at a steady rate. Each has an owner, such as a license, and is shared by its users.
+//!
+//! When a budget runs short, a user may take only a part of what is left. The heaviest users are therefore limited
+//! first, and the rest stays for the others.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+use licensing::time::Span;
+
+use super::room::Room;
+
+const HOUR_MS: u64 = 3_600_000;
+
+/// A full budget holds what it gains in this many hours.
+const HOURS_SAVED: u64 = 4;
+
+/// While a budget is short, a user whose attempts reach this fraction of what is left must wait.
+const USER_FRACTION: u64 = 16;
+
+/// The attempts of a user count half after this time.
+const HALF_LIFE_MS: u64 = 600_000;
+
+/// The minimum time between two searches for budgets that are full again.
+const TIDY_EVERY_MS: u64 = 60_000;
+
+/// The shortest wait that a limited caller is told.
+const WAIT_MIN: Span = Span::from_secs(5);
+
+/// Why a budget was not charged.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Exceeded {
+    /// Whether only this user is limited, and not the owner's other users.
+    pub by_user: bool,
+    /// When to try again.
+    pub wait: Span,
+}
+
+/// The budgets of all owners. Only those that are not full take memory.
+#[derive(Debug)]
+pub struct Budgets<O, U>(Mutex<Accounts<O, U>>);
+
+#[derive(Debug)]
+struct Accounts<O, U> {
+    by_owner: BTreeMap<O, Account<U>>,
+    tidied_at_ms: u64,
+}
+
+#[derive(Debug)]
+struct Account<U> {
+    /// When the budget is full again, in microseconds on the caller's clock.
+    full_at_us: u64,
+    /// The attempts of each user while the budget was short. Failed ones count, so a user who keeps trying stays last.
+    users: BTreeMap<U, u64>,
+    halved_at_ms: u64,
+}
+
+impl<O, U> Default for Budgets<O, U> {
+    fn default() -> Self {
+        Self(Mutex::new(Accounts {
+            by_owner: BTreeMap::new(),
+            tidied_at_ms: 0,
+        }))
+    }
+}
+
+impl<O: Ord, U: Ord> Budgets<O, U> {
+    /// Takes one unit from a budget that gains `per_hour`. `room` is a second bound on what is left.
+    pub fn take(&self, owner: O, user: U, per_hour: u64, room: Room, now_ms: u64) -> Result<(), Exceeded> {
+        let mut accounts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if now_ms >= accounts.tidied_at_ms + TIDY_EVERY_MS {
+            accounts.by_owner.retain(|_, account| account.keep(now_ms));
+            accounts.tidied_at_ms = now_ms;
+        }
+        let account = accounts.by_owner.entry(owner).or_insert_with(|| Account {
+            full_at_us: 0,
+            users: BTreeMap::new(),
+            halved_at_ms: now_ms,
+        });
+        account.take(user, per_hour, room, now_ms)
+    }
+}
+
+impl<U: Ord> Account<U> {
+    fn take(&mut self, user: U, per_hour: u64, room: Room, now_ms: u64) -> Result<(), Exceeded> {
+        let (start_us, saved_us) = (now_ms * 1_000, HOURS_SAVED * HOUR_MS * 1_000);
+        let cost_us = (HOUR_MS * 1_000 / per_hour.max(1)).max(1);
+        let used_us = self.full_at_us.saturating_sub(start_us);
+        let unused = saved_us.saturating_sub(used_us) / cost_us;
+        let left = unused.min(room.left);
+        let exceeded = |by_user| Exceeded {
+            by_user,
+            wait: Span::from_ms(cost_us / 1_000).max(WAIT_MIN),
+        };
+        if left == 0 {
+            return Err(exceeded(false));
+        }
+        if room.is_short || unused <= saved_us / cost_us / 2 {
+            let attempts = self.users.entry(user).or_insert(0);
+            let is_heavy = *attempts * USER_FRACTION >= left;
+            *attempts += 1;
+            if is_heavy {
+                return Err(exceeded(true));
+            }
+        }
+        self.full_at_us = start_us + used_us + cost_us;
+        Ok(())
+    }
+
+    /// Forgets old attempts, and returns whether anything is left to remember.
+    fn keep(&mut self, now_ms: u64) -> bool {
+        let halvings = now_ms.saturating_sub(self.halved_at_ms) / HALF_LIFE_MS;
+        if halvings > 0 {
+            self.users.retain(|_, attempts| {
+                *attempts >>= halvings.min(63);
+                *attempts > 0
+            });
+            self.halved_at_ms = now_ms;
+        }
+        self.full_at_us > now_ms * 1_000 || !self.users.is_empty()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PER_HOUR: u64 = 600;
+    const FULL: u64 = HOURS_SAVED * PER_HOUR;
+
+    type Tested = Budgets<&'static str, u64>;
+
+    /// Takes for these users in turn until one is limited. Returns how many succeeded.
+    fn flood(budgets: &Tested, users: impl IntoIterator<Item = u64>, room: Room, now_ms: u64) -> u64 {
+        let takes = |user: &u64| budgets.take("flooded", *user, PER_HOUR, room, now_ms).is_ok();
+        users.into_iter().take_while(takes).count() as u64
+    }
+
+    #[test]
+    fn a_budget_allows_a_burst_and_then_its_rate() {
+        let budgets = Tested::default();
+        assert_eq!(flood(&budgets, 0.., Room::AMPLE, 0), FULL);
+        let wait = Span::from_secs(6);
+        let limited = budgets.take("flooded", FULL + 1, PER_HOUR, Room::AMPLE, 0);
+        assert_eq!(limited, Err(Exceeded { by_user: false, wait }));
+        assert_eq!(budgets.take("other", 0, PER_HOUR, Room::AMPLE, 0), Ok(()));
+        assert_eq!(flood(&budgets, FULL.., Room::AMPLE, HOUR_MS), PER_HOUR);
+    }
+
+    #[test]
+    fn a_day_of_heavy_users_never_locks_out_a_light_one() {
+        for heavy in [1, 8, 64] {
+            let (budgets, mut taken) = (Tested::default(), 0);
+            for now_ms in (0..24 * HOUR_MS).step_by(60_000) {
+                for user in 0..heavy {
+                    taken += flood(&budgets, std::iter::repeat(user), Room::AMPLE, now_ms);
+                }
+                if now_ms % 600_000 == 0 {
+                    let light = budgets.take("flooded", heavy, PER_HOUR, Room::AMPLE, now_ms);
+                    assert_eq!(light, Ok(()), "beside {heavy} heavy users, after {now_ms} ms");
+                }
+            }
+            assert!((22 * PER_HOUR..=FULL + 24 * PER_HOUR).contains(&taken), "{taken}");
+        }
+    }
+
+    #[test]
+    fn short_room_limits_the_heaviest_user_first() {
+        let budgets = Tested::default();
+        let short = |left| Room { left, is_short: true };
+        assert_eq!(flood(&budgets, std::iter::repeat(0), short(160), 0), 10);
+        let take = |user, left| budgets.take("flooded", user, PER_HOUR, short(left), 0);
+        assert!(take(0, 160).is_err_and(|exceeded| exceeded.by_user));
+        assert_eq!(take(1, 160), Ok(()));
+        assert!(take(2, 0).is_err_and(|exceeded| !exceeded.by_user));
+    }
+
+    #[test]
+    fn a_budget_that_is_full_again_takes_no_memory() {
+        let budgets = Tested::default();
+        flood(&budgets, 0.., Room::AMPLE, 0);
+        let later = HOURS_SAVED * HOUR_MS;
+        assert_eq!(budgets.take("other", 0, PER_HOUR, Room::AMPLE, later), Ok(()));
+        let accounts = budgets.0.lock().unwrap_or_else(PoisonError::into_inner);
+        assert!(accounts.by_owner.keys().eq(&["other"]));
+    }
+}

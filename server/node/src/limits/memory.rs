@@ -1,0 +1,72 @@
+//! How many sessions fit into the memory that this process may use.
+
+use std::path::Path;
+
+use rustix::process::{Resource, getrlimit};
+
+/// What a busy node needs without sessions: caches, connections and the catalogue.
+const BASE_BYTES: u64 = 256 << 20;
+
+/// A live session with its indexes. An ended one takes less.
+const SESSION_BYTES: u64 = 768;
+
+/// The room of a node with less memory than it should have.
+const SESSIONS_MIN: u64 = 50_000;
+
+/// The room for sessions on this machine; `None` if the kernel reports no amount of memory.
+pub fn sessions_that_fit() -> Option<u64> {
+    let read = |path: &Path| std::fs::read_to_string(path).ok();
+    let bytes = limits(read)
+        .into_iter()
+        .chain(getrlimit(Resource::Data).current)
+        .min()?;
+    Some((bytes.saturating_sub(BASE_BYTES) / SESSION_BYTES).max(SESSIONS_MIN))
+}
+
+/// The machine's memory, and the limits of this process's control group and of the groups above it, in bytes.
+fn limits(read: impl Fn(&Path) -> Option<String>) -> Vec<u64> {
+    let machine = read(Path::new("/proc/meminfo")).and_then(|text| {
+        let line = text.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
+        line.trim().strip_suffix(" kB")?.parse::<u64>().ok()?.checked_mul(1_024)
+    });
+    let mut limits = Vec::from_iter(machine);
+    for line in read(Path::new("/proc/self/cgroup")).unwrap_or_default().lines() {
+        let (root, file, group) = match line.splitn(3, ':').collect::<Vec<_>>()[..] {
+            [_, "", group] => ("/sys/fs/cgroup", "memory.max", group),
+            [_, "memory", group] => ("/sys/fs/cgroup/memory", "memory.limit_in_bytes", group),
+            _ => continue,
+        };
+        let groups = Path::new(group.trim_start_matches('/')).ancestors();
+        let texts = groups.filter_map(|group| read(&Path::new(root).join(group).join(file)));
+        limits.extend(texts.filter_map(|text| text.trim().parse::<u64>().ok()));
+    }
+    limits
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn limits_of(files: &[(&str, &str)]) -> Vec<u64> {
+        limits(|path| {
+            let found = files.iter().find(|(name, _)| Path::new(name) == path);
+            found.map(|(_, text)| (*text).to_owned())
+        })
+    }
+
+    #[test]
+    fn the_limits_of_both_versions_of_control_groups_are_found() {
+        let service = [
+            ("/proc/meminfo", "MemTotal:        2048 kB\nMemFree: 1 kB\n"),
+            ("/proc/self/cgroup", "0::/system.slice/usher.service\n"),
+            ("/sys/fs/cgroup/system.slice/usher.service/memory.max", "max\n"),
+            ("/sys/fs/cgroup/system.slice/memory.max", "1000\n"),
+        ];
+        assert_eq!(limits_of(&service), [2_097_152, 1_000]);
+        let container = [
+            ("/proc/self/cgroup", "5:cpu:/docker/1\n4:memory:/docker/1\n"),
+            ("/sys/fs/cgroup/memory/memory.limit_in_bytes", "4096\n"),
+        ];
+        assert_eq!(limits_of(&container), [4_096]);
+    }
+}

@@ -1,0 +1,278 @@
+//! Counts limited calls by customer, license and hour.
+//!
+//! A node counts in memory and adds its counts to a document for each day every few seconds, so a flood costs the same few
+//! writes at any speed. Until every node supports these documents, the counts stay in memory.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use licensing::document::Collection;
+use licensing::id::{CustomerId, DocumentId, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Hour};
+use licensing::usage::Refusal;
+use licensing::version::ClusterVersion;
+use raft::{Cluster, ProposeError};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::documents::{self, CommitError, Document, Transaction};
+use crate::outbox::{Worker, read};
+
+/// The pause between two writes of a node.
+const STORE_EVERY: Duration = Duration::from_secs(5);
+
+/// The longest period of a figure. Counts are deleted after it, or earlier with the hourly usage.
+const DAYS_KEPT: u32 = 366;
+
+/// A limit for customers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = LimitName)]
+pub enum Limit {
+    /// Refusals of a license were counted instead of recorded.
+    Refusals,
+    /// Acquires of a license got 429.
+    Sessions,
+    /// Changes or sign-ins by a customer's people got 429.
+    Changes,
+    /// Streams of a customer's people got 429.
+    Streams,
+    /// Figures or other expensive reads of a customer's people got 429.
+    Reads,
+}
+
+impl Limit {
+    pub const ALL: [Self; 5] = [
+        Self::Refusals,
+        Self::Sessions,
+        Self::Changes,
+        Self::Streams,
+        Self::Reads,
+    ];
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Refusals => "refusals",
+            Self::Sessions => "sessions",
+            Self::Changes => "changes",
+            Self::Streams => "streams",
+            Self::Reads => "reads",
+        }
+    }
+}
+
+/// Who was limited.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Subject {
+    /// The holders of a license's key.
+    License(LicenseId),
+    /// The people of a customer.
+    Customer(CustomerId),
+}
+
+/// The calls that one limit applied to in one hour.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Count {
+    /// The limit.
+    pub limit: Limit,
+    /// The reason, if they were refusals.
+    pub reason: Option<Refusal>,
+    /// Their number.
+    pub calls: u64,
+    /// The time of the last one.
+    pub last_at: At,
+}
+
+/// The counts of a subject on one day in UTC.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Day {
+    /// Who was limited.
+    pub subject: Subject,
+    /// One count for each hour, limit and reason.
+    pub counts: Vec<Count>,
+}
+
+impl Document for Day {
+    const COLLECTION: Collection = Collection::named("limited_calls");
+}
+
+impl Day {
+    const fn of(subject: Subject) -> Self {
+        let counts = Vec::new();
+        Self { subject, counts }
+    }
+
+    fn add(&mut self, more: Count) {
+        let key = |count: &Count| (Hour::of(count.last_at), count.limit, count.reason);
+        match self.counts.iter_mut().find(|count| key(count) == key(&more)) {
+            Some(count) => {
+                count.calls += more.calls;
+                count.last_at = count.last_at.max(more.last_at);
+            }
+            None => self.counts.push(more),
+        }
+    }
+}
+
+const fn day_of(hour: Hour) -> u32 {
+    hour.get() / 24
+}
+
+/// Ids start with the day, so that the documents of a day are next to each other.
+fn id_of(day: u32, subject: Subject) -> DocumentId {
+    let name = match subject {
+        Subject::License(license) => license.to_string(),
+        Subject::Customer(customer) => customer.to_string(),
+    };
+    let mut id = *documents::id_of(&[&name]).as_bytes();
+    id[..4].copy_from_slice(&day.to_be_bytes());
+    DocumentId::from_bytes(id)
+}
+
+/// An id between those of a day and those of the day before.
+fn start_of(day: u32) -> DocumentId {
+    let mut id = [0; DocumentId::BYTES];
+    id[..4].copy_from_slice(&day.to_be_bytes());
+    DocumentId::from_bytes(id)
+}
+
+type Unstored = BTreeMap<(u32, Subject), Day>;
+
+/// The counts of all nodes. Those of other nodes are a few seconds late.
+#[derive(Debug, Default)]
+pub struct Tally {
+    unstored: Mutex<Unstored>,
+    /// Held while counts move from memory to documents, so that a reader finds each exactly once.
+    storing: tokio::sync::Mutex<()>,
+}
+
+impl Tally {
+    pub fn add(&self, subject: Subject, count: Count) {
+        let key = (day_of(Hour::of(count.last_at)), subject);
+        let mut unstored = self.unstored();
+        unstored.entry(key).or_insert_with(|| Day::of(subject)).add(count);
+    }
+
+    /// The counts since the start of an hour. A subject can occur more than once.
+    pub async fn since(&self, cluster: &Cluster, hour: Hour) -> Vec<Day> {
+        let _storing = self.storing.lock().await;
+        let stored = documents::each::<Day>(cluster, Some(start_of(day_of(hour))));
+        let mut days: Vec<Day> = stored.map(|stored| stored.value).collect();
+        days.extend(self.unstored().values().cloned());
+        for day in &mut days {
+            day.counts.retain(|count| Hour::of(count.last_at) >= hour);
+        }
+        days
+    }
+
+    /// The refusals of a license that were only counted, by hour and reason.
+    pub async fn refusals(
+        &self,
+        cluster: &Cluster,
+        license: LicenseId,
+        hours: Range<Hour>,
+    ) -> Vec<(Hour, Refusal, u64)> {
+        let _storing = self.storing.lock().await;
+        let (subject, kept) = (Subject::License(license), cluster.ledger(days_kept));
+        let mut counts = Vec::new();
+        for day in day_of(hours.start).max(kept.start)..kept.end.min(day_of(hours.end) + 1) {
+            let stored = read::<Day>(cluster, id_of(day, subject)).map(|stored| stored.value);
+            let unstored = self.unstored().get(&(day, subject)).cloned();
+            counts.extend(stored.into_iter().chain(unstored).flat_map(|day| day.counts));
+        }
+        let refusal = |count: Count| Some((Hour::of(count.last_at), count.reason?, count.calls));
+        let refusals = counts.into_iter().filter_map(refusal);
+        refusals.filter(|(hour, ..)| hours.contains(hour)).collect()
+    }
+
+    fn unstored(&self) -> MutexGuard<'_, Unstored> {
+        self.unstored.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Stores as many counts as fit into one transaction. Returns whether more may be waiting.
+    async fn store_some(&self, worker: &Worker) -> Result<bool, CommitError> {
+        let _storing = self.storing.lock().await;
+        let (mut transaction, mut taken) = (Transaction::default(), Vec::new());
+        while !transaction.is_half_full() {
+            let Some(((day, subject), new)) = self.unstored().pop_first() else {
+                break;
+            };
+            let id = id_of(day, subject);
+            // The subject was limited again since this transaction took its counts.
+            if transaction.writes::<Day>(id) {
+                self.put_back([new]);
+                break;
+            }
+            let stored = read::<Day>(&worker.cluster, id);
+            let revision = stored.as_ref().map(|stored| stored.revision);
+            let mut sum = stored.map_or_else(|| Day::of(subject), |stored| stored.value);
+            for count in &new.counts {
+                sum.add(*count);
+            }
+            transaction.put(id, revision, &sum);
+            taken.push(new);
+        }
+        let is_full = transaction.is_half_full();
+        match worker.commit(transaction).await {
+            // A count may be too low, but never too high.
+            Ok(()) | Err(CommitError::Unavailable(ProposeError::OutcomeUnknown)) => Ok(is_full),
+            Err(error) => {
+                self.put_back(taken);
+                Err(error)
+            }
+        }
+    }
+
+    fn put_back(&self, days: impl IntoIterator<Item = Day>) {
+        for Day { subject, counts } in days {
+            for count in counts {
+                self.add(subject, count);
+            }
+        }
+    }
+
+    async fn store(&self, worker: &Worker) -> Result<(), CommitError> {
+        let kept = worker.cluster.ledger(days_kept);
+        self.unstored().retain(|(day, _), _| *day >= kept.start);
+        if !worker.cluster.ledger(|ledger| ledger.has_reached(ClusterVersion::V3)) {
+            return Ok(());
+        }
+        while self.store_some(worker).await? {}
+        if documents::works_here(&worker.cluster) {
+            delete_before(worker, kept.start).await?;
+        }
+        Ok(())
+    }
+}
+
+/// The days whose counts are kept, including today.
+fn days_kept(ledger: &Ledger) -> Range<u32> {
+    let today = day_of(Hour::of(ledger.at()));
+    let first = day_of(Hour::of(ledger.kept_from().usage));
+    first.max(today.saturating_sub(DAYS_KEPT))..today + 1
+}
+
+async fn delete_before(worker: &Worker, day: u32) -> Result<(), CommitError> {
+    let mut transaction = Transaction::default();
+    for old in documents::each::<Day>(&worker.cluster, None).take_while(|old| old.id < start_of(day)) {
+        if transaction.delete(&old).is_half_full() {
+            break;
+        }
+    }
+    worker.commit(transaction).await
+}
+
+/// Stores this node's counts while the server runs.
+pub async fn run((tally, worker): (Arc<Tally>, Worker)) {
+    loop {
+        // Nodes that write the same document at the same moment must not do so again.
+        tokio::time::sleep(STORE_EVERY + Duration::from_millis(worker.random() % 500)).await;
+        if let Err(error) = tally.store(&worker).await {
+            tracing::debug!(%error, "could not store the counts of limited calls; trying again");
+        }
+    }
+}

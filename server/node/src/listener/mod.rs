@@ -1,0 +1,314 @@
+//! The accept loop: from a listener to the router, with limits on everything that clients could exhaust.
+//!
+//! It uses the [`Listener`] of the seams, so that the simulation runs the same code.
+
+mod activity;
+mod connection_limits;
+pub mod descriptors;
+mod proxies;
+
+use std::convert::Infallible;
+use std::future::{Future, poll_fn};
+use std::net::SocketAddr;
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::task::Poll;
+use std::time::Duration;
+
+use axum::Router;
+use axum::body::Body;
+use axum::http::{Request, Response};
+use futures::FutureExt;
+use hyper::body::Incoming;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::server::conn::auto;
+use raft::seams::{BoxFuture, BoxStream, Listener};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, Sleep, sleep, timeout};
+use tower::ServiceExt;
+
+use crate::metrics::Metrics;
+use crate::tls::ApiTls;
+use activity::{Activity, Watched};
+use connection_limits::{Place, Places};
+
+pub use connection_limits::source_of;
+pub use proxies::TrustedProxies;
+
+/// How long to wait after `accept` failed, for example because no file descriptor was free.
+const ACCEPT_AGAIN_AFTER: Duration = Duration::from_millis(100);
+
+/// How long a connection may take to close after it was told to.
+const END_WITHIN: Duration = Duration::from_secs(5);
+
+/// How often the timeout of a connection is checked while it answers a request.
+const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(5);
+
+/// The client's address. Every request has it as an extension. Behind a trusted proxy, the API replaces the proxy's
+/// address with the client's.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Peer(pub SocketAddr);
+
+/// The protocol of a listener.
+#[derive(Debug, Clone)]
+pub enum Transport {
+    /// HTTPS.
+    Tls(Arc<ApiTls>),
+    /// HTTP, only if the listener is bound to a loopback address: license keys must not be sent unencrypted over a
+    /// network.
+    PlainOnLoopback,
+    /// HTTP on any address, for probes and metrics, which contain no secrets.
+    Plain,
+}
+
+/// Limits on the resources of connections.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ServeLimits {
+    /// The maximum duration of a TLS handshake.
+    pub handshake_within: Duration,
+    /// The maximum time to receive a request's headers, from the first byte.
+    pub head_within: Duration,
+    /// The maximum idle time of a connection.
+    pub idle_max: Duration,
+    /// How long requests may continue during shutdown.
+    pub drain_within: Duration,
+    /// The maximum number of connections.
+    pub connections_max: usize,
+    /// The maximum number of connections from one address.
+    pub connections_per_source_max: usize,
+    /// The maximum number of concurrent requests on one HTTP/2 connection.
+    pub streams_max: u32,
+    /// The maximum size of a request's headers in bytes.
+    pub head_bytes_max: u32,
+}
+
+impl Default for ServeLimits {
+    fn default() -> Self {
+        Self {
+            handshake_within: Duration::from_secs(10),
+            head_within: Duration::from_secs(10),
+            idle_max: Duration::from_secs(75),
+            drain_within: Duration::from_secs(10),
+            connections_max: 16_384,
+            connections_per_source_max: 4_096,
+            streams_max: 256,
+            head_bytes_max: 64 * 1024,
+        }
+    }
+}
+
+/// Why a listener cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum ServeError {
+    /// The address is reachable from other machines, but there is no TLS.
+    #[error(
+        "{0} can be reached from other machines, but the API does not use TLS: turn on api.tls, or listen on 127.0.0.1"
+    )]
+    PlainBeyondLoopback(SocketAddr),
+    /// The listener's address cannot be determined.
+    #[error("cannot determine the listener's address: {0}")]
+    Address(#[source] std::io::Error),
+}
+
+/// What answers the requests of a listener.
+pub trait Routes: Send + Sync + 'static {
+    /// The response to `request`.
+    fn answer(&self, request: Request<Body>) -> BoxFuture<'static, Response<Body>>;
+}
+
+impl Routes for Router {
+    fn answer(&self, request: Request<Body>) -> BoxFuture<'static, Response<Body>> {
+        Box::pin(self.clone().oneshot(request).map(|Ok(response)| response))
+    }
+}
+
+struct Shared {
+    transport: Transport,
+    routes: Box<dyn Routes>,
+    limits: ServeLimits,
+    builder: auto::Builder<TokioExecutor>,
+    metrics: Arc<Metrics>,
+}
+
+/// Serves `routes` until `shutdown` completes, then gives the requests in progress time to finish.
+pub async fn serve(
+    listener: Box<dyn Listener>,
+    transport: Transport,
+    routes: impl Routes,
+    limits: ServeLimits,
+    metrics: Arc<Metrics>,
+    shutdown: impl Future<Output = ()> + Send,
+) -> Result<(), ServeError> {
+    let address = listener.local_addr().map_err(ServeError::Address)?;
+    if matches!(transport, Transport::PlainOnLoopback) && !address.ip().to_canonical().is_loopback() {
+        return Err(ServeError::PlainBeyondLoopback(address));
+    }
+    let shared = Arc::new(Shared {
+        transport,
+        routes: Box::new(routes),
+        limits,
+        builder: builder(&limits),
+        metrics,
+    });
+    let places = Places::new(limits.connections_max, limits.connections_per_source_max);
+    let (drain, draining) = watch::channel(false);
+    let mut connections = JoinSet::new();
+    let mut shutdown = pin!(shutdown);
+    loop {
+        tokio::select! {
+            () = &mut shutdown => break,
+            Some(_) = connections.join_next() => {}
+            (stream, from) = accept(&*listener) => match places.take(from.ip()) {
+                Ok(place) => {
+                    connections.spawn(Arc::clone(&shared).connection(stream, from, place, draining.clone()));
+                }
+                Err(reason) => shared.metrics.connection_refused(reason.name()),
+            },
+        }
+    }
+    drop(listener);
+    drain.send_replace(true);
+    let drained = timeout(limits.drain_within, async {
+        while connections.join_next().await.is_some() {}
+    })
+    .await;
+    if drained.is_err() {
+        tracing::warn!(
+            connections = connections.len(),
+            "requests did not finish in time and were cancelled"
+        );
+    }
+    connections.shutdown().await;
+    Ok(())
+}
+
+/// Accepts the next connection. Errors are logged and do not stop the listener.
+async fn accept(listener: &dyn Listener) -> (BoxStream, SocketAddr) {
+    loop {
+        match listener.accept().await {
+            Ok(accepted) => return accepted,
+            Err(error) => {
+                tracing::warn!(%error, "could not accept a connection");
+                sleep(ACCEPT_AGAIN_AFTER).await;
+            }
+        }
+    }
+}
+
+fn builder(limits: &ServeLimits) -> auto::Builder<TokioExecutor> {
+    let mut builder = auto::Builder::new(TokioExecutor::new());
+    builder
+        .http1()
+        // The API sets the `Date` header itself, from the node's clock.
+        .auto_date_header(false)
+        .timer(TokioTimer::new())
+        // A second safeguard: `Activity` has separate timeouts for slow headers and idle connections.
+        .header_read_timeout(limits.idle_max)
+        .max_buf_size(limits.head_bytes_max as usize);
+    builder
+        .http2()
+        .auto_date_header(false)
+        .timer(TokioTimer::new())
+        .max_concurrent_streams(limits.streams_max)
+        .max_header_list_size(limits.head_bytes_max)
+        .keep_alive_interval(limits.idle_max / 3)
+        .keep_alive_timeout(limits.head_within);
+    builder
+}
+
+impl Shared {
+    async fn connection(
+        self: Arc<Self>,
+        stream: BoxStream,
+        from: SocketAddr,
+        place: Place,
+        mut draining: watch::Receiver<bool>,
+    ) {
+        let _open = self.metrics.connection_opened();
+        let Some(stream) = self.secured(stream, from).await else {
+            return;
+        };
+        let activity = Activity::new(self.limits.head_within, self.limits.idle_max);
+        let io = TokioIo::new(Watched {
+            stream,
+            activity: Arc::clone(&activity),
+        });
+        let watched = Arc::clone(&activity);
+        let service = service_fn(|request: Request<Incoming>| {
+            let answering = watched.request(&request);
+            let answer = self.routes.answer(with_peer(request, from));
+            answer.map(|response| Ok::<_, Infallible>(response.map(|body| answering.sending(body))))
+        });
+        let mut connection = pin!(self.builder.serve_connection(io, service));
+        let mut timer = pin!(sleep(self.limits.head_within));
+        let ended = tokio::select! {
+            biased;
+            result = connection.as_mut() => Some(result),
+            () = quiet_for_too_long(&activity, timer.as_mut()) => None,
+            _ = draining.wait_for(|draining| *draining) => None,
+        };
+        let ended = if let Some(result) = ended {
+            result
+        } else {
+            connection.as_mut().graceful_shutdown();
+            let end_within = if *draining.borrow() {
+                self.limits.drain_within
+            } else {
+                END_WITHIN
+            };
+            timeout(end_within, connection).await.unwrap_or(Ok(()))
+        };
+        if let Err(error) = ended {
+            tracing::debug!(%from, error, "a connection failed");
+        }
+        drop(place);
+    }
+
+    /// The stream for HTTP; `None` if the TLS handshake fails or takes too long.
+    async fn secured(&self, stream: BoxStream, from: SocketAddr) -> Option<BoxStream> {
+        let Transport::Tls(tls) = &self.transport else {
+            return Some(stream);
+        };
+        match timeout(self.limits.handshake_within, tls.accept(stream)).await {
+            Ok(Ok(stream)) => Some(Box::new(stream)),
+            Ok(Err(error)) => {
+                tracing::debug!(%from, %error, "a TLS handshake failed");
+                self.metrics.connection_refused("handshake_failed");
+                None
+            }
+            Err(_) => {
+                self.metrics.connection_refused("handshake_slow");
+                None
+            }
+        }
+    }
+}
+
+fn with_peer(mut request: Request<Incoming>, from: SocketAddr) -> Request<Body> {
+    request.extensions_mut().insert(Peer(from));
+    request.map(Body::new)
+}
+
+/// Waits until the connection has timed out. The timer is reset only if it fired too early or would fire too late, so
+/// busy connections do not touch it.
+async fn quiet_for_too_long(activity: &Activity, mut timer: Pin<&mut Sleep>) {
+    poll_fn(|cx| {
+        loop {
+            let deadline = activity.deadline();
+            if let Some(deadline) = deadline.filter(|deadline| *deadline < timer.deadline()) {
+                timer.as_mut().reset(deadline);
+            }
+            if timer.as_mut().poll(cx).is_pending() {
+                return Poll::Pending;
+            }
+            match deadline {
+                Some(deadline) if deadline <= Instant::now() => return Poll::Ready(()),
+                Some(deadline) => timer.as_mut().reset(deadline),
+                None => timer.as_mut().reset(Instant::now() + LOOK_AGAIN_AFTER),
+            }
+        }
+    })
+    .await;
+}

@@ -1,0 +1,64 @@
+//! Metrics of mails and outgoing webhooks. Only the leader sends, so add up the nodes.
+
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::registry::Registry;
+
+use super::encode::count;
+
+type ByResult = Family<[(&'static str, &'static str); 1], Counter>;
+
+#[derive(Debug, Default)]
+pub struct Outboxes {
+    mail_attempts: ByResult,
+    mails_pending: Gauge,
+    webhook_attempts: ByResult,
+    webhooks_pending: Gauge,
+}
+
+impl Outboxes {
+    pub fn new(registry: &mut Registry) -> Self {
+        let new = Self::default();
+        registry.register(
+            "mail_attempts",
+            "Attempts to send a mail, by result",
+            new.mail_attempts.clone(),
+        );
+        registry.register("mails_pending", "Mails that wait to be sent", new.mails_pending.clone());
+        registry.register(
+            "webhook_attempts",
+            "Attempts to deliver a webhook, by result",
+            new.webhook_attempts.clone(),
+        );
+        registry.register(
+            "webhooks_pending",
+            "Webhooks that wait to be delivered",
+            new.webhooks_pending.clone(),
+        );
+        // Prometheus misses the first event of a counter that did not exist before it.
+        for result in ["sent", "retried", "failed", "unconfirmed"] {
+            new.mail_attempts.get_or_create(&[("result", result)]).inc_by(0);
+        }
+        for result in ["delivered", "retried", "failed"] {
+            new.webhook_attempts.get_or_create(&[("result", result)]).inc_by(0);
+        }
+        new
+    }
+
+    pub fn mail_attempt(&self, result: &'static str) {
+        self.mail_attempts.get_or_create(&[("result", result)]).inc();
+    }
+
+    pub fn webhook_attempt(&self, result: &'static str) {
+        self.webhook_attempts.get_or_create(&[("result", result)]).inc();
+    }
+
+    pub fn set_mails_pending(&self, pending: usize) {
+        self.mails_pending.set(count(pending));
+    }
+
+    pub fn set_webhooks_pending(&self, pending: usize) {
+        self.webhooks_pending.set(count(pending));
+    }
+}

@@ -1,0 +1,168 @@
+//! Keeps the leader's index of an outbox current.
+//!
+//! A new leader reads the outbox once. From then on it reads only the [journal](Document::JOURNAL), so the cost of a round
+//! does not depend on the size of the outbox.
+
+use std::marker::PhantomData;
+
+use licensing::document::{Collection, Document as Row, WRITES_MAX};
+use licensing::id::DocumentId;
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use serde::{Deserialize, Serialize};
+
+use super::index::{Index, Scheduled, Step};
+use super::scan::{read, rows};
+use super::worker::Worker;
+use crate::documents::{self, CommitError, Document, Stored, Transaction};
+
+/// The number of a journal's lists that are read and deleted together.
+const LISTS_MAX: usize = WRITES_MAX / 2;
+
+/// What a leader stores when it deletes lists from the journal of an outbox.
+#[derive(Debug, Serialize, Deserialize)]
+struct Progress {
+    /// A new random number each time. A node that finds another one than it expects has missed changes.
+    mark: u64,
+    /// The number of documents that waited to be sent, without deferred ones.
+    pending: usize,
+}
+
+impl Document for Progress {
+    const COLLECTION: Collection = Collection::named("outbox_progress");
+}
+
+impl Progress {
+    fn id<T: Scheduled>() -> DocumentId {
+        documents::id_of(&[&serde_json::json!(T::COLLECTION).to_string()])
+    }
+}
+
+/// The number of documents that waited to be sent at the start of the leader's last round, without deferred ones.
+/// Any node can read it.
+pub fn pending<T: Scheduled>(ledger: &Ledger) -> usize {
+    documents::get::<Progress>(ledger, Progress::id::<T>()).map_or(0, |progress| progress.value.pending)
+}
+
+/// The work of one outbox.
+pub struct Schedule<T> {
+    index: Index,
+    /// The mark of the [`Progress`] that the index includes; `None` before the outbox was read.
+    mark: Option<u64>,
+    outbox: PhantomData<fn() -> T>,
+}
+
+impl<T> Default for Schedule<T> {
+    fn default() -> Self {
+        Self {
+            index: Index::default(),
+            mark: None,
+            outbox: PhantomData,
+        }
+    }
+}
+
+impl<T: Scheduled> Schedule<T> {
+    const JOURNAL: Collection = T::JOURNAL.expect("an outbox has a journal");
+
+    /// Updates the index from the ledger, and empties the journal.
+    pub async fn refresh(&mut self, worker: &Worker) -> Result<(), CommitError> {
+        while self.read_journal(worker).await? == LISTS_MAX {}
+        Ok(())
+    }
+
+    /// Returns the number of lists that it has read.
+    async fn read_journal(&mut self, worker: &Worker) -> Result<usize, CommitError> {
+        let (progress, lists) = worker.cluster.ledger(|ledger| {
+            let lists: Vec<_> = ledger.documents(Self::JOURNAL, None).take(LISTS_MAX).cloned().collect();
+            (documents::get::<Progress>(ledger, Progress::id::<T>()), lists)
+        });
+        let found = progress.as_ref().map_or(0, |progress| progress.value.mark);
+        if self.mark.replace(found) != Some(found) {
+            self.read_outbox(worker).await;
+        }
+        if lists.is_empty() {
+            return Ok(0);
+        }
+        let mut transaction = Transaction::default();
+        for list in &lists {
+            self.read_list(worker, list).await;
+            transaction.delete_list(list);
+        }
+        let (mark, pending) = (worker.random(), self.pending() - self.deferred());
+        let revision = progress.map(|progress| progress.revision);
+        transaction.put(Progress::id::<T>(), revision, &Progress { mark, pending });
+        worker.commit(transaction).await?;
+        self.mark = Some(mark);
+        Ok(lists.len())
+    }
+
+    async fn read_list(&mut self, worker: &Worker, list: &Row) {
+        let Ok(ids) = serde_json::from_str::<Vec<DocumentId>>(&list.body) else {
+            return self.read_outbox(worker).await;
+        };
+        for id in ids {
+            self.place(id, read(&worker.cluster, id));
+            tokio::task::coop::consume_budget().await;
+        }
+    }
+
+    async fn read_outbox(&mut self, worker: &Worker) {
+        self.index = Index::default();
+        for row in rows::<T>(&worker.cluster).await {
+            self.place(row.key.id, Stored::decode(&row));
+            tokio::task::coop::consume_budget().await;
+        }
+    }
+
+    fn place(&mut self, id: DocumentId, stored: Option<Stored<T>>) {
+        self.index
+            .place(id, stored.map(|Stored { value, .. }| (value.rank(), value.next())));
+    }
+
+    /// The number of documents that wait to be sent.
+    pub fn pending(&self) -> usize {
+        self.index.pending()
+    }
+
+    /// How many of them have the [deferred rank](Scheduled::DEFERRED_RANK).
+    pub fn deferred(&self) -> usize {
+        T::DEFERRED_RANK.map_or(0, |rank| self.index.count(rank))
+    }
+
+    /// The first documents whose step is due by `now`, by rank, step and waiting time.
+    pub fn due(&self, now: At) -> Vec<(DocumentId, Step)> {
+        self.index.due(now, T::finished_max)
+    }
+
+    /// Deletes the documents that have expired or exceed the limit.
+    pub async fn prune(&self, worker: &Worker) -> Result<(), CommitError> {
+        let mut transaction = Transaction::default();
+        for (id, step) in self.due(worker.now()) {
+            // A person may have queued it again.
+            let is_finished = |stored: &Stored<T>| stored.value.next().step == Step::Delete;
+            if step == Step::Delete
+                && let Some(stored) = read(&worker.cluster, id).filter(is_finished)
+            {
+                transaction.delete(&stored);
+                worker.commit_if_full(&mut transaction).await?;
+            }
+        }
+        worker.commit(transaction).await
+    }
+}
+
+/// A ledger whose leader has counted this many pending documents. For the tests of each outbox.
+pub fn ledger_with_pending<T: Scheduled>(pending: usize, mut more: Transaction) -> Ledger {
+    use licensing::command::{Command, Entry, Proposal};
+    use licensing::version::ClusterVersion;
+
+    let mut ledger = Ledger::new();
+    let entry = |command| Entry::at(At::from_ms(0), vec![Proposal::by_system(command)]);
+    ledger.apply(&entry(Command::RaiseClusterVersion {
+        version: ClusterVersion::V2,
+    }));
+    more.put(Progress::id::<T>(), None, &Progress { mark: 0, pending });
+    ledger.apply(&entry(more.command()));
+    ledger
+}

@@ -1,0 +1,489 @@
+//! Signs session tokens for committed grants.
+//!
+//! Only the ledger's results are signed: a [`Grant`] exists only after its command is committed. User tokens are signed
+//! with the same key; only this cluster reads them.
+//!
+//! A site takes its certificates only from the grant in its ledger, so it never signs without the grant's limits.
+
+use std::sync::{Arc, PoisonError, RwLock};
+
+use licensing::catalogue::{Entitlement, OfflineMode};
+use licensing::id::{PersonId, Seq};
+use licensing::merkle::Frontier;
+use licensing::outcome::Grant;
+use licensing::site::Site;
+use licensing::time::{At, Span};
+use trust::{
+    EntitlementValue, FingerprintHash, IssuerClaims, NameError, RootSet, Seconds, SessionClaims, SessionSigner,
+    SignError, SigningKey, UnixSeconds, UserClaims, UserTokenError, VerifyError, sign_user, verify_chain_undated,
+    verify_user,
+};
+
+use crate::keys::Keys;
+
+/// Signs session tokens with the cluster's key. The certificates can be renewed at runtime.
+#[derive(Debug)]
+pub struct Signer {
+    key: Arc<SigningKey>,
+    cluster: trust::ClusterId,
+    /// `None` until a cluster that formed without the root key is certified.
+    certified: RwLock<Option<Arc<Certified>>>,
+}
+
+/// The signing key with its certificates.
+#[derive(Debug)]
+struct Certified {
+    signer: SessionSigner,
+    chain: Arc<[String]>,
+    issued_at: At,
+    /// The serial of the grant that they are part of.
+    serial: Option<u32>,
+}
+
+impl Certified {
+    fn new(key: Arc<SigningKey>, chain: Vec<String>, roots: &RootSet) -> Result<Self, SignerError> {
+        let verified = verify_chain_undated(&chain, roots)?;
+        let dates = verified.certificates().map(|certificate| point(certificate.issued_at));
+        Ok(Self {
+            issued_at: dates.max().unwrap_or_default(),
+            signer: SessionSigner::new(key, &verified)?,
+            chain: chain.into(),
+            serial: None,
+        })
+    }
+}
+
+/// A token and its two expiry times.
+#[derive(Debug, Clone)]
+pub struct Signed {
+    /// The token, a compact JWS.
+    pub token: String,
+    /// When the token expires.
+    pub expires_at: At,
+    /// The end of the offline grace period; equals `expires_at` if there is none.
+    pub grace_until: At,
+    /// The token's lifetime, for the client's clock.
+    pub life: Seconds,
+}
+
+/// Why a cluster cannot sign.
+#[derive(Debug, thiserror::Error)]
+pub enum SignerError {
+    /// The certificates do not lead from the vendor's roots to the cluster.
+    #[error("the cluster's certificates are not valid: {0}; install those from the vendor with `usher key install`")]
+    Chain(#[from] VerifyError),
+    /// There is no certificate yet.
+    #[error("the cluster has no certificate yet")]
+    Uncertified,
+    /// The key does not match the certificate, or clients would reject the token.
+    #[error(transparent)]
+    Sign(#[from] SignError),
+    /// A name in the grant is not allowed in a token.
+    #[error("a name in the grant is not allowed in a token: {0}")]
+    Name(#[from] NameError),
+}
+
+impl Signer {
+    /// Creates a signer from the cluster's key and the certificates that lead to it from one of the vendor's roots.
+    /// Their dates are not checked here, because only this machine's clock would be available; a token never outlives
+    /// its certificate.
+    pub fn new(key: Arc<SigningKey>, chain: Vec<String>, roots: &RootSet) -> Result<Self, SignerError> {
+        let certified = Certified::new(Arc::clone(&key), chain, roots)?;
+        Ok(Self {
+            key,
+            cluster: certified.signer.certificate().cluster.clone(),
+            certified: RwLock::new(Some(Arc::new(certified))),
+        })
+    }
+
+    /// The signer of a node, which may have no certificate yet.
+    pub fn of(Keys { identity, secrets }: &Keys) -> Result<Self, SignerError> {
+        let key = Arc::clone(&secrets.signing);
+        if !secrets.chain.is_empty() && !is_of_site(&secrets.chain) {
+            return Self::new(key, secrets.chain.clone(), &secrets.roots);
+        }
+        Ok(Self {
+            key,
+            cluster: identity.cluster.to_string().parse()?,
+            certified: RwLock::default(),
+        })
+    }
+
+    /// Whether it has a certificate, valid or not.
+    pub fn is_certified(&self) -> bool {
+        self.certified().is_some()
+    }
+
+    /// What the operator must do, if there is no certificate yet.
+    pub fn certificate_missing(&self) -> Option<String> {
+        (!self.is_certified()).then(|| how_to_certify(&self.cluster, self.key.public()))
+    }
+
+    /// Replaces the certificates of the key. Returns whether they differ. Certificates that do not verify are not used.
+    pub fn renew(&self, chain: &[String], roots: &RootSet) -> Result<bool, SignerError> {
+        if *self.chain() == *chain || is_of_site(chain) || is_of_site(&self.chain()) {
+            return Ok(false);
+        }
+        let certified = Certified::new(Arc::clone(&self.key), chain.to_vec(), roots)?;
+        *self.certified.write().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(certified));
+        Ok(true)
+    }
+
+    /// Takes the certificates of the installed grant into use. A copy of a site with other keys keeps its own.
+    pub fn follow_grant(&self, site: Option<&Site>, roots: &RootSet) {
+        let Some(site) = site.filter(|site| self.certified().is_none_or(|own| own.serial < Some(site.serial))) else {
+            return;
+        };
+        let chain = site.file.split_ascii_whitespace().take(2).map(str::to_owned).collect();
+        if let Ok(certified) = Certified::new(Arc::clone(&self.key), chain, roots) {
+            let certified = Certified {
+                serial: Some(site.serial),
+                ..certified
+            };
+            *self.certified.write().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(certified));
+        }
+    }
+
+    /// The certificate and its claims, if it allows this cluster to certify sites.
+    pub fn certificate_for_sites(&self) -> Option<(String, IssuerClaims)> {
+        let certified = self.certified()?;
+        let claims = certified.signer.certificate();
+        Some((certified.chain.first()?.clone(), claims.clone())).filter(|_| claims.limits.path.get() > 0)
+    }
+
+    /// The signing key, for the files between a vendor and a site.
+    pub fn key(&self) -> &SigningKey {
+        &self.key
+    }
+
+    fn certified(&self) -> Option<Arc<Certified>> {
+        self.certified.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// The certificates that a client needs to verify a token, starting with the root's child.
+    pub fn chain(&self) -> Arc<[String]> {
+        self.certified()
+            .map(|certified| Arc::clone(&certified.chain))
+            .unwrap_or_default()
+    }
+
+    /// When the certificate expires, or the start of 1970 without one. After that, nothing can be signed.
+    pub fn certified_until(&self) -> At {
+        self.certified()
+            .map(|certified| point(certified.signer.certificate().limits.expires_at))
+            .unwrap_or_default()
+    }
+
+    /// The date of the newest certificate in the chain. The vendor root proves that this time has passed.
+    pub fn certified_from(&self) -> At {
+        self.certified()
+            .map(|certified| certified.issued_at)
+            .unwrap_or_default()
+    }
+
+    /// When a token for this grant would expire, without signing one.
+    pub fn expires_at(&self, grant: &Grant, at: At) -> At {
+        self.certified().map_or(at, |certified| {
+            point(Ends::of(grant, at, certified.signer.certificate()).token)
+        })
+    }
+
+    /// The latest end of a token for this product that is signed at `at`; `None` if the certificate does not cover it.
+    pub fn signs_until(&self, product: &str, at: At) -> Option<At> {
+        let certified = self.certified()?;
+        let limits = &certified.signer.certificate().limits;
+        let grace = limits.grace_max.map(|grace_max| seconds(at).after(grace_max));
+        let end = grace.map_or(limits.expires_at, |grace| grace.min(limits.expires_at));
+        limits.covers(&product.parse().ok()?).then(|| point(end))
+    }
+
+    /// Signs the size and root of the audit tree.
+    pub fn sign_audit_checkpoint(&self, tree: &Frontier, at: At) -> String {
+        let checkpoint = trust::AuditCheckpoint {
+            issued_at: seconds(at),
+            size: tree.size(),
+            root: trust::AuditHash(*tree.root().as_bytes()),
+        };
+        checkpoint.sign(&self.key)
+    }
+
+    /// Signs a page of an export of the audit log.
+    pub fn sign_audit_page(&self, page: &trust::AuditPage) -> String {
+        page.sign(&self.key)
+    }
+
+    /// Signs a user token for this person, valid for `life`. Returns it with its expiry time.
+    pub fn sign_user(&self, person: PersonId, resets: u32, at: At, life: Span) -> (String, At) {
+        let claims = UserClaims {
+            cluster: self.cluster(),
+            person: person.to_string().parse().expect("ids of people are valid in tokens"),
+            issued_at: seconds(at),
+            expires_at: seconds(at).after(Seconds::new(life.secs_ceil())),
+            resets: std::num::NonZeroU32::new(resets),
+        };
+        (sign_user(&self.key, &claims), point(claims.expires_at))
+    }
+
+    /// The claims of a token from [`sign_user`](Self::sign_user).
+    pub fn verify_user(&self, token: &str, at: At) -> Result<UserClaims, UserTokenError> {
+        verify_user(token, &self.key.public(), &self.cluster(), seconds(at))
+    }
+
+    /// The cluster's id in tokens.
+    pub fn cluster(&self) -> trust::ClusterId {
+        self.cluster.clone()
+    }
+
+    /// Signs a grant of the command with number `seq`, applied at `at`.
+    pub fn sign(&self, grant: &Grant, seq: Seq, at: At) -> Result<Signed, SignerError> {
+        let certified = self.certified().ok_or(SignerError::Uncertified)?;
+        let certificate = certified.signer.certificate();
+        let ends = Ends::of(grant, at, certificate);
+        let claims = SessionClaims {
+            cluster: certificate.cluster.clone(),
+            product: grant.product.parse()?,
+            license: grant.license.to_string().try_into()?,
+            customer: grant.customer.to_string().try_into()?,
+            plan: grant.plan.parse()?,
+            session: grant.hash.public().to_string().try_into()?,
+            seq: trust::Seq::new(seq.get()),
+            issued_at: seconds(at),
+            expires_at: ends.token,
+            grace_ends_at: ends.grace,
+            offline: offline(grant.offline),
+            heartbeat: Seconds::new(grant.heartbeat.secs_ceil()),
+            fingerprint: FingerprintHash::from_bytes(*grant.fingerprint.as_bytes()),
+            entitlements: grant
+                .entitlements
+                .iter()
+                .map(|(name, value)| (name.to_string(), entitlement(value)))
+                .collect(),
+        };
+        Ok(Signed {
+            token: certified.signer.sign(&claims)?,
+            expires_at: point(ends.token),
+            grace_until: point(ends.grace),
+            life: ends.token.since(claims.issued_at),
+        })
+    }
+}
+
+/// The two expiry times of a token.
+struct Ends {
+    token: UnixSeconds,
+    grace: UnixSeconds,
+}
+
+impl Ends {
+    /// Limits the grant to the validity of the license and the certificate.
+    fn of(grant: &Grant, at: At, certificate: &IssuerClaims) -> Self {
+        let limits = &certificate.limits;
+        let license = grant.license_until.map(seconds);
+        let grace = limits.grace_max.map(|grace_max| seconds(at).after(grace_max));
+        let bound = [license, grace].into_iter().flatten().fold(limits.expires_at, Ord::min);
+        let token = seconds(grant.token_until).min(bound);
+        let grace = match grant.offline {
+            OfflineMode::Strict => token,
+            OfflineMode::Lenient | OfflineMode::Reserved => seconds(grant.grace_until).min(bound).max(token),
+        };
+        Self { token, grace }
+    }
+}
+
+/// Rounds down to seconds, so that a token never outlives its grant.
+pub fn seconds(at: At) -> UnixSeconds {
+    UnixSeconds::new(at.ms() / 1_000)
+}
+
+/// Whether these certificates are part of a grant. All other clusters are certified by the root directly.
+pub const fn is_of_site(chain: &[String]) -> bool {
+    chain.len() > 1
+}
+
+/// What the operator of a cluster without a certificate must do.
+pub fn how_to_certify(cluster: &dyn std::fmt::Display, key: trust::PublicKey) -> String {
+    format!(
+        "The cluster has no certificate yet, so it grants no seats. Where the root key is, run `usher key certify \
+         --root-key vendor-root.key.json --cluster {cluster} --public-key {key}`. Install the result on one node with `usher key \
+         install`. A site asks its vendor with `usher grant request` instead."
+    )
+}
+
+pub fn point(at: UnixSeconds) -> At {
+    At::from_ms(at.get().saturating_mul(1_000))
+}
+
+pub const fn offline(mode: OfflineMode) -> trust::OfflineMode {
+    match mode {
+        OfflineMode::Strict => trust::OfflineMode::Strict,
+        OfflineMode::Lenient => trust::OfflineMode::Lenient,
+        OfflineMode::Reserved => trust::OfflineMode::Reserved,
+    }
+}
+
+pub fn entitlement(value: &Entitlement) -> EntitlementValue {
+    match value {
+        Entitlement::Granted => EntitlementValue::Granted,
+        Entitlement::Number(number) => EntitlementValue::Integer(*number),
+        Entitlement::Text(text) => EntitlementValue::Text(text.to_string()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use licensing::id::{CustomerId, FingerprintHash, LicenseId, SessionHash, SessionNo};
+    use licensing::time::Span;
+    use trust::{Expectations, IssuerLimits, PathLength, issue_certificate, verify_session};
+    use zeroize::Zeroizing;
+
+    use super::*;
+
+    const AT: At = At::from_ms(1_795_341_600_700);
+
+    fn key(seed: u8) -> SigningKey {
+        SigningKey::from_seed(Zeroizing::new([seed; 32]))
+    }
+
+    fn certified(valid: u64, grace_max: Option<u64>) -> (Signer, RootSet) {
+        let (root, cluster) = (key(1), key(2));
+        let claims = IssuerClaims {
+            issuer: root.kid(),
+            cluster: "clu_test".parse().unwrap(),
+            key: cluster.public(),
+            issued_at: seconds(AT),
+            limits: IssuerLimits {
+                expires_at: seconds(AT).after(Seconds::new(valid)),
+                path: PathLength::new(0),
+                products: None,
+                grace_max: grace_max.map(Seconds::new),
+            },
+        };
+        let certificate = issue_certificate(&root, None, &claims).unwrap();
+        let roots = RootSet::new([root.public()]).unwrap();
+        (
+            Signer::new(Arc::new(cluster), vec![certificate], &roots).unwrap(),
+            roots,
+        )
+    }
+
+    fn grant(offline: OfflineMode, license_until: Option<At>) -> Grant {
+        Grant {
+            session: SessionNo::new(7),
+            hash: SessionHash::from_bytes([3; 32]),
+            license: LicenseId::from_bytes([4; 16]),
+            customer: CustomerId::from_bytes([5; 16]),
+            product: "coditect".into(),
+            plan: "pro".into(),
+            plan_name: "Pro".into(),
+            fingerprint: FingerprintHash::from_bytes([6; 32]),
+            token_until: AT.after(Span::from_secs(350)),
+            grace_until: AT.after(Span::from_secs(86_400)),
+            grace: Span::from_secs(86_400),
+            offline,
+            heartbeat: Span::from_secs(300),
+            license_until,
+            seats: 10,
+            in_use: 3,
+            entitlements: Arc::new([("gpu".into(), Entitlement::Granted)].into()),
+        }
+    }
+
+    #[test]
+    fn a_token_verifies_from_the_root_and_lives_as_long_as_granted() {
+        let (signer, roots) = certified(1_000_000, None);
+        let token = signer
+            .sign(&grant(OfflineMode::Lenient, None), Seq::new(7), AT)
+            .unwrap();
+        let session = verify_session(&token.token, &signer.chain(), &roots, &Expectations::at(seconds(AT))).unwrap();
+        assert_eq!(token.life, Seconds::new(350));
+        assert_eq!(
+            session.claims.expires_at.since(session.claims.issued_at),
+            Seconds::new(350)
+        );
+        assert_eq!(
+            session.claims.grace_ends_at.since(session.claims.issued_at),
+            Seconds::new(86_400)
+        );
+        assert_eq!(session.claims.entitlements["gpu"], EntitlementValue::Granted);
+    }
+
+    #[test]
+    fn a_strict_plan_gives_no_grace() {
+        let (signer, _) = certified(1_000_000, None);
+        let token = signer.sign(&grant(OfflineMode::Strict, None), Seq::new(7), AT).unwrap();
+        assert_eq!(token.grace_until, token.expires_at);
+    }
+
+    #[test]
+    fn no_token_outlives_its_license_or_its_certificate() {
+        let license_end = AT.after(Span::from_secs(60));
+        let (signer, _) = certified(1_000_000, None);
+        let token = signer
+            .sign(&grant(OfflineMode::Lenient, Some(license_end)), Seq::new(7), AT)
+            .unwrap();
+        assert_eq!((token.life, token.grace_until), (Seconds::new(60), token.expires_at));
+
+        let (signer, _) = certified(100, None);
+        let token = signer
+            .sign(&grant(OfflineMode::Lenient, None), Seq::new(7), AT)
+            .unwrap();
+        assert_eq!(
+            (token.life, token.grace_until),
+            (Seconds::new(100), signer.certified_until())
+        );
+    }
+
+    #[test]
+    fn the_certificate_bounds_the_grace() {
+        let (signer, _) = certified(1_000_000, Some(3_600));
+        let token = signer
+            .sign(&grant(OfflineMode::Lenient, None), Seq::new(7), AT)
+            .unwrap();
+        assert_eq!(token.grace_until.since(AT), Span::from_ms(3_600_000 - 700));
+    }
+
+    #[test]
+    fn nothing_is_signed_after_the_certificate_has_expired() {
+        let (signer, _) = certified(100, None);
+        let later = AT.after(Span::from_secs(200));
+        let mut grant = grant(OfflineMode::Lenient, None);
+        grant.token_until = later.after(Span::from_secs(350));
+        assert!(matches!(
+            signer.sign(&grant, Seq::new(8), later),
+            Err(SignerError::Sign(_))
+        ));
+    }
+
+    #[test]
+    fn a_user_token_is_valid_for_its_cluster_until_it_expires() {
+        let (signer, _) = certified(100, None);
+        let person = PersonId::from_bytes([7; 16]);
+        let (token, end) = signer.sign_user(person, 0, AT, Span::from_secs(60));
+        assert_eq!(end, At::from_ms(AT.ms() - 700).after(Span::from_secs(60)));
+        let named = signer.verify_user(&token, AT).unwrap();
+        assert_eq!(named.person.as_str(), person.to_string());
+        assert_eq!(signer.verify_user(&token, end), Err(UserTokenError::Expired));
+        let session = signer
+            .sign(&grant(OfflineMode::Lenient, None), Seq::new(7), AT)
+            .unwrap();
+        assert!(signer.verify_user(&session.token, AT).is_err());
+    }
+
+    #[test]
+    fn a_renewed_certificate_replaces_the_old_one() {
+        let (signer, roots) = certified(100, None);
+        let (renewed, _) = certified(1_000, None);
+        let before = signer.certified_until();
+        assert!(!signer.renew(&signer.chain(), &roots).unwrap(), "the same certificates");
+        assert!(signer.renew(&renewed.chain(), &roots).unwrap());
+        assert!(signer.certified_until() > before && *signer.chain() == *renewed.chain());
+        let later = AT.after(Span::from_secs(200));
+        let mut grant = grant(OfflineMode::Lenient, None);
+        grant.token_until = later.after(Span::from_secs(350));
+        assert!(signer.sign(&grant, Seq::new(8), later).is_ok());
+        assert!(signer.renew(&["not.a.certificate".to_owned()], &roots).is_err());
+        assert!(*signer.chain() == *renewed.chain(), "an invalid one changes nothing");
+    }
+}

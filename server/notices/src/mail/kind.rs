@@ -1,0 +1,194 @@
+//! The kinds of mail, with their default wording.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The kind of a mail.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = MailKind)]
+pub enum Kind {
+    /// The key of a license that was bought.
+    Key,
+    /// A trial ends soon.
+    TrialEnding,
+    /// A subscription renews soon.
+    Renewal,
+    /// A payment failed.
+    PaymentFailed,
+    /// A subscription was cancelled.
+    Cancelled,
+    /// A license has ended.
+    Ended,
+    /// Users were refused often, because every seat was in use.
+    LicenseFull,
+    /// A link for choosing a password.
+    Invitation,
+    /// A link that completes a sign-up.
+    SignUp,
+    /// The answer to a sign-up with an address that has an account.
+    AccountExists,
+    /// The answer to a sign-up with an unconfirmed address that a customer has added to its team.
+    AddressInUse,
+    /// A link that confirms the address of an existing account.
+    Confirmation,
+    /// A link that replaces a forgotten password.
+    PasswordReset,
+}
+
+/// The fixed data of a kind.
+pub(crate) struct Definition {
+    /// The name in the API. Ids are derived from it, so it must never change.
+    pub(crate) name: &'static str,
+    pub(crate) subject: &'static str,
+    pub(crate) body: &'static str,
+    /// The label of the link.
+    pub(crate) action: &'static str,
+}
+
+impl Kind {
+    pub const ALL: [Self; 13] = [
+        Self::Key,
+        Self::TrialEnding,
+        Self::Renewal,
+        Self::PaymentFailed,
+        Self::Cancelled,
+        Self::Ended,
+        Self::LicenseFull,
+        Self::Invitation,
+        Self::SignUp,
+        Self::AccountExists,
+        Self::AddressInUse,
+        Self::Confirmation,
+        Self::PasswordReset,
+    ];
+
+    pub const fn name(self) -> &'static str {
+        self.definition().name
+    }
+
+    /// Whether the recipient has asked for the mail and waits for it. Such kinds cannot be switched off.
+    pub(crate) const fn is_requested(self) -> bool {
+        matches!(
+            self,
+            Self::SignUp | Self::AccountExists | Self::AddressInUse | Self::Confirmation | Self::PasswordReset
+        )
+    }
+
+    /// Whether its link contains a secret.
+    pub const fn has_secret_link(self) -> bool {
+        matches!(
+            self,
+            Self::Invitation | Self::SignUp | Self::AddressInUse | Self::Confirmation | Self::PasswordReset
+        )
+    }
+
+    /// The variables that its wording can use.
+    pub(crate) const fn variables(self) -> &'static [&'static str] {
+        match self {
+            Self::Key | Self::Ended | Self::LicenseFull => &["vendor", "customer", "product", "plan", "seats"],
+            Self::TrialEnding | Self::Renewal | Self::PaymentFailed | Self::Cancelled => {
+                &["vendor", "customer", "product", "plan", "seats", "date"]
+            }
+            Self::Invitation => &["vendor", "customer", "date"],
+            Self::AddressInUse | Self::PasswordReset => &["vendor", "customer"],
+            Self::SignUp | Self::AccountExists | Self::Confirmation => &["vendor"],
+        }
+    }
+
+    pub(crate) const fn definition(self) -> Definition {
+        match self {
+            Self::Key => Definition {
+                name: "key",
+                subject: "Your license key for {product}",
+                body: "Your license for {product} is ready.\n\nPlan: {plan}\nSeats: {seats}\n\nAnyone who has the key \
+                       can use your seats, so share it only with your team.",
+                action: "Open your license",
+            },
+            Self::TrialEnding => Definition {
+                name: "trial_ending",
+                subject: "Your trial of {product} ends on {date}",
+                body: "Your trial of {product} ends on {date}.\n\nWith a paid plan, your license key keeps working after \
+                       that day.",
+                action: "Review your plan",
+            },
+            Self::Renewal => Definition {
+                name: "renewal",
+                subject: "{product} renews on {date}",
+                body: "Your subscription to {product} renews on {date}.\n\nPlan: {plan}\nSeats: {seats}\n\nYou can change \
+                       or cancel it before that day.",
+                action: "Manage your subscription",
+            },
+            Self::PaymentFailed => Definition {
+                name: "payment_failed",
+                subject: "Your payment for {product} failed",
+                body: "We could not collect your payment for {product}.\n\nYour license works until {date}. To keep using \
+                       it, update your payment method or pay the open invoice.",
+                action: "Review your payment",
+            },
+            Self::Cancelled => Definition {
+                name: "cancelled",
+                subject: "Your subscription to {product} is cancelled",
+                body: "Your subscription to {product} is cancelled and will not renew.\n\nYour license works until {date}.",
+                action: "Manage your subscription",
+            },
+            Self::Ended => Definition {
+                name: "ended",
+                subject: "Your license for {product} has ended",
+                body: "Your license for {product} has ended.\n\nIn the customer portal, you can buy it again or pay an \
+                       open invoice.",
+                action: "Open the portal",
+            },
+            Self::LicenseFull => Definition {
+                name: "license_full",
+                subject: "Your team is running out of seats for {product}",
+                body: "Several times this week, people at {customer} could not start {product} because every seat was in \
+                       use.\n\nPlan: {plan}\nSeats: {seats}",
+                action: "See the usage",
+            },
+            Self::Invitation => Definition {
+                name: "invitation",
+                subject: "Choose your password for {vendor}",
+                body: "You are invited to the license account of {customer}.\n\nThe link works once and expires on {date}. \
+                       If you did not expect this message, ignore it.",
+                action: "Choose a password",
+            },
+            Self::SignUp => Definition {
+                name: "sign_up",
+                subject: "Confirm your address for {vendor}",
+                body: "Confirm your address to create your account.\n\nThe link expires in 24 hours. If you did not sign \
+                       up, ignore this message: no account is created.",
+                action: "Create your account",
+            },
+            Self::AccountExists => Definition {
+                name: "account_exists",
+                subject: "You already have an account with {vendor}",
+                body: "We received a sign-up for this address, which already has an account. Sign in to continue.\n\nIf \
+                       you forgot your password, the sign-in page helps you to get a new one.",
+                action: "Sign in",
+            },
+            Self::AddressInUse => Definition {
+                name: "address_in_use",
+                subject: "Your address belongs to a team at {vendor}",
+                body: "We received a sign-up for this address, which was added to the team \"{customer}\". If that is your \
+                       team, sign in as usual and do not use this link.\n\nOtherwise, you can leave that team and create \
+                       your own account. The link expires in 24 hours.",
+                action: "Leave the team and create an account",
+            },
+            Self::Confirmation => Definition {
+                name: "confirmation",
+                subject: "Confirm your address for {vendor}",
+                body: "Confirm that this address belongs to your account.\n\nThe link expires in 24 hours. If you did not \
+                       ask for it, ignore this message.",
+                action: "Confirm your address",
+            },
+            Self::PasswordReset => Definition {
+                name: "password_reset",
+                subject: "Reset your password for {vendor}",
+                body: "We received a request to reset your password in the team \"{customer}\".\n\nThe link works once and \
+                       expires in one hour. If you did not ask for it, or do not know this team, ignore this message.",
+                action: "Choose a new password",
+            },
+        }
+    }
+}

@@ -1,0 +1,23 @@
+//! Mail to customers, from an outbox in the ledger.
+//!
+//! A mail is queued in the transaction that causes it, and handed to the SMTP server at most once for its kind, object
+//! and attempt. Keys and links are stored encrypted, and only until they are sent.
+//!
+//! Reading order: `kind` and `template` (the wording), `message` (the stored mail), `notice` (queueing), `render`,
+//! `sender` and `smtp`.
+
+pub mod api;
+mod kind;
+pub mod license_full;
+pub mod message;
+mod notice;
+pub(crate) mod render;
+pub mod sender;
+pub(crate) mod settings;
+pub mod smtp;
+pub(crate) mod template;
+
+pub use kind::Kind;
+pub use message::is_queued;
+pub use notice::{Mail, Notice, queue};
+pub use settings::{can_send, public_url};

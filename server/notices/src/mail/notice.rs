@@ -1,0 +1,95 @@
+//! Queues mails about a license.
+
+use licensing::id::{CustomerId, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::person::Role;
+use licensing::time::At;
+use usher_node::documents::Transaction;
+use usher_node::encrypted::Encrypted;
+
+use super::kind::Kind;
+use super::message::Message;
+
+/// A mail to a customer about a license.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Mail {
+    /// The recipient.
+    pub customer: CustomerId,
+    /// The license. The same transaction may create it.
+    pub license: LicenseId,
+    /// The id of what caused the mail, such as an invoice.
+    pub object: String,
+    /// Distinguishes mails of one kind about one object.
+    pub attempt: u64,
+    /// What happened.
+    pub notice: Notice,
+}
+
+/// What a mail reports.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Notice {
+    /// The license is ready.
+    Key {
+        /// Its key; `None` if the customer keeps an earlier one.
+        key: Option<Encrypted>,
+    },
+    /// The trial ends soon.
+    TrialEnding {
+        /// The end of the trial.
+        ends_at: At,
+    },
+    /// The subscription renews soon.
+    Renewal {
+        /// The start of the next period.
+        renews_at: At,
+    },
+    /// A payment failed.
+    PaymentFailed {
+        /// The end of the license without a payment.
+        usable_until: At,
+    },
+    /// The subscription was cancelled.
+    Cancelled {
+        /// The end of the license.
+        ends_at: At,
+    },
+    /// The license has ended.
+    Ended,
+    /// Users were refused often.
+    LicenseFull,
+}
+
+/// Adds a mail to a transaction, unless its kind is switched off or it was queued before. Returns whether it did.
+pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool {
+    let (kind, date, secret) = match mail.notice {
+        Notice::Key { key } => (Kind::Key, None, key),
+        Notice::TrialEnding { ends_at } => (Kind::TrialEnding, Some(ends_at), None),
+        Notice::Renewal { renews_at } => (Kind::Renewal, Some(renews_at), None),
+        Notice::PaymentFailed { usable_until } => (Kind::PaymentFailed, Some(usable_until), None),
+        Notice::Cancelled { ends_at } => (Kind::Cancelled, Some(ends_at), None),
+        Notice::Ended => (Kind::Ended, None, None),
+        Notice::LicenseFull => (Kind::LicenseFull, None, None),
+    };
+    let path = match kind {
+        Kind::Key | Kind::LicenseFull => format!("/portal/licenses/{}", mail.license),
+        _ => "/portal/billing".to_owned(),
+    };
+    let message = Message {
+        customer: Some(mail.customer),
+        license: Some(mail.license),
+        date,
+        same_key: kind == Kind::Key && secret.is_none(),
+        secret,
+        ..Message::new(kind, recipient(ledger, mail.customer), &path, ledger.at())
+    };
+    message.queue(ledger, transaction, Message::id(kind, &mail.object, mail.attempt))
+}
+
+/// The customer's address, or else that of its first admin.
+fn recipient(ledger: &Ledger, customer: CustomerId) -> Option<&str> {
+    ledger.customer(customer)?.email.as_deref().or_else(|| {
+        let people = ledger.people(None).filter(|person| person.disabled_at.is_none());
+        let admins = people.filter(|person| person.role == Role::MemberAdmin(customer));
+        Some(&*admins.min_by_key(|person| person.created_at)?.email)
+    })
+}

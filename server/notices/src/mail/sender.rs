@@ -1,0 +1,144 @@
+//! The leader's task that sends the outbox.
+//!
+//! SMTP cannot recognise a repeated mail. The task therefore commits a claim just before it sends the content, and no
+//! task sends a claimed mail. If the result is lost with the leader, the mail is unconfirmed and a person decides.
+
+use std::time::Duration;
+
+use licensing::id::DocumentId;
+use tokio::time::Instant;
+use usher_node::documents::{CommitError, Stored, Transaction};
+use usher_node::http_client::shortened;
+use usher_node::outbox::{Schedule, Step, Worker, read};
+
+use super::message::{Failure, MailState, Message};
+use super::render::Letter;
+use super::settings::Settings;
+use super::smtp::{Composed, Ready};
+
+/// The pause between two looks at the outbox.
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// After this time the task looks at the outbox again, for more urgent mails.
+const ROUND_MAX: Duration = Duration::from_secs(2);
+
+/// How often the task tries to record a result, for example during an election.
+const RECORD_TRIES: u32 = 20;
+
+/// Runs as long as the server.
+pub async fn run(worker: Worker) {
+    let mut schedule = Schedule::default();
+    loop {
+        if !worker.leads_after(PAUSE).await {
+            worker.metrics.outboxes().set_mails_pending(0);
+        } else if let Err(error) = round(&worker, &mut schedule).await {
+            tracing::warn!(%error, "could not update the mail outbox");
+        }
+    }
+}
+
+async fn round(worker: &Worker, schedule: &mut Schedule<Message>) -> Result<(), CommitError> {
+    schedule.refresh(worker).await?;
+    worker.metrics.outboxes().set_mails_pending(schedule.pending());
+    let begun = Instant::now();
+    for (id, step) in schedule.due(worker.now()) {
+        match step {
+            _ if begun.elapsed() > ROUND_MAX => break,
+            Step::Send(_) if worker.is_current().await => send(worker, id, schedule.deferred()).await?,
+            Step::Send(_) => return Ok(()),
+            Step::Erase => erase_secret(worker, id).await?,
+            Step::Delete => {}
+        }
+    }
+    schedule.prune(worker).await
+}
+
+async fn erase_secret(worker: &Worker, id: DocumentId) -> Result<(), CommitError> {
+    match read::<Message>(&worker.cluster, id) {
+        Some(mut mail) if mail.value.state != MailState::Queued => {
+            mail.value.secret = None;
+            store(worker, &mail).await
+        }
+        _ => Ok(()),
+    }
+}
+
+async fn send(worker: &Worker, id: DocumentId, deferred: usize) -> Result<(), CommitError> {
+    let Some(mut mail) = read::<Message>(&worker.cluster, id) else {
+        return Ok(());
+    };
+    let secret = mail
+        .value
+        .secret
+        .as_ref()
+        .and_then(|encrypted| encrypted.decrypt(&worker.lookup));
+    let (secret, claim) = (secret.as_deref().map(String::as_str), worker.random());
+    let result = match mail.value.state {
+        MailState::Queued if mail.value.is_outdated(worker.now()) => {
+            Err(Failure::Permanent("its link has expired".to_owned()))
+        }
+        MailState::Queued => attempt(worker, mail.clone(), secret, claim).await,
+        MailState::Sending => Err(Failure::Unknown(
+            "the leader changed while the mail was sent".to_owned(),
+        )),
+        _ => return Ok(()),
+    };
+    mail.value.record(result, worker.now());
+    mail.value.limit_retries(deferred, worker.now());
+    // A spam filter may quote the content in its refusal.
+    let hide = |error: String| secret.iter().fold(error, |error, secret| error.replace(*secret, "…"));
+    mail.value.error = mail.value.error.map(|error| shortened(&hide(error)));
+    report(worker, &mail);
+    for _ in 1..RECORD_TRIES {
+        if record(worker, mail.clone(), claim).await.is_ok() {
+            return Ok(());
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
+    record(worker, mail, claim).await
+}
+
+async fn attempt(worker: &Worker, mut mail: Stored<Message>, secret: Option<&str>, claim: u64) -> Result<(), Failure> {
+    let settings = worker.cluster.ledger(Settings::active).ok_or(Failure::NO_SERVER)?;
+    let letter = worker.cluster.ledger(|ledger| Letter::of(ledger, &mail.value, secret));
+    let composed = Composed::new(&settings, mail.id, &mail.value, &letter)?;
+    let mut connection = Ready::open(&settings, &worker.lookup, &composed).await?;
+    (mail.value.state, mail.value.claim) = (MailState::Sending, Some(claim));
+    let claimed = store(worker, &mail).await;
+    claimed.map_err(|error| Failure::Temporary(error.to_string()))?;
+    let result = connection.hand_over(&composed).await;
+    tokio::spawn(connection.close());
+    result
+}
+
+/// Stores the result of an attempt, unless another attempt has taken over the mail. A former leader knows more about its
+/// own claim than the new one, so it replaces "unconfirmed".
+async fn record(worker: &Worker, mut mail: Stored<Message>, claim: u64) -> Result<(), CommitError> {
+    match read::<Message>(&worker.cluster, mail.id) {
+        Some(now) if now.revision == mail.revision || now.value.claim == Some(claim) => {
+            mail.revision = now.revision;
+            store(worker, &mail).await
+        }
+        _ => Ok(()),
+    }
+}
+
+async fn store(worker: &Worker, mail: &Stored<Message>) -> Result<(), CommitError> {
+    let mut transaction = Transaction::default();
+    transaction.update(mail);
+    worker.commit(transaction).await
+}
+
+fn report(worker: &Worker, mail: &Stored<Message>) {
+    let result = match mail.value.state {
+        MailState::Sent => "sent",
+        MailState::Queued => "retried",
+        MailState::Failed => "failed",
+        MailState::Sending | MailState::Unconfirmed => "unconfirmed",
+        MailState::NotSent => return,
+    };
+    worker.metrics.outboxes().mail_attempt(result);
+    if let Some(error) = &mail.value.error {
+        tracing::warn!(mail = %mail.id, kind = mail.value.kind.name(), result, %error, "could not send a mail");
+    }
+}

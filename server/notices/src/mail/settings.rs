@@ -1,0 +1,82 @@
+//! The vendor's SMTP server.
+
+use licensing::document::Collection;
+use licensing::id::ClusterId;
+use licensing::ledger::Ledger;
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, ONLY};
+use usher_node::encrypted::Encrypted;
+use utoipa::ToSchema;
+
+/// How the connection to the SMTP server is encrypted.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum SmtpTls {
+    /// The server must offer STARTTLS.
+    #[default]
+    Starttls,
+    /// TLS from the first byte.
+    Tls,
+    /// No encryption; on loopback only.
+    None,
+}
+
+impl SmtpTls {
+    pub(crate) const fn default_port(self) -> u16 {
+        match self {
+            Self::Starttls => 587,
+            Self::Tls => 465,
+            Self::None => 25,
+        }
+    }
+}
+
+/// The stored settings.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Settings {
+    /// The cluster in which they were saved. A copy of that cluster sends nothing.
+    pub(crate) cluster: Option<ClusterId>,
+    /// The server's host name or IP address.
+    pub(crate) host: String,
+    /// The server's port.
+    pub(crate) port: u16,
+    /// The encryption.
+    pub(crate) tls: SmtpTls,
+    /// The user name and the password.
+    pub(crate) login: Option<(String, Encrypted)>,
+    /// The authorities to trust instead of the system's, PEM.
+    pub(crate) ca_certificate: Option<String>,
+    /// The sender's address.
+    pub(crate) from: String,
+    /// The address for replies.
+    pub(crate) reply_to: Option<String>,
+    /// The start of links.
+    pub(crate) public_url: Option<String>,
+    /// Increases with each change.
+    pub(crate) version: u32,
+}
+
+impl Document for Settings {
+    const COLLECTION: Collection = Collection::named("mail_settings");
+}
+
+impl Settings {
+    /// The settings, if they were saved in this cluster.
+    pub(crate) fn active(ledger: &Ledger) -> Option<Self> {
+        let settings = documents::get::<Self>(ledger, ONLY)?.value;
+        (settings.cluster == ledger.cluster_id()).then_some(settings)
+    }
+}
+
+/// Whether this cluster has an SMTP server.
+pub fn can_send(ledger: &Ledger) -> bool {
+    Settings::active(ledger).is_some()
+}
+
+/// The start of links in mails, without a final slash. It never comes from a request, whose `Host` header can be forged.
+pub fn public_url(ledger: &Ledger) -> String {
+    let configured = Settings::active(ledger).and_then(|settings| settings.public_url);
+    let first = ledger.nodes().find(|node| node.removed_at.is_none());
+    let url = configured.or_else(|| first.map(|node| node.api_url.to_string()));
+    url.unwrap_or_default().trim_end_matches('/').to_owned()
+}

@@ -1,0 +1,76 @@
+//! The vendor's wording for a kind of mail: plain text with variables such as `{product}`.
+//!
+//! Keys and links are not variables. They follow the text, so no wording can omit them or put them into a subject.
+
+use licensing::document::Collection;
+use licensing::id::DocumentId;
+use licensing::ledger::Ledger;
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document};
+
+use super::kind::Kind;
+
+/// What the vendor has changed about a kind.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Template {
+    /// Whether mails of this kind are not queued.
+    pub(crate) disabled: bool,
+    /// The subject; `None` for the default.
+    pub(crate) subject: Option<String>,
+    /// The text; `None` for the default.
+    pub(crate) body: Option<String>,
+    /// Increases with each change.
+    pub(crate) version: u32,
+}
+
+impl Document for Template {
+    const COLLECTION: Collection = Collection::named("mail_templates");
+}
+
+impl Template {
+    pub(crate) fn id(kind: Kind) -> DocumentId {
+        documents::id_of(&[kind.name()])
+    }
+
+    pub(crate) fn of(ledger: &Ledger, kind: Kind) -> Self {
+        documents::get(ledger, Self::id(kind)).map_or_else(Self::default, |stored| stored.value)
+    }
+
+    pub(crate) fn subject(&self, kind: Kind) -> &str {
+        self.subject.as_deref().unwrap_or(kind.definition().subject)
+    }
+
+    pub(crate) fn body(&self, kind: Kind) -> &str {
+        self.body.as_deref().unwrap_or(kind.definition().body)
+    }
+}
+
+/// Replaces each `{name}` by its value. Values are not searched for variables.
+pub(crate) fn fill<'a>(mut wording: &str, mut value: impl FnMut(&str) -> &'a str) -> String {
+    let mut text = String::new();
+    while let Some((before, rest)) = wording.split_once('{')
+        && let Some((name, after)) = rest.split_once('}')
+    {
+        text.extend([before, value(name)]);
+        wording = after;
+    }
+    text + wording
+}
+
+/// Checks that a wording has text and uses only the variables of its kind.
+pub(crate) fn check(kind: Kind, wording: &str) -> Result<(), String> {
+    if wording.trim().is_empty() {
+        return Err("empty; write a text, or send null for the default".to_owned());
+    }
+    let mut unknown = None;
+    fill(wording, |name| {
+        if !kind.variables().contains(&name) {
+            unknown.get_or_insert_with(|| name.to_owned());
+        }
+        ""
+    });
+    unknown.map_or(Ok(()), |name| {
+        let known = kind.variables().join("}, {");
+        Err(format!("unknown variable {{{name}}}; this mail has {{{known}}}"))
+    })
+}

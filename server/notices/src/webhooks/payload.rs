@@ -1,0 +1,114 @@
+//! The events of audit records. Their data lists each member explicitly, so that no key or hash can get into it.
+
+use licensing::audit::{AuditEvent, LeafV1, Topic};
+use licensing::command::Command;
+use licensing::id::{CustomerId, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::outcome::Rejection;
+use licensing::time::Hour;
+use serde_json::{Value, json};
+use usher_api::Timestamp;
+use usher_licenses::catalogue::license_status::Status;
+
+use super::event::{Event, EventType};
+
+/// What an event is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Subject {
+    License(LicenseId),
+    Customer(CustomerId),
+}
+
+/// An event without its data.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Occurrence {
+    pub(super) kind: EventType,
+    pub(super) subject: Subject,
+    /// Distinguishes occurrences of one type about one subject.
+    pub(super) number: u64,
+}
+
+impl Occurrence {
+    /// What an audit record means for webhooks.
+    pub(super) fn of(leaf: &LeafV1) -> Option<Self> {
+        let seq = leaf.seq.get();
+        let (kind, subject, number) = match &leaf.event {
+            AuditEvent::Refused {
+                license,
+                rejection: Rejection::SeatLimitReached { .. },
+                ..
+            } => (
+                EventType::LicenseSeatLimitReached,
+                Subject::License((*license)?),
+                Hour::of(leaf.at).get().into(),
+            ),
+            AuditEvent::Linked { customer, .. } => (EventType::CustomerCreated, Subject::Customer((*customer)?), seq),
+            AuditEvent::Changed { command } => {
+                let license = || changed_license(&leaf.event);
+                match command {
+                    Command::CreateCustomer(new) => (EventType::CustomerCreated, Subject::Customer(new.id), seq),
+                    Command::UpdateCustomer(new) => (EventType::CustomerUpdated, Subject::Customer(new.id), seq),
+                    Command::CreateLicense(_) => (EventType::LicenseCreated, license()?, seq),
+                    Command::SuspendLicense { .. } => (EventType::LicenseSuspended, license()?, seq),
+                    Command::ReinstateLicense { .. } => (EventType::LicenseReinstated, license()?, seq),
+                    Command::RevokeLicense { .. } => (EventType::LicenseRevoked, license()?, seq),
+                    Command::ExtendLicense {
+                        expires_at: Some(end), ..
+                    } if *end <= leaf.at => (EventType::LicenseExpired, license()?, end.ms()),
+                    _ => (EventType::LicenseUpdated, license()?, seq),
+                }
+            }
+            _ => return None,
+        };
+        Some(Self { kind, subject, number })
+    }
+
+    /// The event, with the current state of its subject.
+    pub(super) fn event(self, ledger: &Ledger) -> Option<Event> {
+        let (object, data) = match self.subject {
+            Subject::License(id) => (id.to_string(), license(ledger, id)?),
+            Subject::Customer(id) => (id.to_string(), customer(ledger, id)?),
+        };
+        Some(Event {
+            kind: self.kind,
+            object,
+            attempt: self.number,
+            data,
+        })
+    }
+}
+
+fn changed_license(event: &AuditEvent) -> Option<Subject> {
+    Topic::of(event).into_iter().find_map(|topic| match topic {
+        Topic::License(id) => Some(Subject::License(id)),
+        _ => None,
+    })
+}
+
+fn license(ledger: &Ledger, id: LicenseId) -> Option<Value> {
+    let license = ledger.license(id)?;
+    let plan = ledger.plan(license.plan)?;
+    Some(json!({
+        "id": id.to_string(),
+        "customer": license.customer.to_string(),
+        "customer_reference": ledger.customer(license.customer)?.reference,
+        "product": ledger.product(plan.product)?.code,
+        "plan": plan.code,
+        "seats": ledger.seat_limit(license)?.seats(),
+        "status": Status::of(ledger, license),
+        "starts_at": Timestamp(license.starts_at),
+        "expires_at": license.expires_at.map(Timestamp),
+        "version": license.version,
+    }))
+}
+
+fn customer(ledger: &Ledger, id: CustomerId) -> Option<Value> {
+    let customer = ledger.customer(id)?;
+    Some(json!({
+        "id": id.to_string(),
+        "name": customer.name,
+        "email": customer.email,
+        "reference": customer.reference,
+        "version": customer.version,
+    }))
+}

@@ -1,0 +1,259 @@
+//! API tokens.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::cluster::ApiToken;
+use licensing::command::Command;
+use licensing::id::{ApiTokenId, CustomerId};
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use licensing::person::Role;
+use pasted::name;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::{Caller, actor_text};
+use usher_api::auth::role::RoleName;
+use usher_api::http::extract::{InPath, Json, MaybeJson, Query};
+use usher_api::http::id::{self, Id};
+use usher_api::http::page::{Limit, Page, list};
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::resource::Resource;
+use usher_api::http::text::{Handle, Name};
+use usher_api::http::time::{Timestamp, end};
+use usher_licenses::catalogue::customers::customer_id;
+use usher_node::keyed_hash::token_text;
+use utoipa::{IntoParams, ToSchema};
+
+use crate::state::PeopleApi;
+
+/// The permissions of an API token: everything, heartbeat batches only, or those of the role with the same name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Scope {
+    /// Full access.
+    Admin,
+    /// Heartbeat batches only.
+    Heartbeats,
+    /// Full access except for people, API tokens, settings and the cluster.
+    Operator,
+    /// Reads everything, revokes sessions, rotates license keys.
+    Support,
+    /// Reads everything.
+    Auditor,
+    /// Reads the customer's data, frees its seats, rotates its license keys, and manages its members.
+    MemberAdmin,
+    /// Reads the customer's data.
+    Member,
+}
+
+impl Scope {
+    pub(crate) fn of(scope: licensing::cluster::Scope) -> Self {
+        match scope {
+            licensing::cluster::Scope::Admin | licensing::cluster::Scope::As(Role::Owner) => Self::Admin,
+            licensing::cluster::Scope::Heartbeats => Self::Heartbeats,
+            licensing::cluster::Scope::As(Role::Operator) => Self::Operator,
+            licensing::cluster::Scope::As(Role::Support) => Self::Support,
+            licensing::cluster::Scope::As(Role::Auditor) => Self::Auditor,
+            licensing::cluster::Scope::As(Role::MemberAdmin(_)) => Self::MemberAdmin,
+            licensing::cluster::Scope::As(Role::Member(_)) => Self::Member,
+        }
+    }
+
+    /// The ledger's scope, with its customer. Fails if the scope requires a customer and there is none, or the reverse.
+    fn at(self, customer: Option<CustomerId>) -> Result<licensing::cluster::Scope, ApiError> {
+        let role = match self {
+            Self::Admin | Self::Heartbeats if customer.is_some() => {
+                return Err(ApiError::field(
+                    "customer",
+                    "only member-admin and member belong to a customer; leave it out for this scope",
+                ));
+            }
+            Self::Admin => return Ok(licensing::cluster::Scope::Admin),
+            Self::Heartbeats => return Ok(licensing::cluster::Scope::Heartbeats),
+            Self::Operator => RoleName::Operator,
+            Self::Support => RoleName::Support,
+            Self::Auditor => RoleName::Auditor,
+            Self::MemberAdmin => RoleName::MemberAdmin,
+            Self::Member => RoleName::Member,
+        };
+        role.at(customer).map(licensing::cluster::Scope::As)
+    }
+}
+
+/// An API token, without its secret.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Token {
+    id: id::ApiTokenId,
+    /// The display name.
+    name: String,
+    scope: Scope,
+    /// The only customer whose data the token can access.
+    customer: Option<id::CustomerId>,
+    created_at: Timestamp,
+    /// The id of the person or token that created it, or `system`. `null` for tokens from before this was recorded.
+    created_by: Option<String>,
+    /// When it expires; `null` means never.
+    expires_at: Option<Timestamp>,
+    /// When the token was last used, accurate to a few minutes.
+    used_at: Option<Timestamp>,
+    /// When it was revoked.
+    revoked_at: Option<Timestamp>,
+}
+
+impl Token {
+    fn of(ledger: &Ledger, token: &ApiToken) -> Self {
+        let known = ledger.token_use(token.id);
+        let customer = match token.scope {
+            licensing::cluster::Scope::As(role) => role.customer(),
+            _ => None,
+        };
+        Self {
+            id: Id(token.id),
+            name: token.name.to_string(),
+            scope: Scope::of(token.scope),
+            customer: customer.map(Id),
+            created_at: Timestamp(token.created_at),
+            created_by: known.and_then(|known| known.created_by).map(actor_text),
+            expires_at: token.expires_at.map(Timestamp),
+            used_at: known.and_then(|known| known.used_at).map(Timestamp),
+            revoked_at: token.revoked_at.map(Timestamp),
+        }
+    }
+}
+
+/// An API token with its secret. The secret is shown only once.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct TokenWithSecret {
+    /// The complete token. Send it as `Authorization: Bearer …`. It is not stored and cannot be shown again, except
+    /// when this same call is repeated.
+    token: String,
+    #[serde(flatten)]
+    facts: Token,
+}
+
+/// An API token to create.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewToken {
+    /// The display name, such as the program that uses the token.
+    name: Name,
+    scope: Scope,
+    /// The id or reference of the customer whose data the token can access. Required for `member-admin` and `member`.
+    customer: Option<Handle>,
+    /// When the token expires. Default: never. A date without a time means its last moment in UTC.
+    #[serde(default, deserialize_with = "end")]
+    expires_at: Option<Timestamp>,
+}
+
+/// Pagination of the list of API tokens.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct TokenQuery {
+    /// The maximum number of items per page.
+    #[serde(default)]
+    limit: Limit,
+    /// The `next_cursor` of the previous page.
+    #[param(value_type = Option<id::ApiTokenId>)]
+    cursor: Option<id::ApiTokenId>,
+}
+
+fn view(api: &Api, id: ApiTokenId) -> Result<Token, ApiError> {
+    api.cluster()
+        .ledger(|ledger| ledger.api_token(id).map(|token| Token::of(ledger, token)))
+        .ok_or_else(|| not_found(Kind::ApiToken))
+}
+
+async fn named(api: &Api, text: &str) -> Result<ApiTokenId, ApiError> {
+    let id = name(text).parse().map_err(|_| not_found(Kind::ApiToken))?;
+    api.cluster().barrier().await?;
+    Ok(id)
+}
+
+/// List API tokens in id order, including revoked ones.
+#[utoipa::path(
+    get, path = "/tokens", tag = "access", params(TokenQuery), security(("api_token" = [])),
+    responses((status = 200, description = "A page of API tokens.", body = Page<Token>)),
+)]
+pub(crate) async fn list_tokens(
+    State(api): State<PeopleApi>,
+    _: Caller,
+    Query(query): Query<TokenQuery>,
+) -> Result<Answer<Page<Token>>, ApiError> {
+    list(&api, query.limit, query.cursor, |ledger, token| {
+        Some(Token::of(ledger, token))
+    })
+    .await
+}
+
+/// Create an API token. Only this response contains its secret.
+#[utoipa::path(
+    post, path = "/tokens", tag = "access", request_body = NewToken, security(("api_token" = [])),
+    responses((status = 201, description = "The API token with its secret.", body = TokenWithSecret)),
+)]
+pub(crate) async fn create_token(
+    State(api): State<PeopleApi>,
+    caller: Caller,
+    request: Json<NewToken>,
+) -> Result<Resource<TokenWithSecret>, ApiError> {
+    let id = ApiTokenId::from_bytes(caller.derive(&api, "id"));
+    let token = token_text(&caller.derive(&api, "api token"));
+    let new = request.value;
+    api.cluster().barrier().await?;
+    let customer = match &new.customer {
+        Some(text) => {
+            let found = api.cluster().ledger(|ledger| customer_id(ledger, text));
+            Some(found.ok_or_else(|| ApiError::field("customer", "no customer has this id or reference"))?)
+        }
+        None => None,
+    };
+    let command = Command::IssueApiToken {
+        id,
+        name: new.name.into(),
+        secret: api.lookup().api_token(&token),
+        scope: new.scope.at(customer)?,
+        expires_at: new.expires_at.map(|Timestamp(at)| at),
+    };
+    caller.change(&api, &request.bytes, command).await?;
+    let answer = TokenWithSecret {
+        token: token.to_string(),
+        facts: view(&api, id)?,
+    };
+    Ok(Resource::plain(answer).created(&format!("/tokens/{id}")))
+}
+
+/// Get an API token, without its secret.
+#[utoipa::path(
+    get, path = "/tokens/{id}", tag = "access", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The API token's id.")),
+    responses((status = 200, description = "The API token.", body = Token)),
+)]
+pub(crate) async fn get_token(
+    State(api): State<PeopleApi>,
+    _: Caller,
+    InPath(text): InPath,
+) -> Result<Resource<Token>, ApiError> {
+    let id = named(&api, &text).await?;
+    view(&api, id).map(Resource::plain)
+}
+
+/// Revoke an API token. Repeating the call changes nothing.
+#[utoipa::path(
+    post, path = "/tokens/{id}/revoke", tag = "access", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The API token's id.")),
+    responses((status = 200, description = "The updated API token.", body = Token)),
+)]
+pub(crate) async fn revoke_token(
+    State(api): State<PeopleApi>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<Resource<Token>, ApiError> {
+    let id = named(&api, &text).await?;
+    caller
+        .change(&api, &request.bytes, Command::RevokeApiToken { id })
+        .await?;
+    view(&api, id).map(Resource::plain)
+}

@@ -1,0 +1,87 @@
+//! A buyer's first sign-in with an identity provider.
+//!
+//! Anyone who signs up can invite any address. A buyer who joined that team unasked would pay for a stranger's license, so
+//! the console shows a warning, and starts a second sign-in whose `return_to` is the buyer's choice.
+
+use axum::http::HeaderMap;
+use licensing::command::{Actor, Proposal};
+use licensing::id::{CustomerId, PersonId, SubjectHash};
+use licensing::identity::IdentityProvider;
+use licensing::ledger::Ledger;
+use licensing::outcome::Outcome;
+use licensing::person::Person;
+use raft::ProposeError;
+use usher_api::Api;
+use usher_node::documents::CommitError;
+
+use super::sign_in_error::Failed;
+use crate::sign_up::provider_limit::SignUps;
+use crate::sign_up::registered::{Registered, free_address, is_replaceable};
+use crate::sign_up::shop::is_open;
+
+const JOINS_TEAM: &str = "/?join_team";
+const LEAVES_TEAM: &str = "/buy?leave_team";
+
+/// Whether a link in a mail or on another site tries to make the choice.
+pub(super) fn is_foreign_choice(return_to: &str, headers: &HeaderMap) -> bool {
+    matches!(return_to, JOINS_TEAM | LEAVES_TEAM)
+        && headers.get("sec-fetch-site").is_some_and(|site| site != "same-origin")
+}
+
+/// The person to whom an account would be linked, if a stranger may have invited them.
+pub(super) fn invited_member(ledger: &Ledger, subject: SubjectHash, email: &str) -> Option<Person> {
+    let person = ledger.person_by_email(email)?;
+    (ledger.identity(subject).is_none() && is_replaceable(ledger, person) && is_open(ledger)).then(|| person.clone())
+}
+
+/// Applies the buyer's choice, or fails with the warning. A disabled member cannot join, and is therefore not asked.
+pub(super) async fn join_or_leave(
+    api: &Api,
+    provider: &IdentityProvider,
+    return_to: &str,
+    member: &Person,
+    newcomer: PersonId,
+) -> Result<(), Failed> {
+    let is_disabled = member.disabled_at.is_some();
+    if provider.terms.self_registration && (is_disabled || return_to == LEAVES_TEAM) {
+        leave(api, member, newcomer).await
+    } else if is_disabled {
+        Err(Failed::Refused)
+    } else if return_to == JOINS_TEAM {
+        Ok(())
+    } else {
+        Err(Failed::AddressInTeam)
+    }
+}
+
+async fn leave(api: &Api, member: &Person, newcomer: PersonId) -> Result<(), Failed> {
+    let proposal = Proposal {
+        actor: Actor::Person(newcomer),
+        request: Some(api.lookup().request(b"leave team", &api.draw_name(), b"")),
+        not_after: Some(api.valid_until()),
+        command: api
+            .cluster()
+            .ledger(|ledger| free_address(ledger, api.lookup(), member)),
+    };
+    let applied = api.cluster().propose(proposal).await.map_err(|_| Failed::TryAgain)?;
+    api.cluster().barrier().await.map_err(|_| Failed::TryAgain)?;
+    let is_invited_again = api
+        .cluster()
+        .ledger(|ledger| ledger.person_by_email(&member.email).is_some());
+    if is_invited_again || matches!(applied.outcome, Outcome::Rejected(_)) {
+        return Err(Failed::TryAgain);
+    }
+    Ok(())
+}
+
+/// Marks the customer that an account is about to create, unless it has created too many.
+pub(super) async fn mark_as_registered(api: &Api, account: SubjectHash, customer: CustomerId) -> Result<(), Failed> {
+    let counted = api.cluster().ledger(|ledger| SignUps::count(ledger, account));
+    let mut transaction = counted.ok_or(Failed::TooManyCustomers)?;
+    Registered::mark(&mut transaction, customer, api.cluster().ledger(Ledger::at));
+    match api.worker().commit(transaction).await {
+        // Self-registration also works during an upgrade.
+        Ok(()) | Err(CommitError::Unavailable(ProposeError::NotUpgraded)) => Ok(()),
+        Err(_) => Err(Failed::TryAgain),
+    }
+}

@@ -1,0 +1,21 @@
+//! Authentication of people: passwords, second factors and identity providers.
+//!
+//! The stored data is useless without the cluster's lookup key, which is in each node's key file and never in the log,
+//! a checkpoint or a backup. Passwords are hashed with a key derived from it, and the secrets of second factors and
+//! identity providers are encrypted with other derived keys.
+//!
+//! Reading order for providers: `jwt` (verifies a token), `key_set` (the provider's keys), `cached` and `http_client`
+//! (fetch the keys), `issuer` and `verified_email` (what a provider vouches for), `providers` (combines them), `github` (has no signed tokens), `sign_in_flow` (the state that a
+//! browser keeps during a sign-in).
+
+mod cached;
+pub(crate) mod github;
+pub mod issuer;
+pub mod jwt;
+pub(crate) mod key_set;
+pub(crate) mod password;
+pub mod providers;
+pub mod resets;
+pub(crate) mod sign_in_flow;
+pub(crate) mod totp;
+pub mod verified_email;

@@ -1,0 +1,44 @@
+//! How often a person's access was reset. User tokens and login codes are not stored, so they cannot be deleted: each
+//! contains the count from when it was made, and works only while that is the current one.
+
+use licensing::document::Collection;
+use licensing::id::{DocumentId, PersonId};
+use licensing::ledger::Ledger;
+use licensing::person::Person;
+use licensing::time::At;
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, Stored, Transaction};
+
+/// The count. The document has the person's id.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Resets {
+    count: u32,
+}
+
+impl Document for Resets {
+    const COLLECTION: Collection = Collection::named("access_resets");
+}
+
+impl Resets {
+    pub(crate) fn of(ledger: &Ledger, person: PersonId) -> u32 {
+        Self::stored(ledger, person).map_or(0, |stored| stored.value.count)
+    }
+
+    /// Adds a reset to a transaction.
+    pub(crate) fn add(ledger: &Ledger, transaction: &mut Transaction, person: PersonId) {
+        let count = Self::of(ledger, person).saturating_add(1);
+        let read = Self::stored(ledger, person).map(|stored| stored.revision);
+        transaction.put(DocumentId::from_bytes(*person.as_bytes()), read, &Self { count });
+    }
+
+    fn stored(ledger: &Ledger, person: PersonId) -> Option<Stored<Self>> {
+        documents::get(ledger, DocumentId::from_bytes(*person.as_bytes()))
+    }
+}
+
+/// Whether a person was created after a link or token for their id was made, so that it was another person's. A caller who
+/// repeats an idempotency key after it is forgotten gets the same id again.
+pub fn is_newer_than(ledger: &Ledger, person: &Person, made: At) -> bool {
+    // A date in the future remains after the cluster's clock was set back.
+    made < person.created_at && person.created_at <= ledger.at()
+}

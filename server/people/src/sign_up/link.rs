@@ -1,0 +1,146 @@
+//! Links that confirm an address or reset a password, and the mails that carry them.
+
+use std::sync::Arc;
+
+use licensing::document::Collection;
+use licensing::id::{CustomerId, DocumentId, PersonId};
+use licensing::ledger::Ledger;
+use licensing::person::Person;
+use licensing::time::{At, Hour, Span};
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, Stored, Transaction};
+use usher_node::encrypted::Encrypted;
+use usher_node::keyed_hash::LookupKey;
+use usher_notices::mail::Kind;
+use usher_notices::mail::message::Message;
+
+use super::confirmed::{Confirmed, mailbox};
+use super::registered::is_replaceable;
+
+/// The lifetime of a link.
+pub(super) const LIFE: Span = Span::from_secs(86_400);
+
+/// The maximum number of mails of one kind to one address in an hour.
+const MAILS_PER_HOUR_MAX: u64 = 3;
+
+/// A link. The document's id is a keyed hash of its secret.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Link {
+    /// The address to which it was sent.
+    pub(crate) email: Arc<str>,
+    /// The page to open afterwards.
+    pub(crate) return_to: String,
+    /// The person that it creates, or to whom it was sent.
+    pub(crate) person: PersonId,
+    /// The customer that it creates; `None` if it is for an existing account.
+    pub(crate) customer: Option<CustomerId>,
+    /// The member of another customer who has the address without having confirmed it.
+    pub(crate) replaces: Option<PersonId>,
+    /// Whether the person was created. If they are removed later, the link must not create them again.
+    pub(crate) is_used: bool,
+    /// If it resets a password: the person's version when it was sent.
+    pub(crate) resets: Option<u32>,
+    /// When it expires.
+    pub(crate) expires_at: At,
+}
+
+impl Document for Link {
+    const COLLECTION: Collection = Collection::named("email_links");
+}
+
+impl Link {
+    /// The link with this secret, unless it has expired.
+    pub(crate) fn find(ledger: &Ledger, lookup: &LookupKey, secret: &str) -> Option<Stored<Self>> {
+        let id = DocumentId::from_bytes(derive(lookup, "link", secret));
+        documents::get::<Self>(ledger, id).filter(|link| ledger.at() < link.value.expires_at)
+    }
+}
+
+/// A request for a link.
+pub(crate) struct Request<'a> {
+    pub(crate) lookup: &'a LookupKey,
+    /// The random secret of the new link.
+    pub(crate) secret: &'a str,
+    pub(crate) email: &'a str,
+    pub(crate) return_to: &'a str,
+}
+
+impl Request<'_> {
+    /// The answer to a sign-up. Every address gets a mail, and only that mail shows whether it has an account. The
+    /// transaction is empty if the address has had too many.
+    pub(crate) fn sign_up(&self, ledger: &Ledger) -> Transaction {
+        let mut link = self.link(ledger, PersonId::from_bytes(derive(self.lookup, "person", self.secret)));
+        link.customer = Some(CustomerId::from_bytes(derive(self.lookup, "customer", self.secret)));
+        let mut message = Message::new(Kind::SignUp, Some(self.email), "/sign-up", ledger.at());
+        match ledger.person_by_email(self.email) {
+            None => {}
+            Some(person) if is_unfinished(ledger, person) => {
+                (link.person, link.customer, link.is_used) = (person.id, person.role.customer(), true);
+            }
+            Some(person) if is_replaceable(ledger, person) => {
+                link.replaces = Some(person.id);
+                (message.kind, message.customer) = (Kind::AddressInUse, person.role.customer());
+            }
+            Some(_) => (message.kind, message.path) = (Kind::AccountExists, self.return_to.to_owned()),
+        }
+        self.send(ledger, message, &link)
+    }
+
+    /// The link with which a signed-in person confirms their address.
+    pub(crate) fn confirmation(&self, ledger: &Ledger, person: PersonId) -> Transaction {
+        let message = Message::new(Kind::Confirmation, Some(self.email), "/confirm-email", ledger.at());
+        self.send(ledger, message, &self.link(ledger, person))
+    }
+
+    pub(super) fn link(&self, ledger: &Ledger, person: PersonId) -> Link {
+        Link {
+            email: self.email.into(),
+            return_to: self.return_to.to_owned(),
+            person,
+            customer: None,
+            replaces: None,
+            is_used: false,
+            resets: None,
+            expires_at: ledger.at().after(LIFE),
+        }
+    }
+
+    pub(super) fn send(&self, ledger: &Ledger, mut message: Message, link: &Link) -> Transaction {
+        let (kind, first) = (
+            message.kind,
+            u64::from(Hour::of(ledger.at()).get()) * MAILS_PER_HOUR_MAX,
+        );
+        // Variants of an address share one limit. It is not that of the plain address, which they must not use up.
+        let mailbox = mailbox(self.email);
+        let object = if mailbox == self.email {
+            mailbox
+        } else {
+            format!("variants of {mailbox}")
+        };
+        let mut ids = (first..first + MAILS_PER_HOUR_MAX).map(|attempt| Message::id(kind, &object, attempt));
+        let mut transaction = Transaction::default();
+        if let Some(id) = ids.find(|id| !documents::exists::<Message>(ledger, *id)) {
+            if kind.has_secret_link() {
+                message.secret = Some(Encrypted::new(self.lookup, self.secret));
+                transaction.put(
+                    DocumentId::from_bytes(derive(self.lookup, "link", self.secret)),
+                    None,
+                    link,
+                );
+            }
+            message.queue(ledger, &mut transaction, id);
+        }
+        transaction
+    }
+}
+
+/// Whether a sign-up created the person and stopped before it set the password.
+pub(super) fn is_unfinished(ledger: &Ledger, person: &Person) -> bool {
+    let is_unused = person.password.is_none() && person.signed_in_at.is_none() && person.disabled_at.is_none();
+    is_unused && Confirmed::is(ledger, person.id, &person.email)
+}
+
+fn derive(lookup: &LookupKey, purpose: &str, secret: &str) -> [u8; 16] {
+    let hash = lookup.derive(purpose, b"sign-up", secret);
+    std::array::from_fn(|at| hash[at])
+}

@@ -1,0 +1,60 @@
+//! Deletes expired links, and documents about people and customers that do not exist.
+
+use std::time::Duration;
+
+use licensing::id::{CustomerId, PersonId};
+use usher_node::documents::{CommitError, Document, Stored, Transaction};
+use usher_node::outbox::{Worker, rows};
+
+use super::confirmed::Confirmed;
+use super::link::{LIFE, Link};
+use super::provider_limit::SignUps;
+use super::registered::Registered;
+use crate::identity::resets::Resets;
+
+const PAUSE: Duration = Duration::from_secs(1_000);
+
+/// Runs as long as the server.
+pub async fn run(worker: Worker) {
+    loop {
+        if worker.leads_after(PAUSE).await
+            && let Err(error) = prune(&worker).await
+        {
+            tracing::warn!(%error, "could not delete expired sign-up links");
+        }
+    }
+}
+
+async fn prune(worker: &Worker) -> Result<(), CommitError> {
+    let now = worker.now();
+    delete::<Link>(worker, |link| link.value.expires_at <= now).await?;
+    delete::<SignUps>(worker, |stored| stored.value.recent(now).next().is_none()).await?;
+    delete::<Resets>(worker, |resets| {
+        let person = PersonId::from_bytes(*resets.id.as_bytes());
+        worker.cluster.ledger(|ledger| ledger.person(person).is_none())
+    })
+    .await?;
+    // A sign-up writes these before it creates the customer and the person.
+    delete::<Registered>(worker, |mark| {
+        let customer = CustomerId::from_bytes(*mark.id.as_bytes());
+        now.since(mark.value.at) > LIFE && worker.cluster.ledger(|ledger| ledger.customer(customer).is_none())
+    })
+    .await?;
+    delete::<Confirmed>(worker, |confirmed| {
+        let person = PersonId::from_bytes(*confirmed.id.as_bytes());
+        now.since(confirmed.value.at) > LIFE && worker.cluster.ledger(|ledger| ledger.person(person).is_none())
+    })
+    .await
+}
+
+async fn delete<T: Document>(worker: &Worker, is_obsolete: impl Fn(&Stored<T>) -> bool) -> Result<(), CommitError> {
+    let mut transaction = Transaction::default();
+    for row in rows::<T>(&worker.cluster).await {
+        if let Some(stored) = Stored::decode(&row).filter(&is_obsolete) {
+            transaction.delete(&stored);
+        }
+        worker.commit_if_full(&mut transaction).await?;
+        tokio::task::coop::consume_budget().await;
+    }
+    worker.commit(transaction).await
+}

@@ -1,0 +1,71 @@
+//! Which customers have signed up themselves. Their admins can be anyone, so their teams prove nothing about an address.
+
+use licensing::command::{Command, UpdatePerson};
+use licensing::document::Collection;
+use licensing::id::{CustomerId, DocumentId, encode_base32};
+use licensing::ledger::Ledger;
+use licensing::person::Person;
+use licensing::time::At;
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, Transaction};
+use usher_node::keyed_hash::LookupKey;
+
+use super::confirmed::confirmed_email;
+
+/// The mark of such a customer. The document has the customer's id, and is written before the customer is created.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Registered {
+    /// When the sign-up began.
+    pub(super) at: At,
+}
+
+impl Document for Registered {
+    const COLLECTION: Collection = Collection::named("self_registered");
+}
+
+impl Registered {
+    pub(crate) fn mark(transaction: &mut Transaction, customer: CustomerId, at: At) {
+        transaction.put(DocumentId::from_bytes(*customer.as_bytes()), None, &Self { at });
+    }
+}
+
+/// Whether a customer has signed up themselves.
+pub(crate) fn is_registered(ledger: &Ledger, customer: CustomerId) -> bool {
+    documents::exists::<Registered>(ledger, DocumentId::from_bytes(*customer.as_bytes()))
+}
+
+/// Whether a stranger may have added the address to their team. Its owner must still be able to sign up.
+pub(crate) fn is_replaceable(ledger: &Ledger, person: &Person) -> bool {
+    person.role.customer().is_some_and(|team| is_registered(ledger, team))
+        && confirmed_email(ledger, person.id).is_none()
+}
+
+/// The command that frees the address of a [replaceable](is_replaceable) person. A disabled one stays in the team with a
+/// [`placeholder`], because that blocks their seats.
+pub(crate) fn free_address(ledger: &Ledger, lookup: &LookupKey, person: &Person) -> Command {
+    let (id, if_version) = (person.id, Some(person.version));
+    let team = person.role.customer().filter(|_| person.disabled_at.is_some());
+    match team.map(|team| placeholder(lookup, team, &person.email)) {
+        Some(email) if ledger.person_by_email(&email).is_none() => Command::UpdatePerson(UpdatePerson {
+            id,
+            if_version,
+            email: Some(email.into()),
+            name: None,
+            role: None,
+            disabled: None,
+            forget_totp: false,
+        }),
+        _ => Command::RemovePerson { id, if_version },
+    }
+}
+
+/// What replaces a freed address in a team. It contains a keyed hash, so nobody can occupy it in advance.
+pub fn placeholder(lookup: &LookupKey, team: CustomerId, email: &str) -> String {
+    let hash = lookup.derive("freed address", team.as_bytes(), email);
+    let name: String = email
+        .chars()
+        .take_while(|character| *character != '@')
+        .take(64)
+        .collect();
+    format!("{name}@{}.invalid", encode_base32(&hash[..10]))
+}

@@ -1,0 +1,256 @@
+//! What a change set, field by field, with the values before it.
+//!
+//! A record holds its command, so it says what was set. The value before is in an earlier record about the same license or
+//! plan, which the history finds by its topic.
+
+use std::sync::Arc;
+
+use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, Topic};
+use licensing::catalogue::Entitlements;
+use licensing::command::Command;
+use licensing::time::At;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+use storage::checkpoint::{Order, StateFile};
+use usher_api::auth::role::RoleName;
+use usher_api::http::problem::ApiError;
+use usher_api::http::time::Timestamp;
+use usher_licenses::catalogue::entitlements::EntitlementsBody;
+use usher_licenses::catalogue::plan_terms::Terms;
+use usher_licenses::licenses::view::ExtraSeats;
+use utoipa::ToSchema;
+
+use super::record::{Record, subject};
+
+/// A field that was changed.
+#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+pub(crate) struct Change {
+    /// Its name in the resource; `key_hint` for a new license key, `extra_seats` for `seats.extra`.
+    pub(super) field: String,
+    /// The value before it. Missing if it is not known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) before: Option<Value>,
+    /// The value that was set.
+    pub(super) after: Value,
+}
+
+/// Earlier records about the same object that are read at once.
+const EARLIER_AT_ONCE: usize = 20;
+
+/// Earlier records about any object that are read at once.
+const ALL_AT_ONCE: usize = 500;
+
+/// How often earlier records are read.
+const READS_MAX: usize = 10;
+
+/// What an edit set. Creations are no edits.
+pub(super) fn of_edit(command: &Command) -> Vec<Change> {
+    let is_edit = matches!(
+        command,
+        Command::UpdateProduct(_)
+            | Command::UpdatePlan(_)
+            | Command::UpdateCustomer(_)
+            | Command::UpdateLicense(_)
+            | Command::ExtendLicense { .. }
+            | Command::SetExtraSeats { .. }
+            | Command::EndExtraSeats { .. }
+            | Command::ReplaceKey(_)
+            | Command::UpdatePerson(_)
+    );
+    if !is_edit {
+        return Vec::new();
+    }
+    let change = |(field, after)| Change {
+        field,
+        before: None,
+        after,
+    };
+    fields(command).into_iter().map(change).collect()
+}
+
+/// The fields that a command sets, named as in the resource.
+fn fields(command: &Command) -> Map<String, Value> {
+    let text = |value: &Option<Arc<str>>| json!(value.as_deref());
+    let fields: Vec<(&str, Option<Value>)> = match command {
+        Command::CreateProduct(create) => vec![
+            ("name", Some(json!(&*create.name))),
+            ("renewal_url", Some(text(&create.renewal_url))),
+        ],
+        Command::UpdateProduct(update) => vec![
+            ("name", update.name.as_deref().map(Value::from)),
+            ("renewal_url", update.renewal_url.as_ref().map(text)),
+        ],
+        Command::CreatePlan(create) => {
+            let mut fields = object(&Terms::of(&create.terms));
+            fields.insert("name".to_owned(), json!(&*create.name));
+            return fields;
+        }
+        Command::UpdatePlan(update) => {
+            let mut fields = update
+                .terms
+                .as_ref()
+                .map(|terms| object(&Terms::of(terms)))
+                .unwrap_or_default();
+            fields.extend(update.name.as_deref().map(|name| ("name".to_owned(), json!(name))));
+            return fields;
+        }
+        Command::CreateCustomer(create) => vec![
+            ("name", Some(json!(&*create.name))),
+            ("email", Some(text(&create.email))),
+            ("reference", Some(text(&create.reference))),
+        ],
+        Command::UpdateCustomer(update) => vec![
+            ("name", update.name.as_deref().map(Value::from)),
+            ("email", update.email.as_ref().map(text)),
+            ("reference", update.reference.as_ref().map(text)),
+        ],
+        Command::CreateLicense(create) => vec![
+            ("plan", Some(json!(create.plan.to_string()))),
+            ("seats", Some(json!(create.seats))),
+            ("extra_seats", Some(Value::Null)),
+            ("expires_at", Some(time(create.expires_at))),
+            ("entitlements", Some(entitlements(&create.entitlements))),
+            ("key_hint", Some(json!(&*create.key_hint))),
+        ],
+        Command::UpdateLicense(update) => vec![
+            ("plan", update.plan.map(|plan| json!(plan.to_string()))),
+            ("seats", update.seats.map(|seats| json!(seats))),
+            ("entitlements", update.entitlements.as_ref().map(entitlements)),
+            ("key_hint", update.key.as_ref().map(|(_, hint)| json!(&**hint))),
+        ],
+        Command::ExtendLicense { expires_at, .. } => vec![("expires_at", Some(time(*expires_at)))],
+        Command::SetExtraSeats { extra, .. } => vec![("extra_seats", Some(json!(ExtraSeats::of(extra))))],
+        Command::EndExtraSeats { .. } => vec![("extra_seats", Some(Value::Null))],
+        Command::ReplaceKey(replace) => vec![("key_hint", Some(json!(&*replace.key_hint)))],
+        Command::CreatePerson(create) => vec![
+            ("email", Some(json!(&*create.email))),
+            ("name", Some(json!(&*create.name))),
+            ("role", Some(json!(RoleName::from(create.role)))),
+            ("disabled", Some(json!(false))),
+        ],
+        Command::AcceptInvitation(accept) => vec![
+            ("email", accept.email.as_deref().map(Value::from)),
+            ("name", accept.name.as_deref().map(Value::from)),
+        ],
+        Command::UpdatePerson(update) => vec![
+            ("email", update.email.as_deref().map(Value::from)),
+            ("name", update.name.as_deref().map(Value::from)),
+            ("role", update.role.map(|role| json!(RoleName::from(role)))),
+            ("disabled", update.disabled.map(Value::from)),
+        ],
+        _ => Vec::new(),
+    };
+    let named = |(name, value): (&str, Option<Value>)| value.map(|value| (name.to_owned(), value));
+    fields.into_iter().filter_map(named).collect()
+}
+
+fn object(value: &impl Serialize) -> Map<String, Value> {
+    match serde_json::to_value(value) {
+        Ok(Value::Object(fields)) => fields,
+        _ => Map::new(),
+    }
+}
+
+fn time(at: Option<At>) -> Value {
+    json!(at.map(Timestamp))
+}
+
+fn entitlements(entitlements: &Entitlements) -> Value {
+    json!(EntitlementsBody(Arc::new(entitlements.clone())))
+}
+
+/// Adds the values before. Fields that kept their value are left out.
+pub(super) async fn compare(history: &StateFile, records: &mut [Record]) -> Result<(), ApiError> {
+    for record in records.iter_mut() {
+        if let Some(topic) = record.topic.filter(|_| is_unknown(record)) {
+            search_topic(history, topic, record).await?;
+        }
+    }
+    search_all(history, records.iter_mut().filter(|record| record.topic.is_none())).await?;
+    for record in records {
+        record
+            .changes
+            .retain(|change| change.before.as_ref() != Some(&change.after));
+    }
+    Ok(())
+}
+
+fn is_unknown(record: &Record) -> bool {
+    record.changes.iter().any(|change| change.before.is_none())
+}
+
+/// Searches earlier records about the same license or plan.
+async fn search_topic(history: &StateFile, topic: Topic, record: &mut Record) -> Result<(), ApiError> {
+    let mut end = record.index;
+    for _ in 0..READS_MAX {
+        let earlier = history
+            .audit_about(vec![topic], 0..end, Order::NewestFirst, EARLIER_AT_ONCE)
+            .await
+            .map_err(ApiError::internal)?;
+        for found in &earlier {
+            end = found.index;
+            if let Some(command) = command_of(found)? {
+                look_up(&mut record.changes, &command);
+            }
+        }
+        if !is_unknown(record) || earlier.len() < EARLIER_AT_ONCE {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Searches all earlier records, up to a limit, because those of products, customers and people have no topic.
+async fn search_all(history: &StateFile, records: impl Iterator<Item = &mut Record>) -> Result<(), ApiError> {
+    let mut unknown: Vec<&mut Record> = records.filter(|record| is_unknown(record)).collect();
+    let mut end = unknown.iter().map(|record| record.index).max().unwrap_or(0);
+    for _ in 0..READS_MAX {
+        if unknown.is_empty() {
+            break;
+        }
+        let earlier = history
+            .audit_back(0..end, ALL_AT_ONCE)
+            .await
+            .map_err(ApiError::internal)?;
+        for found in &earlier {
+            end = found.index;
+            let Some(command) = command_of(found)? else { continue };
+            let subject = subject(&command);
+            for record in &mut unknown {
+                if record.index > end && record.subject == subject {
+                    look_up(&mut record.changes, &command);
+                }
+            }
+        }
+        unknown.retain(|record| is_unknown(record));
+        if earlier.len() < ALL_AT_ONCE {
+            break;
+        }
+    }
+    Ok(())
+}
+
+fn command_of(record: &AuditRecord) -> Result<Option<Command>, ApiError> {
+    let (leaf, _) = AuditLeaf::decode(&record.leaf)
+        .map_err(ApiError::internal)?
+        .into_parts();
+    Ok(match leaf.event {
+        AuditEvent::Changed { command } => Some(command),
+        _ => None,
+    })
+}
+
+/// Takes the missing values from an earlier command.
+fn look_up(changes: &mut [Change], earlier: &Command) {
+    let mut fields = fields(earlier);
+    for change in changes.iter_mut().filter(|change| change.before.is_none()) {
+        change.before = fields.remove(&change.field);
+    }
+}
+
+/// Where earlier records about the same license or plan are found.
+pub(super) fn topic(event: &AuditEvent) -> Option<Topic> {
+    Topic::of(event)
+        .into_iter()
+        .find(|topic| matches!(topic, Topic::License(_) | Topic::Plan(_)))
+}

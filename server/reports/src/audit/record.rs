@@ -1,0 +1,360 @@
+//! A record of the audit log as the API returns it.
+//!
+//! Verifiers of exports write each record again and compare the bytes. What [`Record::decode`] returns for a released
+//! kind of record must therefore not change.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafError, LeafV1, Topic};
+use licensing::command::{AllowUserToken, Command, SetRetention, UserTokenStep};
+use licensing::temporary::OldKey;
+use serde::{Deserialize, Serialize};
+use usher_api::auth::caller::actor_text;
+use usher_api::http::time::Timestamp;
+use usher_licenses::sessions::view::{SessionStatus, SessionUser};
+use utoipa::ToSchema;
+
+use super::changes::{self, Change};
+
+/// A record of the audit log.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Record {
+    /// Its index in the tree, from 0.
+    pub(crate) index: u64,
+    /// The number of its command.
+    seq: u64,
+    /// When the command was applied, on the cluster clock.
+    pub(crate) at: Timestamp,
+    /// The actor: `system`, `client`, or the id of a person or an API token.
+    pub(super) actor: String,
+    /// The current name of that person or API token.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) actor_name: Option<String>,
+    event: EventKind,
+    /// The name of the command that was executed or refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    command: Option<String>,
+    /// The id of the object.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) subject: Option<String>,
+    /// The license to which the record belongs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) license: Option<String>,
+    /// The current name of the license, or of the subject if it is about no license.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) about_name: Option<String>,
+    /// The fields that the change set.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) changes: Vec<Change>,
+    /// Where earlier values of these fields are found.
+    #[serde(skip)]
+    pub(super) topic: Option<Topic>,
+    /// The holder of the seat.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) holder: Option<String>,
+    /// The host name that the client reported.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    host: Option<String>,
+    /// The user of the session.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    user: Option<SessionUser>,
+    /// The address to which a seat was assigned, or from which it was unassigned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    email: Option<String>,
+    /// Seats in use after the event.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    in_use: Option<u32>,
+    /// How the session ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cause: Option<SessionStatus>,
+    /// The code of the refusal.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    code: Option<&'static str>,
+    /// The reason, as given by the operator or the ledger.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
+    /// The identity provider of the account.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    provider: Option<String>,
+    /// The customer that was created together with the person.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    customer: Option<String>,
+    /// The type of history that was deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    history: Option<&'static str>,
+    /// Everything before this time was deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    before: Option<Timestamp>,
+    /// The bytes that the tree hashes, in base64, to verify them offline.
+    leaf: String,
+}
+
+/// Types of events.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum EventKind {
+    /// A session was granted.
+    Granted,
+    /// A session ended.
+    Ended,
+    /// A product, plan, customer, license, person or setting, or the cluster, was changed.
+    Changed,
+    /// A request was refused.
+    Refused,
+    /// The user, as verified by a token, of the session that was granted in the previous record.
+    Identified,
+    /// History older than the retention period was deleted.
+    Dropped,
+    /// An account at an identity provider was linked to a person. With self-registration, the person and their customer
+    /// were created too.
+    Linked,
+}
+
+impl Record {
+    /// The record with only what follows from its leaf.
+    pub(crate) fn decode(record: &AuditRecord) -> Result<Self, LeafError> {
+        let (leaf, host) = AuditLeaf::decode(&record.leaf)?.into_parts();
+        Ok(Self::of(record, leaf, host.as_deref()))
+    }
+
+    pub(super) fn of(record: &AuditRecord, leaf: LeafV1, host: Option<&str>) -> Self {
+        let LeafV1 {
+            index,
+            seq,
+            at,
+            actor,
+            event,
+        } = leaf;
+        let actor = actor_text(actor);
+        let leaf = STANDARD.encode(&record.leaf);
+        let bare = Self {
+            index,
+            seq: seq.get(),
+            at: Timestamp(at),
+            actor,
+            actor_name: None,
+            event: EventKind::Changed,
+            command: None,
+            subject: None,
+            license: None,
+            about_name: None,
+            changes: Vec::new(),
+            topic: changes::topic(&event),
+            holder: None,
+            host: host.map(str::to_owned),
+            user: None,
+            email: None,
+            in_use: None,
+            cause: None,
+            code: None,
+            reason: None,
+            provider: None,
+            customer: None,
+            history: None,
+            before: None,
+            leaf,
+        };
+        bare.with_event(event)
+    }
+
+    fn with_event(self, event: AuditEvent) -> Self {
+        match event {
+            AuditEvent::Granted {
+                license,
+                session,
+                holder,
+                in_use,
+                ..
+            } => Self {
+                event: EventKind::Granted,
+                subject: Some(session.to_string()),
+                license: Some(license.to_string()),
+                holder: Some(holder.to_string()),
+                in_use: Some(in_use),
+                ..self
+            },
+            AuditEvent::Ended {
+                license,
+                session,
+                cause,
+                ..
+            } => {
+                let (cause, reason) = SessionStatus::of(&cause);
+                Self {
+                    event: EventKind::Ended,
+                    subject: Some(session.to_string()),
+                    license: Some(license.to_string()),
+                    cause: Some(cause),
+                    reason,
+                    ..self
+                }
+            }
+            AuditEvent::Changed { command } => Self {
+                event: EventKind::Changed,
+                command: Some(action(&command).to_owned()),
+                subject: subject(&command),
+                reason: reason(&command),
+                email: assignee(&command),
+                changes: changes::of_edit(&command),
+                ..self
+            },
+            AuditEvent::Refused {
+                command,
+                license,
+                holder,
+                rejection,
+            } => Self {
+                event: EventKind::Refused,
+                command: Some(command.to_string()),
+                license: license.map(|id| id.to_string()),
+                holder: holder.map(|id| id.to_string()),
+                code: Some(rejection.code()),
+                reason: Some(rejection.to_string()),
+                ..self
+            },
+            AuditEvent::Identified {
+                license, session, user, ..
+            } => Self {
+                event: EventKind::Identified,
+                subject: Some(session.to_string()),
+                license: Some(license.to_string()),
+                user: Some(SessionUser::of(&user)),
+                ..self
+            },
+            AuditEvent::Linked {
+                provider,
+                person,
+                customer,
+            } => Self {
+                event: EventKind::Linked,
+                subject: Some(person.to_string()),
+                provider: Some(provider.to_string()),
+                customer: customer.map(|id| id.to_string()),
+                ..self
+            },
+            AuditEvent::Dropped { history, before } => Self {
+                event: EventKind::Dropped,
+                history: Some(history.name()),
+                before: Some(Timestamp(before)),
+                ..self
+            },
+        }
+    }
+}
+
+/// The name of a change. For documents, it is in the command's note.
+pub(super) fn action(command: &Command) -> &str {
+    match command {
+        Command::WriteDocuments(write) => write.note.as_ref().map_or(command.name(), |note| &note.action),
+        _ => command.name(),
+    }
+}
+
+/// The id of the object that was changed.
+pub(super) fn subject(command: &Command) -> Option<String> {
+    Some(match command {
+        Command::CreateProduct(create) => create.id.to_string(),
+        Command::UpdateProduct(update) => update.id.to_string(),
+        Command::CreatePlan(create) => create.id.to_string(),
+        Command::UpdatePlan(update) => update.id.to_string(),
+        Command::CreateCustomer(create) => create.id.to_string(),
+        Command::UpdateCustomer(update) => update.id.to_string(),
+        Command::CreateLicense(create) => create.id.to_string(),
+        Command::UpdateLicense(update) => update.id.to_string(),
+        Command::SetExtraSeats { extra, .. } => extra.license.to_string(),
+        Command::ReplaceKey(replace) => replace.license.to_string(),
+        Command::SuspendLicense { license, .. }
+        | Command::ReinstateLicense { license }
+        | Command::EndExtraSeats { license }
+        | Command::EndPreviousKey { license }
+        | Command::RevokeLicense { license, .. }
+        | Command::ExtendLicense { license, .. }
+        | Command::AssignSeat { license, .. }
+        | Command::UnassignSeat { license, .. } => license.to_string(),
+        Command::FoundCluster { cluster, .. } => cluster.to_string(),
+        Command::CreateJoinToken { id, .. } => id.to_string(),
+        Command::AdmitNode { token, .. } => token.to_string(),
+        Command::UpdateNode { node, .. } | Command::RemoveNode { node } => node.to_string(),
+        Command::CreateApiToken { id, .. } | Command::RevokeApiToken { id } | Command::IssueApiToken { id, .. } => {
+            id.to_string()
+        }
+        Command::CreatePerson(create) => create.id.to_string(),
+        Command::UpdatePerson(update) => update.id.to_string(),
+        Command::RemovePerson { id, .. } => id.to_string(),
+        Command::CreateInvitation { person, .. } => return person.map(|id| id.to_string()),
+        Command::AcceptInvitation(accept) => accept.person.to_string(),
+        Command::SetPassword { person, .. }
+        | Command::SetTotp { person, .. }
+        | Command::SignOutEverywhere { person }
+        | Command::UnlinkIdentities { person, .. } => person.to_string(),
+        Command::SignIn(sign_in) => sign_in.login.to_string(),
+        Command::SignOut { login } => login.to_string(),
+        Command::CreateIdentityProvider(create) => create.id.to_string(),
+        Command::UpdateIdentityProvider(update) | Command::UpdateProviderTrust { update, .. } => update.id.to_string(),
+        Command::RemoveIdentityProvider { id, .. } => id.to_string(),
+        Command::SignInByProvider(sign_in) => sign_in.login.to_string(),
+        Command::AllowUserToken(allow) => allow.person.to_string(),
+        Command::WriteDocuments(write) => write.note.as_ref()?.subject.as_deref()?.to_owned(),
+        Command::InstallGrant(grant) => format!("serial {}", grant.serial),
+        Command::Borrow(borrow) => borrow.license.to_string(),
+        Command::Tick
+        | Command::EndLoan { .. }
+        | Command::Acquire(_)
+        | Command::AcquireByUser(_)
+        | Command::AcquireByAddress(_)
+        | Command::Heartbeat { .. }
+        | Command::Release { .. }
+        | Command::RevokeSession { .. }
+        | Command::StepClock { .. }
+        | Command::NoteUse { .. }
+        | Command::RaiseClusterVersion { .. }
+        | Command::BeginEpoch { .. }
+        | Command::BeginEpochFrom(_)
+        | Command::SetBranding(_)
+        | Command::SetRetention(_) => return None,
+    })
+}
+
+fn assignee(command: &Command) -> Option<String> {
+    match command {
+        Command::AssignSeat { email, .. } | Command::UnassignSeat { email, .. } => Some(email.to_string()),
+        _ => None,
+    }
+}
+
+fn reason(command: &Command) -> Option<String> {
+    match command {
+        Command::SuspendLicense { reason, .. } | Command::RevokeLicense { reason, .. } => Some(reason.to_string()),
+        Command::AllowUserToken(allow) => Some(user_token(allow)),
+        Command::Borrow(borrow) => Some(format!("{} until {}", borrow.session.public(), Timestamp(borrow.until))),
+        Command::SetRetention(set) => Some(kept(set)),
+        Command::UpdateProviderTrust { trust_email, .. } => Some(format!("trust_email is {trust_email}")),
+        Command::ReplaceKey(replace) => Some(match replace.old {
+            OldKey::WorksUntil(until) => format!("the old key works until {}", Timestamp(until)),
+            OldKey::EndsWithSessions => "live sessions were ended too".to_owned(),
+        }),
+        _ => None,
+    }
+}
+
+/// The new retention period.
+fn kept(set: &SetRetention) -> String {
+    let words = |days: Option<u32>| days.map_or_else(|| "forever".to_owned(), |days| format!("for {days} days"));
+    format!("sessions {}, usage {}", words(set.session_days), words(set.usage_days))
+}
+
+/// How a user token was issued: the method, the program and the address.
+fn user_token(allow: &AllowUserToken) -> String {
+    let mut text = match allow.step {
+        UserTokenStep::Made => "created by the person",
+        UserTokenStep::CodeGiven => "code issued for a program",
+        UserTokenStep::CodeRedeemed => "exchanged for a code",
+    }
+    .to_owned();
+    for (before, said) in [(": ", &allow.agent), (" from ", &allow.address)] {
+        if let Some(said) = said {
+            text = text + before + said;
+        }
+    }
+    text
+}

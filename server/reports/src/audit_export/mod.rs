@@ -1,0 +1,8 @@
+//! Exports of the audit log that third parties verify offline. `docs/audit.md` defines the format.
+
+mod lines;
+pub mod verify;
+
+pub(crate) use lines::Deleted;
+pub use lines::{Checkpoint, Page};
+pub use verify::{Fault, Invalid, Verified, verify};

@@ -1,0 +1,75 @@
+//! The figures as the API shows them, one file each.
+
+mod curve;
+mod forecast;
+mod heat;
+mod idle;
+mod peaks;
+mod versions;
+mod what_if;
+
+use licensing::id::LicenseId;
+use serde::Serialize;
+use usher_analytics::history::History;
+use usher_api::http::id::{self, Id};
+use usher_api::http::time::Timestamp;
+use utoipa::ToSchema;
+
+pub(super) use curve::Curve;
+pub(super) use forecast::ForecastBody;
+pub(super) use heat::HeatMap;
+pub(super) use idle::Idle;
+pub(super) use peaks::Peaks;
+pub(super) use versions::Versions;
+pub(super) use what_if::{HoldIs, WhatIf};
+
+/// The fields that all figures have.
+#[derive(Debug, Clone, Copy, Serialize, ToSchema)]
+pub(crate) struct AboutFigure {
+    license: id::LicenseId,
+    /// The start of the period. It is not before the start of the license or of the retained history.
+    from: Timestamp,
+    /// The end of the period, exclusive.
+    to: Timestamp,
+    /// Whether this node has the complete history of the requested period.
+    complete: bool,
+    /// The start of the retained history; earlier history was deleted. `null` if nothing was deleted.
+    kept_from: Option<Timestamp>,
+    /// Refused acquires in the hours of the period that were only counted, because the license had used its budget of
+    /// recorded refusals. The other members do not include them.
+    refusals_counted: u64,
+}
+
+impl AboutFigure {
+    /// The columns for tables.
+    pub(super) const COLUMNS: [&str; 3] = ["from", "to", "complete"];
+
+    /// Their values as text.
+    pub(super) fn cells(&self) -> [String; 3] {
+        [self.from.to_string(), self.to.to_string(), self.complete.to_string()]
+    }
+
+    pub(super) fn of(license: LicenseId, history: &History, refusals_counted: u64) -> Self {
+        Self {
+            refusals_counted,
+            license: Id(license),
+            from: Timestamp(history.period.from),
+            to: Timestamp(history.period.to),
+            complete: history.complete,
+            kept_from: history.kept_from.map(Timestamp),
+        }
+    }
+}
+
+/// Rounds a figure to four decimal places.
+fn rounded(figure: f64) -> f64 {
+    (figure * 10_000.0).round() / 10_000.0
+}
+
+fn text(figure: f64) -> String {
+    rounded(figure).to_string()
+}
+
+fn or_none<T: ToString>(value: Option<T>) -> String {
+    value.map_or_else(String::new, |value| value.to_string())
+}

@@ -1,0 +1,71 @@
+//! The exact peak of each hour.
+
+use licensing::time::At;
+use serde::Serialize;
+use usher_analytics::HOUR_MS;
+use usher_analytics::peaks::Peak;
+use usher_api::http::time::Timestamp;
+use utoipa::ToSchema;
+
+use super::AboutFigure;
+use crate::figures::report::Table;
+
+/// The peaks of a license's hours.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Peaks {
+    #[serde(flatten)]
+    about: AboutFigure,
+    /// The hours of the period.
+    items: Vec<PeakHour>,
+}
+
+/// One hour of a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PeakHour {
+    /// The start of the hour.
+    hour: Timestamp,
+    /// The most seats in use at any moment.
+    peak: u32,
+    /// The capacity at the end of the hour.
+    capacity: u32,
+    /// Acquires refused, for any reason.
+    refused: u64,
+    /// Refusals. Attempts of one holder for the same reason count once if each comes within ten minutes of the previous
+    /// one.
+    refusals: u64,
+}
+
+impl Peaks {
+    pub(in crate::figures) fn of(about: AboutFigure, rows: &[Peak]) -> Self {
+        let item = |row: &Peak| PeakHour {
+            hour: Timestamp(At::from_ms(u64::from(row.hour.get()) * HOUR_MS)),
+            peak: row.peak,
+            capacity: row.capacity,
+            refused: row.refused,
+            refusals: row.refusals,
+        };
+        Self {
+            about,
+            items: rows.iter().map(item).collect(),
+        }
+    }
+}
+
+impl Table for Peaks {
+    const NAME: &str = "peaks";
+
+    const COLUMNS: &'static [&'static str] = &["hour", "peak", "capacity", "refused", "refusals"];
+
+    fn rows(&self) -> Vec<Vec<String>> {
+        let row = |item: &PeakHour| {
+            vec![
+                item.hour.to_string(),
+                item.peak.to_string(),
+                item.capacity.to_string(),
+                item.refused.to_string(),
+                item.refusals.to_string(),
+            ]
+        };
+        self.items.iter().map(row).collect()
+    }
+}

@@ -1,0 +1,353 @@
+//! Reads a license's history from the audit log, for analytics and to find the holders of seats at a past moment.
+//!
+//! The audit log contains changes, so the holders at time `t` are calculated backwards: the current ones, plus those
+//! whose session ended after `t`, minus those whose session was granted after `t`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use licensing::audit::{AuditEvent, LeafV1, Topic};
+use licensing::command::Command;
+use licensing::id::{LicenseId, PlanId, Seq, SessionNo};
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use licensing::time::{At, Hour, Span};
+use storage::checkpoint::StateFile;
+use usher_analytics::history::{Event, Held, History, Limits, Period, What, granted_before, open_before};
+use usher_api::Api;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_node::limits::turns::Turn;
+
+use super::period_records::{Bounds, PeriodRecords, too_many};
+use super::scan::{decode, scan};
+use super::site_usage as usage;
+use crate::state::ReportsApi;
+
+/// The maximum period of a call.
+pub const PERIOD_MAX: Span = Span::from_secs(366 * 86_400);
+
+/// The default period.
+const PERIOD_DEFAULT: Span = Span::from_secs(30 * 86_400);
+
+/// The maximum number of records that a call keeps in memory.
+pub(crate) const RECORDS_MAX: usize = 500_000;
+
+/// Records after a period are read but not kept, so there may be more of them.
+const BOUNDS: Bounds = Bounds {
+    within: RECORDS_MAX,
+    later: 10 * RECORDS_MAX,
+};
+
+/// How many histories are cached, so that all figures of a console page use the same one.
+const KEPT_MAX: usize = 8;
+
+/// Caches the latest histories.
+#[derive(Debug, Default)]
+pub(crate) struct HistoryCache {
+    kept: Mutex<Vec<(Key, Arc<History>)>>,
+}
+
+/// The cache key of a history. It changes with every change of the license's history.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Key {
+    license: LicenseId,
+    asked: (Option<At>, Option<At>),
+    /// The current hour, and the number of records about the license in it.
+    activity: (u32, u64),
+    /// The hour of the reading, for periods that end now.
+    hour: u32,
+    versions: (u32, u32),
+    /// The start of the stored history.
+    kept_from: At,
+    /// The number of records that this node has yet to copy from others.
+    audit_missing: u64,
+}
+
+/// A consistent snapshot of the ledger's data for a reading.
+struct LedgerFacts {
+    key: Key,
+    at: At,
+    audit_size: u64,
+    created_at: At,
+    limit: u32,
+    live: Vec<Held>,
+}
+
+impl HistoryCache {
+    fn find(&self, key: &Key) -> Option<Arc<History>> {
+        let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        kept.iter()
+            .find(|(other, _)| other == key)
+            .map(|(_, history)| Arc::clone(history))
+    }
+
+    fn keep(&self, key: Key, history: &Arc<History>) {
+        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        kept.retain(|(other, _)| (other.license, other.asked) != (key.license, key.asked));
+        kept.push((key, Arc::clone(history)));
+        // Keeps the newest histories. Their total size is limited to the maximum of one reading.
+        let mut records = 0;
+        let fits = kept.iter().rev().take_while(|(_, history)| {
+            records += history.opening.len() + history.events.len();
+            records <= RECORDS_MAX
+        });
+        let over = kept.len() - fits.count().clamp(1, KEPT_MAX);
+        kept.drain(..over);
+    }
+}
+
+/// Calculates figures from a license's history, on a separate thread pool.
+pub async fn figures<T: Send + 'static>(
+    api: &ReportsApi,
+    turn: Turn,
+    license: LicenseId,
+    from: Option<At>,
+    to: Option<At>,
+    make: impl FnOnce(&History) -> T + Send + 'static,
+) -> Result<(Arc<History>, T), ApiError> {
+    let mut history = history(api, license, (from, to)).await?;
+    let at_site = usage::imported(api.cluster(), license);
+    if !at_site.is_empty() {
+        usage::add_to(Arc::make_mut(&mut history), &at_site);
+    }
+    let shared = Arc::clone(&history);
+    let calculated = tokio::task::spawn_blocking(move || (make(&shared), turn)).await;
+    Ok((history, calculated.map_err(ApiError::internal)?.0))
+}
+
+async fn history(
+    api: &ReportsApi,
+    license: LicenseId,
+    asked: (Option<At>, Option<At>),
+) -> Result<Arc<History>, ApiError> {
+    loop {
+        let facts = ledger_facts(api, license, asked)?;
+        if let Some(history) = api.histories.find(&facts.key) {
+            // The cached period ends at the time of the reading. Without a requested end, extend it to now.
+            let mut history = history;
+            if asked.1.is_none() {
+                Arc::make_mut(&mut history).period.to = end_including(facts.at);
+            }
+            return Ok(history);
+        }
+        let history = Arc::new(read(api, &facts, asked).await?);
+        // Retention may have deleted a part of the history while it was read.
+        if api.cluster().ledger(|ledger| ledger.kept_from().sessions) == facts.key.kept_from {
+            api.histories.keep(facts.key, &history);
+            return Ok(history);
+        }
+    }
+}
+
+/// The exclusive end of a period that includes the present.
+fn end_including(at: At) -> At {
+    at.after(Span::from_ms(1))
+}
+
+fn ledger_facts(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) -> Result<LedgerFacts, ApiError> {
+    let look = |ledger: &Ledger| {
+        let row = ledger.license(license)?;
+        let plan = ledger.plan(row.plan)?;
+        let activity = ledger.usage_open(license).map_or((0, 0), |hour| {
+            let counts = hour.grants + hour.releases + hour.expiries + hour.revocations;
+            (hour.hour.get(), counts + hour.refusals.values().sum::<u64>())
+        });
+        Some(LedgerFacts {
+            key: Key {
+                license,
+                asked,
+                activity,
+                hour: Hour::of(ledger.at()).get(),
+                versions: (row.version, plan.version),
+                kept_from: ledger.kept_from().sessions,
+                audit_missing: api.cluster().history().audit_missing(),
+            },
+            at: ledger.at(),
+            audit_size: ledger.audit_size(),
+            created_at: row.created_at,
+            limit: ledger.seats(license)?.limit,
+            live: live(ledger, license),
+        })
+    };
+    api.cluster().ledger(look).ok_or_else(|| not_found(Kind::License))
+}
+
+pub(super) fn live(ledger: &Ledger, license: LicenseId) -> Vec<Held> {
+    let held = |session: &licensing::session::Session| Held {
+        no: session.no,
+        holder: session.holder,
+        since: Some(session.granted_at),
+    };
+    ledger.sessions_of(license, None).map(held).collect()
+}
+
+async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At>)) -> Result<History, ApiError> {
+    let license = facts.key.license;
+    let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
+    let end = end_including(facts.at);
+    let to = to.unwrap_or(end).min(end);
+    let from = from.unwrap_or_else(|| At::from_ms(to.ms().saturating_sub(PERIOD_DEFAULT.ms())));
+    if from >= to {
+        return Err(ApiError::field("from", "expected a time before `to`, and in the past"));
+    }
+    if to.since(from) > PERIOD_MAX {
+        return Err(ApiError::field("from", "expected at most 366 days before `to`"));
+    }
+    // The period must not start before the license: until then there were no seats, which is different from unused
+    // seats.
+    let wanted = from.max(facts.created_at.min(to));
+    let kept_from = facts.key.kept_from;
+    let kept = Period {
+        from: wanted.max(kept_from.min(to)),
+        to,
+    };
+    let (period, has_rest) = whole(file, kept).await?;
+    let complete = has_rest && kept.from == wanted;
+    let PeriodRecords { mut events, opening } =
+        PeriodRecords::read(file, license, period, (facts.audit_size, &facts.live), BOUNDS).await?;
+    let (limit, limits) = limits(file, license, period, facts).await?;
+    events.retain(|(_, event)| event.at < period.to);
+    events.extend(limits);
+    events.sort_unstable_by_key(|(index, _)| *index);
+    let mut events: Vec<Event> = events.into_iter().map(|(_, event)| event).collect();
+    // The cache counts the events, not the room that was reserved for them.
+    events.shrink_to_fit();
+    Ok(History {
+        period,
+        limit,
+        opening,
+        events,
+        complete,
+        kept_from: Some(kept_from).filter(|from| *from > At::default()),
+    })
+}
+
+/// The part of a period for which this node has the complete history, and whether that is the whole period.
+async fn whole(file: &StateFile, period: Period) -> Result<(Period, bool), ApiError> {
+    let kept = file.audit_kept().await.map_err(ApiError::internal)?;
+    if kept.whole_from == 0 {
+        return Ok((period, true));
+    }
+    let first = file
+        .audit(kept.whole_from..kept.end, 1)
+        .await
+        .map_err(ApiError::internal)?;
+    let since = match first.first() {
+        Some(record) => decode(record)?.at,
+        None => period.to,
+    };
+    let from = period.from.max(since.min(period.to));
+    Ok((Period { from, ..period }, from == period.from))
+}
+
+/// Visits all records about some topics that are not sessions or refusals.
+async fn scan_changes(
+    file: &StateFile,
+    topics: Vec<Topic>,
+    audit_size: u64,
+    visit: impl FnMut(u64, &LeafV1),
+) -> Result<(), ApiError> {
+    if scan(file, topics, 0..audit_size, RECORDS_MAX, visit).await? {
+        return Ok(());
+    }
+    Err(too_many("from", RECORDS_MAX, "since then"))
+}
+
+/// The sessions that held seats before the first event of `since`, which contains all later events of the
+/// license's seats. A session may be left out of both `since` and `live` if it was granted later.
+pub(super) async fn opening(
+    file: &StateFile,
+    since: &[Event],
+    live: impl IntoIterator<Item = Held>,
+) -> Result<Vec<Held>, ApiError> {
+    let mut grants: BTreeMap<SessionNo, Held> = BTreeMap::new();
+    for numbers in granted_before(since).chunks(1_000) {
+        // A session's number is that of the command that granted it.
+        let commands = numbers.iter().map(|no| Seq::new(no.get())).collect();
+        for record in file.audit_of_commands(commands).await.map_err(ApiError::internal)? {
+            let leaf = decode(&record)?;
+            if let AuditEvent::Granted { no, holder, .. } = leaf.event {
+                let since = Some(leaf.at);
+                grants.insert(no, Held { no, holder, since });
+            }
+        }
+    }
+    Ok(open_before(since, live, |no| grants.get(&no).copied()))
+}
+
+/// The seat limit at the start of a period, and its changes during the period.
+async fn limits(
+    file: &StateFile,
+    license: LicenseId,
+    period: Period,
+    facts: &LedgerFacts,
+) -> Result<(u32, Vec<(u64, Event)>), ApiError> {
+    let mut topics = BTreeSet::from([Topic::License(license)]);
+    let find_plans = |_, leaf: &LeafV1| topics.extend(plan(leaf).map(Topic::Plan));
+    scan_changes(file, vec![Topic::License(license)], facts.audit_size, find_plans).await?;
+    let (mut limits, mut before, mut events) = (Limits::default(), None, Vec::new());
+    let follow = |index, leaf: &LeafV1| {
+        let AuditEvent::Changed { command } = &leaf.event else {
+            return;
+        };
+        let Some(limit) = limits.take(license, command) else {
+            return;
+        };
+        if leaf.at < period.from {
+            before = Some(limit);
+        } else if leaf.at < period.to {
+            let (at, what) = (leaf.at, What::Limit(limit));
+            events.push((index, Event { at, what }));
+        }
+    };
+    scan_changes(file, Vec::from_iter(topics), facts.audit_size, follow).await?;
+    // The first change in the period may be the creation of the license. If the history starts later, the current limit
+    // is the best estimate.
+    let first = events.first().and_then(|(_, event)| match event.what {
+        What::Limit(limit) => Some(limit),
+        _ => None,
+    });
+    Ok((before.or(first).unwrap_or(facts.limit), events))
+}
+
+fn plan(leaf: &LeafV1) -> Option<PlanId> {
+    match &leaf.event {
+        AuditEvent::Changed {
+            command: Command::CreateLicense(create),
+        } => Some(create.plan),
+        AuditEvent::Changed {
+            command: Command::UpdateLicense(update),
+        } => update.plan,
+        _ => None,
+    }
+}
+
+/// The holders of a license's seats when a record was written, each with the end of the session if it has ended. `None`
+/// if there are too many later records.
+pub(crate) async fn held_at(
+    api: &Api,
+    _: &Turn,
+    license: LicenseId,
+    index: u64,
+    records_max: usize,
+) -> Result<Option<Vec<(Held, Option<At>)>>, ApiError> {
+    let look = |ledger: &Ledger| (ledger.audit_size(), live(ledger, license));
+    let (audit_size, live) = api.cluster().ledger(look);
+    let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
+    let mut since = Vec::new();
+    let keep = |_, leaf: &LeafV1| since.extend(History::event(leaf));
+    if !scan(file, vec![Topic::Seats(license)], index..audit_size, records_max, keep).await? {
+        return Ok(None);
+    }
+    let held = opening(file, &since, live).await?;
+    let mut held: Vec<_> = held.into_iter().map(|held| (held, None)).collect();
+    for event in since {
+        if let Some(no) = event.ended()
+            && let Ok(place) = held.binary_search_by_key(&no, |(held, _)| held.no)
+        {
+            held[place].1 = Some(event.at);
+        }
+    }
+    Ok(Some(held))
+}

@@ -1,0 +1,132 @@
+//! Totals of past hours per product. Past hours do not change, so each node reads them once, in the background, and
+//! keeps 30 days of totals.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use licensing::id::{LicenseId, ProductId};
+use licensing::ledger::Ledger;
+use licensing::time::Hour;
+use licensing::usage::{Refusal, UsageHour};
+use tokio::sync::watch;
+
+use crate::state::ReportsApi;
+
+/// How many hours of totals are kept.
+pub(crate) const HOURS_KEPT: u32 = 30 * 24;
+
+/// How many licenses are read while the ledger is locked.
+const LICENSES_PER_LOCK: usize = 2_000;
+
+/// The totals of a product in one hour.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Sum {
+    /// The sum of its licenses' peaks.
+    pub(crate) peak: u64,
+    /// The number of rejected acquires, by reason.
+    pub(crate) refusals: BTreeMap<Refusal, u64>,
+}
+
+impl Sum {
+    /// Adds a license's usage in the hour.
+    pub(crate) fn add(&mut self, hour: &UsageHour) {
+        self.peak += u64::from(hour.peak);
+        for (reason, count) in &hour.refusals {
+            *self.refusals.entry(*reason).or_default() += count;
+        }
+    }
+}
+
+/// Totals by hour and product.
+pub(crate) type Sums = BTreeMap<(Hour, ProductId), Sum>;
+
+/// The totals that this node has read.
+#[derive(Default)]
+pub(crate) struct PastHours(Mutex<State>);
+
+#[derive(Default)]
+struct State {
+    sums: Arc<Sums>,
+    /// All hours before this one have been read.
+    read_to: Hour,
+    /// Closes when the current reading is complete.
+    reading: Option<watch::Receiver<()>>,
+}
+
+impl PastHours {
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl ReportsApi {
+    /// The available totals, and the hour up to which they are complete. Missing hours are read in the background; the
+    /// call waits for them for at most `patience`.
+    pub(crate) async fn past_hours(&self, patience: std::time::Duration) -> (Arc<Sums>, Hour) {
+        let closed_to = self.cluster().ledger(Ledger::hours_closed_to);
+        if let Some(mut reading) = self.reading_to(closed_to) {
+            // The channel closes when the reading ends.
+            let _ = tokio::time::timeout(patience, reading.changed()).await;
+        }
+        let state = self.past_hours.state();
+        (Arc::clone(&state.sums), state.read_to)
+    }
+
+    /// Starts reading the closed hours before `closed_to`, or joins a running reading. `None` if all are read.
+    fn reading_to(&self, closed_to: Hour) -> Option<watch::Receiver<()>> {
+        let mut state = self.past_hours.state();
+        if state.read_to >= closed_to {
+            return None;
+        }
+        if let Some(reading) = &state.reading {
+            return Some(reading.clone());
+        }
+        let (done, reading) = watch::channel(());
+        state.reading = Some(reading.clone());
+        let first = Hour::new(closed_to.get().saturating_sub(HOURS_KEPT));
+        let hours = state.read_to.max(first)..closed_to;
+        let api = self.clone();
+        tokio::spawn(async move {
+            let read = || api.read_hours(hours.clone());
+            let read = api.metrics().workers().supervise("past-usage", read).await;
+            let mut state = api.past_hours.state();
+            state.reading = None;
+            match read {
+                Ok(new) => {
+                    let sums = Arc::make_mut(&mut state.sums);
+                    sums.retain(|(hour, _), _| *hour >= first);
+                    sums.extend(new);
+                    state.read_to = hours.end;
+                }
+                Err(error) => tracing::warn!(%error, "could not read past usage"),
+            }
+            drop((state, done));
+        });
+        Some(reading)
+    }
+
+    async fn read_hours(&self, hours: Range<Hour>) -> Result<Sums, storage::Error> {
+        let mut sums = Sums::new();
+        let mut after = None;
+        let limit = HOURS_KEPT as usize;
+        let history = self.cluster().latest_history().await?;
+        loop {
+            let some: Vec<(LicenseId, Option<ProductId>)> = self.cluster().ledger(|ledger| {
+                let licenses = ledger.licenses(after).take(LICENSES_PER_LOCK);
+                let product = |plan| ledger.plan(plan).map(|plan| plan.product);
+                licenses.map(|license| (license.id, product(license.plan))).collect()
+            });
+            for (license, product) in &some {
+                let Some(product) = *product else { continue };
+                for hour in history.usage(*license, hours.clone(), limit).await? {
+                    sums.entry((hour.hour, product)).or_default().add(&hour);
+                }
+            }
+            match some.last() {
+                Some((last, _)) => after = Some(*last),
+                None => return Ok(sums),
+            }
+        }
+    }
+}

@@ -1,0 +1,210 @@
+//! Reads the records of a license in a period, and the sessions at its start.
+//!
+//! A session from before the period may end after it. The later records are therefore read too, but only such ends are
+//! kept.
+
+use licensing::audit::{LeafV1, Topic};
+use licensing::id::{LicenseId, SessionNo};
+use storage::checkpoint::StateFile;
+use usher_analytics::history::{Event, Held, History, Period};
+use usher_api::http::problem::ApiError;
+
+use super::license_history::opening;
+use super::scan::scan;
+
+/// The maximum numbers of records to read.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Bounds {
+    /// In the period.
+    pub(super) within: usize,
+    /// After it.
+    pub(super) later: usize,
+}
+
+pub(super) struct PeriodRecords {
+    /// The events of seats and refusals, each with the index of its record.
+    pub(super) events: Vec<(u64, Event)>,
+    /// The sessions that held seats at the start.
+    pub(super) opening: Vec<Held>,
+}
+
+impl PeriodRecords {
+    /// `live` are the sessions that held seats when the audit log had `audit_size` records.
+    pub(super) async fn read(
+        file: &StateFile,
+        license: LicenseId,
+        period: Period,
+        (audit_size, live): (u64, &[Held]),
+        bounds: Bounds,
+    ) -> Result<Self, ApiError> {
+        let start = file.audit_index_at(period.from).await.map_err(ApiError::internal)?;
+        let end = file.audit_index_at(period.to).await.map_err(ApiError::internal)?;
+        let end = end.min(audit_size);
+        let (mut events, mut earlier, mut ends) = (Vec::new(), Earlier::default(), Vec::new());
+
+        let topics = vec![Topic::Seats(license), Topic::RefusalsOf(license)];
+        let keep = |index, leaf: &LeafV1| events.extend(History::event(leaf).map(|event| (index, event)));
+        if !scan(file, topics, start.min(end)..end, bounds.within, keep).await? {
+            return Err(too_many("from", bounds.within, "in the period"));
+        }
+        let own = events.iter().map(|(_, event)| *event);
+        ends.extend(own.filter(|event| earlier.is_ended_by(event)));
+
+        let keep = |_, leaf: &LeafV1| ends.extend(History::event(leaf).filter(|event| earlier.is_ended_by(event)));
+        if !scan(file, vec![Topic::Seats(license)], end..audit_size, bounds.later, keep).await? {
+            return Err(too_many("to", bounds.later, "since then"));
+        }
+        let live: Vec<Held> = live.iter().copied().filter(|held| earlier.includes(held.no)).collect();
+        let opening = opening(file, &ends, live).await?;
+        Ok(Self { events, opening })
+    }
+}
+
+pub(super) fn too_many(field: &str, max: usize, when: &str) -> ApiError {
+    let problem = format!("more than {max} records for this license {when}; choose a later time");
+    ApiError::field(field, problem)
+}
+
+/// The sessions from before a period. Sessions are numbered in order, so they are those below the first one granted since.
+#[derive(Default)]
+struct Earlier {
+    first_since: Option<SessionNo>,
+}
+
+impl Earlier {
+    fn includes(&self, no: SessionNo) -> bool {
+        self.first_since.is_none_or(|first| no < first)
+    }
+
+    /// Whether an event ends one of them. It must be called for each event since the start of the period, in order.
+    fn is_ended_by(&mut self, event: &Event) -> bool {
+        self.first_since = self.first_since.or(event.granted());
+        event.ended().is_some_and(|no| self.includes(no))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use std::sync::Arc;
+
+    use licensing::command::{
+        Acquire, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal,
+    };
+    use licensing::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash};
+    use licensing::ledger::Ledger;
+    use licensing::time::At;
+    use storage::MemoryDisk;
+    use storage::checkpoint::Checkpoint;
+    use usher_licenses::catalogue::plan_terms::TermsChange;
+
+    use super::*;
+    use crate::history::license_history::live;
+
+    const LICENSE: LicenseId = LicenseId::from_bytes([1; 16]);
+
+    const fn second(number: u64) -> At {
+        At::from_ms(1_800_000_000_000 + number * 1_000)
+    }
+
+    fn catalogue() -> Vec<Command> {
+        let (product, plan) = (ProductId::from_bytes([1; 16]), PlanId::from_bytes([1; 16]));
+        let customer = CustomerId::from_bytes([1; 16]);
+        vec![
+            Command::CreateProduct(CreateProduct {
+                id: product,
+                code: "cad".into(),
+                name: "CAD".into(),
+                key_prefix: "CAD".into(),
+                renewal_url: None,
+            }),
+            Command::CreatePlan(CreatePlan {
+                id: plan,
+                product,
+                code: "pro".into(),
+                name: "Pro".into(),
+                terms: TermsChange::default().make(),
+            }),
+            Command::CreateCustomer(CreateCustomer {
+                id: customer,
+                name: "Acme".into(),
+                email: None,
+                reference: None,
+            }),
+            Command::CreateLicense(CreateLicense {
+                id: LICENSE,
+                plan,
+                customer,
+                key: SecretHash::from_bytes([1; 32]),
+                key_hint: "HINT".into(),
+                seats: Some(10),
+                starts_at: None,
+                expires_at: None,
+                entitlements: [].into(),
+            }),
+        ]
+    }
+
+    /// Releases the holder's seat, or acquires one if it has none.
+    fn toggle(ledger: &Ledger, holder: u8) -> Command {
+        let key = HolderKey::from_bytes([holder; 16]);
+        match ledger.sessions_of(LICENSE, None).find(|session| session.holder == key) {
+            Some(session) => Command::Release { session: session.no },
+            None => Command::Acquire(Acquire {
+                license: LICENSE,
+                session: SessionHash::from_bytes([holder; 32]),
+                by_fingerprint: key,
+                by_instance: None,
+                fingerprint: FingerprintHash::from_bytes([holder; 32]),
+                replaces: None,
+                client: None,
+            }),
+        }
+    }
+
+    #[tokio::test]
+    async fn later_records_have_their_own_bound_and_complete_the_opening() {
+        let mut ledger = Ledger::new();
+        ledger.apply(&Entry::at(
+            second(0),
+            catalogue().into_iter().map(Proposal::by_system).collect(),
+        ));
+        // One record per second. Holder 1 leaves before the period, 2 in it, 3 after it, and 4 stays.
+        let (before, within, later) = ([1, 2, 3, 4, 1], [2, 5], [6, 3, 5, 6, 7]);
+        for (number, holder) in (1..).zip([&before[..], &within, &later].concat()) {
+            let proposal = Proposal::by_system(toggle(&ledger, holder));
+            ledger.apply(&Entry::at(second(number), vec![proposal]));
+        }
+        let file = StateFile::open(Arc::new(MemoryDisk::new().unwrap())).await.unwrap();
+        let checkpoint = Checkpoint {
+            changes: ledger.take_changes(),
+            applied_index: 1,
+            applied: Vec::new(),
+            membership: Vec::new(),
+            digest: ledger.digest(),
+        };
+        file.write(checkpoint).await.unwrap();
+        let live = live(&ledger, LICENSE);
+        let read = |from, within, later| {
+            let period = Period {
+                from: second(from),
+                to: second(8),
+            };
+            PeriodRecords::read(
+                &file,
+                LICENSE,
+                period,
+                (ledger.audit_size(), &live),
+                Bounds { within, later },
+            )
+        };
+        let holders =
+            |read: &PeriodRecords| -> Vec<u8> { read.opening.iter().map(|held| held.holder.as_bytes()[0]).collect() };
+
+        let period = read(6, 2, 5).await.unwrap();
+        assert_eq!((period.events.len(), holders(&period)), (2, vec![2, 3, 4]));
+        assert_eq!(holders(&read(8, 0, 5).await.unwrap()), [3, 4, 5]);
+        assert!(read(6, 1, 5).await.is_err() && read(6, 2, 4).await.is_err());
+    }
+}

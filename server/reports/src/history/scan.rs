@@ -1,0 +1,51 @@
+//! Reads the audit records of some topics in parts.
+//!
+//! A decoded record takes hundreds of bytes, and a customer decides how many there are. So callers get one at a time,
+//! and keep only the few bytes that they need.
+
+use std::ops::Range;
+
+use licensing::audit::{AuditLeaf, AuditRecord, LeafV1, Topic};
+use storage::checkpoint::{Order, StateFile};
+use usher_api::http::problem::ApiError;
+
+/// How many records are read at a time, so that other reads do not wait long.
+const RECORDS_AT_ONCE: usize = 5_000;
+
+/// Calls `visit` with the index and the content of each record, oldest first, with corrected times. Returns `false` if
+/// it stopped because there are more than `records_max`.
+pub(super) async fn scan(
+    file: &StateFile,
+    topics: Vec<Topic>,
+    range: Range<u64>,
+    records_max: usize,
+    mut visit: impl FnMut(u64, &LeafV1),
+) -> Result<bool, ApiError> {
+    let corrections = file.clock_corrections().await.map_err(ApiError::internal)?;
+    let (mut rest, mut count) = (range, 0);
+    loop {
+        let part = file
+            .audit_about(topics.clone(), rest.clone(), Order::OldestFirst, RECORDS_AT_ONCE)
+            .await
+            .map_err(ApiError::internal)?;
+        count += part.len();
+        if count > records_max {
+            return Ok(false);
+        }
+        for record in &part {
+            let mut leaf = decode(record)?;
+            leaf.at = corrections.time_of(&leaf);
+            visit(record.index, &leaf);
+        }
+        match part.last() {
+            Some(last) if part.len() == RECORDS_AT_ONCE => rest.start = last.index + 1,
+            _ => return Ok(true),
+        }
+        tokio::task::yield_now().await;
+    }
+}
+
+pub(super) fn decode(record: &AuditRecord) -> Result<LeafV1, ApiError> {
+    let leaf = AuditLeaf::decode(&record.leaf).map_err(ApiError::internal)?;
+    Ok(leaf.content().clone())
+}

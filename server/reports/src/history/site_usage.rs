@@ -1,0 +1,199 @@
+//! The hourly usage of a granted license: how the site adds it up, and how the vendor stores it.
+
+use std::collections::BTreeMap;
+
+use licensing::document::{Collection, DocumentKey};
+use licensing::id::{DocumentId, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Hour, Span};
+use raft::Cluster;
+use serde::{Deserialize, Serialize};
+use trust::UsedHour;
+use usher_analytics::history::{Event, History, What};
+use usher_node::documents::{self, Document, Stored, Transaction, id_of};
+
+const HOUR_MS: u64 = 3_600_000;
+
+/// The hours in one document.
+pub const BLOCK_HOURS: u32 = 30 * 24;
+
+/// The number of documents per license. A new block replaces the one from about two years before.
+const BLOCKS: u32 = 26;
+
+/// The usage of several pools together.
+#[derive(Default)]
+pub struct Total {
+    /// Each change of the seats in use.
+    changes: Vec<(At, i64)>,
+    hours: BTreeMap<u32, UsedHour>,
+}
+
+impl Total {
+    pub fn add(&mut self, pool: &History) {
+        let mut before = 0;
+        for step in pool.steps() {
+            self.changes.push((step.at, i64::from(step.in_use) - before));
+            before = i64::from(step.in_use);
+        }
+        for event in &pool.events {
+            let hour = Hour::of(event.at).get();
+            match event.what {
+                What::Granted(..) => self.hour(hour).sessions += 1,
+                What::Refused(..) => self.hour(hour).refused += 1,
+                _ => {}
+            }
+        }
+    }
+
+    /// The hours with usage up to `end`. Their peaks are those of the sum, which can be less than the sum of the peaks.
+    pub fn hours(mut self, end: At) -> Vec<UsedHour> {
+        let mut changes = std::mem::take(&mut self.changes);
+        // Within one millisecond, releases count first.
+        changes.sort_unstable();
+        let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([end]);
+        let mut in_use = 0_i64;
+        for ((from, change), to) in changes.iter().zip(ends) {
+            in_use += change;
+            let Ok(seats @ 1..) = u32::try_from(in_use) else {
+                continue;
+            };
+            for hour in Hour::of(*from).get()..=Hour::of(to).get() {
+                let used = self.hour(hour);
+                used.peak = used.peak.max(seats);
+            }
+        }
+        self.hours.into_values().collect()
+    }
+
+    fn hour(&mut self, hour: u32) -> &mut UsedHour {
+        self.hours.entry(hour).or_insert(UsedHour {
+            hour,
+            peak: 0,
+            sessions: 0,
+            refused: 0,
+        })
+    }
+}
+
+/// Imported hours with their peaks, sessions and refusals.
+#[derive(Default, Serialize, Deserialize)]
+struct Block {
+    hours: BTreeMap<u32, [u32; 3]>,
+}
+
+impl Document for Block {
+    const COLLECTION: Collection = Collection::named("site_usage");
+}
+
+fn block_id(license: LicenseId, block: u32) -> DocumentId {
+    id_of(&[&license.to_string(), &(block % BLOCKS).to_string()])
+}
+
+/// Stores the hours of one block. No number is lowered, so reports may overlap and be imported in any order.
+pub fn import(ledger: &Ledger, license: LicenseId, number: u32, hours: &[UsedHour]) -> Transaction {
+    let id = block_id(license, number);
+    let (revision, block) = documents::get::<Block>(ledger, id)
+        .map(|stored| (stored.revision, stored.value))
+        .unzip();
+    let mut block = block.unwrap_or_default();
+    for used in hours {
+        let known = block.hours.entry(used.hour).or_default();
+        *known = [
+            known[0].max(used.peak),
+            known[1].max(used.sessions),
+            known[2].max(used.refused),
+        ];
+    }
+    let newest = block.hours.keys().next_back().map(|hour| hour / BLOCK_HOURS);
+    block.hours.retain(|hour, _| Some(hour / BLOCK_HOURS) == newest);
+    let mut transaction = Transaction::default();
+    transaction.put(id, revision, &block);
+    transaction
+}
+
+/// The imported hours of a license, in no order.
+pub(crate) fn imported(cluster: &Cluster, license: LicenseId) -> Vec<UsedHour> {
+    let key = |block| DocumentKey {
+        collection: Block::COLLECTION,
+        id: block_id(license, block),
+    };
+    let keys: Vec<_> = (0..BLOCKS).map(key).collect();
+    let rows: Vec<_> = cluster.ledger(|ledger| keys.iter().filter_map(|key| ledger.document(*key).cloned()).collect());
+    let hours = rows
+        .iter()
+        .filter_map(Stored::<Block>::decode)
+        .flat_map(|block| block.value.hours);
+    hours
+        .map(|(hour, [peak, sessions, refused])| UsedHour {
+            hour,
+            peak,
+            sessions,
+            refused,
+        })
+        .collect()
+}
+
+/// Adds imported hours to a history, as if each peak had lasted the whole hour.
+pub(crate) fn add_to(history: &mut History, hours: &[UsedHour]) {
+    for used in hours {
+        let from = start_of(used).max(history.period.from);
+        let to = start_of(used).after(Span::from_ms(HOUR_MS)).min(history.period.to);
+        if from < to {
+            let event = |at, in_use, refused| Event {
+                at,
+                what: What::AtSite { in_use, refused },
+            };
+            history.events.extend([
+                event(from, used.peak, used.refused),
+                event(At::from_ms(to.ms() - 1), 0, 0),
+            ]);
+        }
+    }
+    history.events.sort_by_key(|event| event.at);
+}
+
+pub fn start_of(used: &UsedHour) -> At {
+    At::from_ms(u64::from(used.hour) * HOUR_MS)
+}
+
+#[cfg(test)]
+mod tests {
+    use licensing::id::{HolderKey, SessionNo};
+    use usher_analytics::history::Period;
+    use usher_analytics::peaks::peaks;
+
+    use super::*;
+
+    const fn minute(minutes: u64) -> At {
+        At::from_ms(minutes * 60_000)
+    }
+
+    fn history(events: Vec<Event>) -> History {
+        History {
+            period: Period {
+                from: minute(0),
+                to: minute(300),
+            },
+            limit: 5,
+            opening: Vec::new(),
+            events,
+            complete: true,
+            kept_from: None,
+        }
+    }
+
+    #[test]
+    fn the_vendor_sees_the_peaks_of_all_pools_together() {
+        let (no, holder, mut total) = (SessionNo::new(1), HolderKey::from_bytes([1; 16]), Total::default());
+        for (from, to) in [(20, 200), (10, 20), (70, 80)] {
+            let events = [(from, What::Granted(no, holder)), (to, What::Ended(no))];
+            total.add(&history(events.map(|(at, what)| Event { at: minute(at), what }).into()));
+        }
+        let mut vendor = history(Vec::new());
+        add_to(&mut vendor, &total.hours(minute(300)));
+        assert_eq!(
+            peaks(&vendor).iter().map(|hour| hour.peak).collect::<Vec<_>>(),
+            [1, 2, 1, 1, 0]
+        );
+    }
+}

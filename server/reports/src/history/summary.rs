@@ -1,0 +1,289 @@
+//! An overview in one call: seats per product, peaks, refusals, and licenses that expire soon.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::catalogue::License as Row;
+use licensing::id::{LicenseId, ProductId};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Hour, Span};
+use licensing::usage::Refusal;
+use serde::Serialize;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::NoQuery;
+use usher_api::http::id::{self, Id};
+use usher_api::http::page::ROWS_PER_LOCK;
+use usher_api::http::problem::ApiError;
+use usher_api::http::sorted_page::SortKey;
+use usher_api::http::time::Timestamp;
+use usher_licenses::catalogue::license_status::Status;
+use usher_licenses::licenses::view::License;
+use utoipa::ToSchema;
+
+use super::past_hours::{HOURS_KEPT, Sum, Sums};
+use crate::state::ReportsApi;
+
+/// How long a call waits while past hours are being read. `counted_from` shows whether they are included.
+const PATIENCE: Duration = Duration::from_millis(100);
+
+const DAY: Span = Span::from_secs(86_400);
+
+/// How many of the licenses that expire next are listed.
+const ENDING_NAMED: usize = 8;
+
+/// An overview of all licenses.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Summary {
+    /// The time on the cluster clock.
+    at: Timestamp,
+    /// The totals of all products.
+    all: Figures,
+    /// The figures of each product with licenses.
+    products: Vec<ProductFigures>,
+    ending: Ending,
+    refusals: Refusals,
+    /// The start of the past hours that are included in peaks and refusals. `null` until this node has read them.
+    counted_from: Option<Timestamp>,
+}
+
+/// Current and past use of seats.
+#[derive(Debug, Default, Serialize, ToSchema)]
+pub(crate) struct Figures {
+    /// The number of licenses with any status.
+    licenses: u64,
+    /// The number of active licenses.
+    usable: u64,
+    /// The number of active licenses with all seats in use.
+    full: u64,
+    /// The total seat limit of the active licenses.
+    limit: u64,
+    /// The number of seats in use.
+    in_use: u64,
+    /// The number of live sessions.
+    sessions: u64,
+    /// The number of ghosts: holders whose session has expired, but whose client may still be running in its offline
+    /// grace.
+    ghosts: u64,
+    /// The highest hourly peak since midnight UTC. It is the sum of the licenses' peaks in that hour, which may have
+    /// been at different moments, so the actual peak can be lower.
+    peak_today: u64,
+    /// The highest hourly peak of the last 30 days, calculated in the same way.
+    peak_30_days: u64,
+}
+
+/// The figures of a product.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ProductFigures {
+    id: id::ProductId,
+    code: String,
+    name: String,
+    #[serde(flatten)]
+    figures: Figures,
+}
+
+/// Active licenses that expire soon.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Ending {
+    /// Within 30 days.
+    days_30: u64,
+    /// Within 60 days.
+    days_60: u64,
+    /// Within 90 days.
+    days_90: u64,
+    /// The licenses that expire first.
+    next: Vec<License>,
+}
+
+/// Rejected acquires of the last 24 hours, in full hours.
+#[derive(Debug, Default, Serialize, ToSchema)]
+pub(crate) struct Refusals {
+    total: u64,
+    /// The number per reason.
+    by_reason: BTreeMap<&'static str, u64>,
+    /// Further refusals that were only counted, because their licenses had used their budgets of recorded refusals.
+    counted: u64,
+}
+
+/// Data from the ledger, read in several steps so that no lock is held for long.
+#[derive(Default)]
+struct Gathered {
+    products: BTreeMap<ProductId, Figures>,
+    /// The current hour, and past hours that are not closed yet.
+    open: Sums,
+    /// Active licenses with their expiry, earliest first.
+    ending: Vec<(At, LicenseId)>,
+}
+
+impl Gathered {
+    fn add(&mut self, ledger: &Ledger, license: &Row) {
+        let Some(plan) = ledger.plan(license.plan) else { return };
+        let Some(seats) = ledger.seats_of(license) else { return };
+        let figures = self.products.entry(plan.product).or_default();
+        figures.licenses += 1;
+        figures.in_use += u64::from(seats.in_use);
+        figures.sessions += u64::from(seats.sessions);
+        figures.ghosts += u64::from(seats.ghosts);
+        if Status::of(ledger, license) == Status::Active {
+            figures.usable += 1;
+            figures.limit += u64::from(seats.limit);
+            figures.full += u64::from(seats.in_use >= seats.limit);
+            self.ending.extend(license.expires_at.map(|end| (end, license.id)));
+        }
+        if let Some(hour) = ledger.usage_open(license.id) {
+            self.open.entry((hour.hour, plan.product)).or_default().add(hour);
+        }
+    }
+}
+
+/// Get an overview of all licenses.
+#[utoipa::path(
+    get, path = "/summary", tag = "licenses", security(("api_token" = [])),
+    responses((status = 200, description = "Seats, peaks, refusals and expiring licenses.", body = Summary)),
+)]
+pub(crate) async fn get_summary(
+    State(api): State<ReportsApi>,
+    _: Caller,
+    _: NoQuery,
+) -> Result<Answer<Summary>, ApiError> {
+    let (past, read_to) = api.past_hours(PATIENCE).await;
+    let gathered = gather(&api).await;
+    let at = api.cluster().ledger(Ledger::at);
+    let sums = merged(&past, gathered.open);
+    let mut products = gathered.products;
+    let mut all = Figures::default();
+    for (id, figures) in &mut products {
+        let of_product = |(hour, product): &(Hour, ProductId)| (product == id).then_some(*hour);
+        let hours = sums.iter().filter_map(|(key, sum)| Some((of_product(key)?, sum.peak)));
+        set_peaks(figures, at, &hours.collect::<Vec<_>>());
+        all.add(figures);
+    }
+    let mut by_hour: BTreeMap<Hour, u64> = BTreeMap::new();
+    for ((hour, _), sum) in &sums {
+        *by_hour.entry(*hour).or_default() += sum.peak;
+    }
+    set_peaks(&mut all, at, &by_hour.into_iter().collect::<Vec<_>>());
+    let mut products: Vec<_> = api.cluster().ledger(|ledger| {
+        let named = products.into_iter().filter_map(|(id, figures)| {
+            let product = ledger.product(id)?;
+            Some(ProductFigures {
+                id: Id(id),
+                code: product.code.to_string(),
+                name: product.name.to_string(),
+                figures,
+            })
+        });
+        named.collect()
+    });
+    products.sort_by_cached_key(|product: &ProductFigures| SortKey::text(&product.name));
+    let counted_from = (read_to > Hour::default()).then(|| begin(read_to.get().saturating_sub(HOURS_KEPT)));
+    Ok(Answer(Summary {
+        at: Timestamp(at),
+        all,
+        products,
+        ending: ending(&api, at, &gathered.ending),
+        refusals: refusals(&api, &sums, at).await,
+        counted_from: counted_from.map(Timestamp),
+    }))
+}
+
+async fn gather(api: &Api) -> Gathered {
+    let mut gathered = Gathered::default();
+    let mut after = None;
+    loop {
+        let more = api.cluster().ledger(|ledger| {
+            let mut looked_at = 0;
+            for license in ledger.licenses(after).take(ROWS_PER_LOCK) {
+                looked_at += 1;
+                after = Some(license.id);
+                gathered.add(ledger, license);
+            }
+            looked_at == ROWS_PER_LOCK
+        });
+        if !more {
+            break;
+        }
+        tokio::task::yield_now().await;
+    }
+    gathered.ending.sort_unstable();
+    gathered
+}
+
+/// Combines past and open hours. No hour is counted twice, because past hours are only read after every license has
+/// closed them. At the start of an hour, licenses that have already closed the last one are missing from it for a few
+/// seconds.
+fn merged(past: &Sums, open: Sums) -> Sums {
+    let mut sums = past.clone();
+    for (key, sum) in open {
+        let known = sums.entry(key).or_default();
+        known.peak += sum.peak;
+        for (reason, count) in sum.refusals {
+            *known.refusals.entry(reason).or_default() += count;
+        }
+    }
+    sums
+}
+
+fn begin(hour: u32) -> At {
+    At::from_ms(u64::from(hour) * 3_600_000)
+}
+
+fn set_peaks(figures: &mut Figures, at: At, hours: &[(Hour, u64)]) {
+    let now = Hour::of(at).get();
+    let since = |first: u32| {
+        let peaks = hours.iter().filter(|(hour, _)| hour.get() >= first);
+        peaks.map(|(_, peak)| *peak).max().unwrap_or_default()
+    };
+    figures.peak_today = since(now - now % 24);
+    figures.peak_30_days = since(now.saturating_sub(HOURS_KEPT));
+}
+
+async fn refusals(api: &Api, sums: &Sums, at: At) -> Refusals {
+    let first = Hour::of(at).get().saturating_sub(23);
+    let days = api.tally().since(api.cluster(), Hour::new(first)).await;
+    let counts = days.iter().flat_map(|day| &day.counts);
+    let mut refusals = Refusals {
+        counted: counts.filter_map(|count| count.reason.map(|_| count.calls)).sum(),
+        ..Refusals::default()
+    };
+    for (_, Sum { refusals: of_hour, .. }) in sums.iter().filter(|((hour, _), _)| hour.get() >= first) {
+        for (reason, count) in of_hour {
+            refusals.total += count;
+            *refusals.by_reason.entry(Refusal::name(*reason)).or_default() += count;
+        }
+    }
+    refusals
+}
+
+fn ending(api: &Api, at: At, ending: &[(At, LicenseId)]) -> Ending {
+    let within = |days: u64| {
+        let end = at.after(Span::from_ms(days * DAY.ms()));
+        ending.iter().filter(|(ends, _)| *ends <= end).count() as u64
+    };
+    let named = ending
+        .iter()
+        .take(usize::try_from(within(90)).unwrap_or(ENDING_NAMED).min(ENDING_NAMED));
+    Ending {
+        days_30: within(30),
+        days_60: within(60),
+        days_90: within(90),
+        next: api.cluster().ledger(|ledger| {
+            let views = named.filter_map(|(_, id)| License::of(ledger, ledger.license(*id)?));
+            views.collect()
+        }),
+    }
+}
+
+impl Figures {
+    fn add(&mut self, other: &Self) {
+        self.licenses += other.licenses;
+        self.usable += other.usable;
+        self.full += other.full;
+        self.limit += other.limit;
+        self.in_use += other.in_use;
+        self.sessions += other.sessions;
+        self.ghosts += other.ghosts;
+    }
+}

@@ -1,0 +1,108 @@
+//! The list of refusals.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::audit::Topic;
+use licensing::id::CustomerId;
+use licensing::ledger::Ledger;
+use licensing::usage::Refusal as Reason;
+use serde::Deserialize;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::Query;
+use usher_api::http::id::{self, Id};
+use usher_api::http::page::{Limit, PastPage, read_cursor};
+use usher_api::http::problem::ApiError;
+use usher_api::http::text::{Handle, Search, digits};
+use usher_api::http::time::{Timestamp, end, since};
+use usher_licenses::catalogue::customers::customer_id;
+use utoipa::IntoParams;
+
+use super::{Refusal, RefusalReason, walk};
+
+/// Filters for the list of refusals.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct RefusalQuery {
+    /// The maximum number of items per page.
+    #[serde(default)]
+    limit: Limit,
+    /// The `next_cursor` of the previous page.
+    #[param(pattern = "^[0-9]{1,19}$")]
+    cursor: Option<String>,
+    /// Only refusals of this license.
+    #[param(value_type = Option<id::LicenseId>)]
+    license: Option<id::LicenseId>,
+    /// Only refusals of this customer's licenses: its id or reference.
+    customer: Option<Handle>,
+    /// Only refusals for this reason.
+    reason: Option<RefusalReason>,
+    /// Only attempts whose reported host name contains this text, ignoring case.
+    host: Option<Search>,
+    /// Only refusals at or after this time.
+    #[param(value_type = Option<Timestamp>)]
+    from: Option<Timestamp>,
+    /// Only refusals before this time.
+    #[serde(default, deserialize_with = "end")]
+    #[param(value_type = Option<Timestamp>)]
+    to: Option<Timestamp>,
+}
+
+impl RefusalQuery {
+    /// The records to search for the refusals that the caller may see.
+    fn topics(&self, ledger: &Ledger, caller: &Caller) -> Vec<Topic> {
+        let asked = self.customer.as_ref().map(|text| customer_id(ledger, text));
+        let only: Option<CustomerId> = match (asked, caller.customer()) {
+            (None, own) => own,
+            (Some(Some(customer)), own) if own.is_none_or(|own| own == customer) => Some(customer),
+            // Another customer's license returns an empty list, like a license that does not exist.
+            (Some(_), _) => return Vec::new(),
+        };
+        let is_wanted = |license: &&licensing::catalogue::License| only.is_none_or(|only| only == license.customer);
+        match (self.license, only) {
+            (Some(Id(license)), _) => {
+                let seen = ledger.license(license).filter(is_wanted);
+                seen.map(|license| Topic::RefusalsOf(license.id)).into_iter().collect()
+            }
+            (None, None) => vec![Topic::Refusals],
+            (None, Some(customer)) => ledger.license_ids_of(customer).map(Topic::RefusalsOf).collect(),
+        }
+    }
+}
+
+/// List refusals, latest first. Attempts of one holder for the same reason count as one refusal if each comes within
+/// ten minutes of the previous one. With a selective filter, a page can be short and still have a `next_cursor`.
+#[utoipa::path(
+    get, path = "/refusals", tag = "refusals", params(RefusalQuery), security(("api_token" = [])),
+    responses((status = 200, description = "A page of refusals.", body = PastPage<Refusal>)),
+)]
+pub(crate) async fn list_refusals(
+    State(api): State<Api>,
+    caller: Caller,
+    Query(query): Query<RefusalQuery>,
+) -> Result<Answer<PastPage<Refusal>>, ApiError> {
+    let before: Option<u64> = read_cursor(query.cursor.as_deref(), digits)?;
+    let look = |ledger: &Ledger| (query.topics(ledger, &caller), ledger.kept_from().sessions);
+    let (topics, kept_from) = api.cluster().ledger(look);
+    let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
+    let index = async |at: Option<Timestamp>, otherwise| match at {
+        Some(Timestamp(at)) => file.audit_index_at(at).await.map_err(ApiError::internal),
+        None => Ok(otherwise),
+    };
+    let kept = since(kept_from).max(query.from);
+    let start = index(kept, 0).await?;
+    let end = index(query.to, i64::MAX.unsigned_abs()).await?;
+    let range = start..before.map_or(end, |before| before.min(end));
+    let filter = walk::Filter {
+        reason: query.reason.map(Reason::from),
+        host: query.host.as_deref().unwrap_or_default(),
+    };
+    let found = walk::rows(file, topics, range, filter, query.limit.get()).await?;
+    let shown = |ledger: &Ledger| found.rows.iter().filter_map(|row| Refusal::of(ledger, row)).collect();
+    Ok(Answer(PastPage {
+        items: api.cluster().ledger(shown),
+        next_cursor: found.next.map(|next| next.to_string()),
+        kept_from: since(kept_from),
+    }))
+}

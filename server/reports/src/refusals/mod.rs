@@ -1,0 +1,348 @@
+//! Refused acquires: the list, and the explanation of each.
+//!
+//! A refused application tries again. Attempts of one holder within ten minutes of each other are therefore one row.
+
+mod explain;
+mod link_text;
+mod list;
+mod view;
+mod walk;
+
+use std::fmt;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};
+use licensing::catalogue::HolderPolicy;
+use licensing::id::{HolderKey, LicenseId, decode_base32, encode_base32};
+use licensing::ledger::Ledger;
+use licensing::outcome::Rejection;
+use licensing::time::At;
+use licensing::usage::Refusal as Reason;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::http::id::{self, Documented, Id};
+use usher_api::http::problem::ApiError;
+use usher_api::http::time::Timestamp;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use walk::Row;
+
+/// The routes of this subject.
+pub fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::default()
+        .routes(routes!(list::list_refusals))
+        .routes(routes!(explain::explain_refusal))
+        .routes(routes!(view::get_refusal))
+}
+
+/// The position of a refusal in the audit log, as an id.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct RefusalNo(u64);
+
+/// The id of a refusal.
+pub(crate) type RefusalId = Id<RefusalNo>;
+
+impl Documented for RefusalNo {
+    const NAME: &'static str = "RefusalId";
+    const PREFIX: &'static str = "ref";
+    const BYTES: usize = 8;
+}
+
+impl fmt::Display for RefusalNo {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}_{}", Self::PREFIX, encode_base32(&self.0.to_be_bytes()))
+    }
+}
+
+impl FromStr for RefusalNo {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let bytes = text.strip_prefix("ref_").and_then(decode_base32);
+        bytes
+            .map(|bytes| Self(u64::from_be_bytes(bytes)))
+            .ok_or("expected ref_ followed by 13 characters of 0-9 a-z without i, l, o, u")
+    }
+}
+
+/// Why an acquire was refused.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum RefusalReason {
+    /// All seats were in use.
+    SeatLimitReached,
+    /// Too many offline clients may still have been running.
+    GhostLimitReached,
+    /// The holder had the maximum number of sessions.
+    HolderLimitReached,
+    /// The license had expired.
+    LicenseExpired,
+    /// The license had not started yet.
+    LicenseNotStarted,
+    /// The license was suspended.
+    LicenseSuspended,
+    /// The license was revoked.
+    LicenseRevoked,
+    /// The license has named seats, and none was assigned to this user.
+    SeatNotAssigned,
+    /// Any other reason, such as a late request or a repeated request of an ended session.
+    Other,
+}
+
+impl From<Reason> for RefusalReason {
+    fn from(reason: Reason) -> Self {
+        match reason {
+            Reason::SeatLimit => Self::SeatLimitReached,
+            Reason::GhostLimit => Self::GhostLimitReached,
+            Reason::HolderLimit => Self::HolderLimitReached,
+            Reason::LicenseExpired => Self::LicenseExpired,
+            Reason::LicenseNotStarted => Self::LicenseNotStarted,
+            Reason::LicenseSuspended => Self::LicenseSuspended,
+            Reason::LicenseRevoked => Self::LicenseRevoked,
+            Reason::NotAssigned => Self::SeatNotAssigned,
+            Reason::Other => Self::Other,
+        }
+    }
+}
+
+impl From<RefusalReason> for Reason {
+    fn from(reason: RefusalReason) -> Self {
+        match reason {
+            RefusalReason::SeatLimitReached => Self::SeatLimit,
+            RefusalReason::GhostLimitReached => Self::GhostLimit,
+            RefusalReason::HolderLimitReached => Self::HolderLimit,
+            RefusalReason::LicenseExpired => Self::LicenseExpired,
+            RefusalReason::LicenseNotStarted => Self::LicenseNotStarted,
+            RefusalReason::LicenseSuspended => Self::LicenseSuspended,
+            RefusalReason::LicenseRevoked => Self::LicenseRevoked,
+            RefusalReason::SeatNotAssigned => Self::NotAssigned,
+            RefusalReason::Other => Self::Other,
+        }
+    }
+}
+
+/// A refusal as recorded in the audit log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Refused {
+    index: u64,
+    at: At,
+    license: LicenseId,
+    /// The holder as the plan counts; in records of early builds, the machine.
+    holder: HolderKey,
+    host: Option<Arc<str>>,
+    rejection: Rejection,
+}
+
+/// What the attempts of one refusal have in common. The address distinguishes users of one machine in records that
+/// contain only the machine.
+type Who = (LicenseId, HolderKey, Option<Arc<str>>, Reason);
+
+impl Refused {
+    /// `None` if the record is not a refused acquire.
+    fn of(record: &AuditRecord) -> Result<Option<Self>, ApiError> {
+        let (leaf, host) = AuditLeaf::decode(&record.leaf)
+            .map_err(ApiError::internal)?
+            .into_parts();
+        Ok(match leaf.event {
+            AuditEvent::Refused {
+                license: Some(license),
+                holder: Some(holder),
+                rejection,
+                ..
+            } => Some(Self {
+                index: record.index,
+                at: leaf.at,
+                license,
+                holder,
+                host,
+                rejection,
+            }),
+            _ => None,
+        })
+    }
+
+    fn who(&self) -> Who {
+        let email = self.email().cloned();
+        (self.license, self.holder, email, Reason::of(&self.rejection))
+    }
+
+    /// The address that has no named seat.
+    fn email(&self) -> Option<&Arc<str>> {
+        match &self.rejection {
+            Rejection::SeatNotAssigned { email, .. } => email.as_ref(),
+            _ => None,
+        }
+    }
+
+    /// The limit that was reached and how much of it was in use, as in the answer to the client.
+    fn usage(&self) -> Option<(u32, u32)> {
+        match self.rejection {
+            Rejection::SeatLimitReached { limit, in_use, .. } | Rejection::HolderLimitReached { limit, in_use, .. } => {
+                Some((limit, in_use))
+            }
+            Rejection::GhostLimitReached {
+                limit, in_use, ghosts, ..
+            } => Some((limit, in_use + ghosts)),
+            _ => None,
+        }
+    }
+
+    /// When the next seat would have become free at the latest.
+    fn free_by(&self) -> Option<At> {
+        match self.rejection {
+            Rejection::SeatLimitReached { retry_after, .. }
+            | Rejection::GhostLimitReached { retry_after, .. }
+            | Rejection::HolderLimitReached { retry_after, .. } => Some(self.at.after(retry_after)),
+            _ => None,
+        }
+    }
+}
+
+/// Refused acquires of one holder for the same reason, each within ten minutes of the previous one.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Refusal {
+    /// The id of the latest attempt.
+    id: RefusalId,
+    reason: RefusalReason,
+    /// The code in the answer to the client.
+    code: &'static str,
+    license: id::LicenseId,
+    /// The last characters of the license key.
+    key_hint: String,
+    customer: id::CustomerId,
+    customer_name: String,
+    /// The product's name.
+    product: String,
+    /// The plan's name.
+    plan: String,
+    /// The holder as the plan counts, as in `holder` of sessions. If the acquire has none: the user or the machine.
+    holder: id::HolderKey,
+    /// The address that has no named seat; `null` for other reasons, and if the user's token contained no verified
+    /// address.
+    email: Option<String>,
+    /// The host name that the client reported. If the record has none, that of one of the holder's live sessions.
+    host: Option<String>,
+    /// The time of the first attempt.
+    first_at: Timestamp,
+    /// The time of the latest attempt.
+    at: Timestamp,
+    /// The number of attempts.
+    tries: u64,
+    /// The limit that was reached, as of the latest attempt.
+    limit: Option<u32>,
+    /// How much of it was in use.
+    in_use: Option<u32>,
+}
+
+impl Refusal {
+    /// The row with the current names of its license, product and plan, if the license still exists.
+    fn of(ledger: &Ledger, row: &Row) -> Option<Self> {
+        let refused = &row.last;
+        let license = ledger.license(refused.license)?;
+        let plan = ledger.plan(license.plan)?;
+        let product = ledger.product(plan.product)?;
+        let customer = ledger.customer(license.customer)?;
+        let usage = refused.usage();
+        Some(Self {
+            id: Id(RefusalNo(refused.index)),
+            reason: Reason::of(&refused.rejection).into(),
+            code: refused.rejection.code(),
+            license: Id(license.id),
+            key_hint: license.key_hint.to_string(),
+            customer: Id(customer.id),
+            customer_name: customer.name.to_string(),
+            product: product.name.to_string(),
+            plan: plan.name.to_string(),
+            holder: Id(refused.holder),
+            email: refused.email().map(ToString::to_string),
+            host: refused
+                .host
+                .as_deref()
+                .map(str::to_owned)
+                .or_else(|| host(ledger, license.id, refused.holder)),
+            first_at: Timestamp(row.first_at),
+            at: Timestamp(refused.at),
+            tries: row.tries,
+            limit: usage.map(|(limit, _)| limit),
+            in_use: usage.map(|(_, in_use)| in_use),
+        })
+    }
+}
+
+/// Whether a holder is a person, who may use several machines, and not a machine.
+const fn is_person(holder: HolderPolicy) -> bool {
+    matches!(holder, HolderPolicy::User | HolderPolicy::NamedUser)
+}
+
+/// The host name of a holder, if one of its live sessions reports it.
+fn host(ledger: &Ledger, license: LicenseId, holder: HolderKey) -> Option<String> {
+    let none = licensing::id::SessionNo::default();
+    let own = ledger
+        .sessions_of(license, Some((holder, none)))
+        .take_while(|session| session.holder == holder);
+    let mut hosts = own.filter_map(|session| session.client.as_ref()?.hostname.as_ref());
+    hosts.next().map(ToString::to_string)
+}
+
+/// How many seats a license has, and how many are in use.
+#[derive(Debug, Clone, Copy, Serialize, ToSchema)]
+pub(crate) struct SeatsNow {
+    /// The seats that can be in use at the same time.
+    limit: u32,
+    /// Seats in use.
+    in_use: u32,
+}
+
+impl SeatsNow {
+    fn of(ledger: &Ledger, license: LicenseId) -> Option<Self> {
+        let seats = ledger.seats(license)?;
+        Some(Self {
+            limit: seats.limit,
+            in_use: seats.in_use,
+        })
+    }
+
+    /// Free seats.
+    fn free(self) -> u32 {
+        self.limit.saturating_sub(self.in_use)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use super::*;
+
+    #[test]
+    fn a_refusals_name_is_read_as_it_is_written() {
+        for index in [0, 1, 77_123, u64::MAX] {
+            let text = RefusalNo(index).to_string();
+            assert_eq!(text.parse::<RefusalNo>().unwrap(), RefusalNo(index));
+            assert_eq!(text.len(), 17);
+        }
+        assert!("ref_0".parse::<RefusalNo>().is_err() && "000000000000a".parse::<RefusalNo>().is_err());
+    }
+
+    #[test]
+    fn a_reason_is_called_as_in_reports_of_usage() {
+        for reason in [
+            Reason::SeatLimit,
+            Reason::GhostLimit,
+            Reason::HolderLimit,
+            Reason::LicenseExpired,
+            Reason::LicenseNotStarted,
+            Reason::LicenseSuspended,
+            Reason::LicenseRevoked,
+            Reason::NotAssigned,
+            Reason::Other,
+        ] {
+            let shown = RefusalReason::from(reason);
+            assert_eq!(serde_json::to_value(shown).unwrap(), reason.name());
+            assert_eq!(Reason::from(shown), reason);
+        }
+    }
+}

@@ -1,0 +1,300 @@
+//! Acquires a seat.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use axum::response::Response;
+use licensing::command::{Acquire, AcquireByAddress, AcquireByUser, Actor, Command, Proposal};
+use licensing::id::{LicenseId, SecretHash, Seq, SessionNo};
+use licensing::ledger::Ledger;
+use licensing::outcome::{Kind, Outcome};
+use licensing::session::ClientInfo;
+use licensing::version::ClusterVersion;
+use pasted::{Fault, LicenseKey};
+use raft::ProposeError;
+use serde::Deserialize;
+use usher_api::Api;
+use usher_api::auth::lookup_limit::Source;
+use usher_api::http::code::Code;
+use usher_api::http::extract::{Json, maybe_object};
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::seat_text::{ClientText, KeyText, SessionSecret, UserToken};
+use usher_api::http::text::{HardwareId, Instance, RequestName};
+use usher_licenses::refusal_link::explanation_url;
+use usher_node::keyed_hash::{SessionId, fingerprint_hash};
+use utoipa::ToSchema;
+
+use crate::admission::{Admission, admit};
+use crate::after_recovery::{if_empty, soften};
+use crate::heartbeat::renew;
+use crate::measured::{CallKind, measured};
+use crate::response::respond;
+use crate::state::SeatsApi;
+use crate::user::{Authenticated, user_of};
+use crate::{Seat, check_certificate, find_session, seat};
+
+/// A request for a seat.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct AcquireRequest {
+    /// The license key.
+    license_key: KeyText,
+    /// The machine's fingerprint.
+    hardware_id: HardwareId,
+    /// The user's token: a user token of this server, or a token of an identity provider that is accepted for acquiring
+    /// seats. An empty string means none. If no provider is accepted, providers' tokens are ignored.
+    jwt_token: Option<UserToken>,
+    /// Identifies the request. Repeating it with the same `request_id`, license and hardware returns the same session.
+    /// Without it, every call is a new request.
+    request_id: Option<RequestName>,
+    /// The `session_id` of a session of the same holder. The new session replaces it.
+    replaces: Option<SessionSecret>,
+    /// Information about the client.
+    #[serde(default, deserialize_with = "maybe_object")]
+    client: Option<ClientBody>,
+}
+
+/// Information about the client, shown to operators. It is not verified. With some plans, `instance` also distinguishes
+/// holders.
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ClientBody {
+    /// Identifies this instance if several run on the machine.
+    instance: Option<Instance>,
+    /// The host name.
+    hostname: Option<ClientText>,
+    /// The application's name.
+    app: Option<ClientText>,
+    /// The application's version.
+    version: Option<ClientText>,
+    /// The operating system.
+    os: Option<ClientText>,
+    /// The SDK and its version.
+    sdk: Option<ClientText>,
+}
+
+impl From<ClientBody> for ClientInfo {
+    fn from(client: ClientBody) -> Self {
+        let said = |text: Option<ClientText>| text.filter(|text| !text.is_empty()).map(Arc::from);
+        Self {
+            instance: client.instance.filter(|text| !text.is_empty()).map(Arc::from),
+            hostname: said(client.hostname),
+            app: said(client.app),
+            version: said(client.version),
+            os: said(client.os),
+            sdk: said(client.sdk),
+        }
+    }
+}
+
+/// Acquire a seat.
+#[utoipa::path(
+    post,
+    path = "/licenses/acquire",
+    tag = "seats",
+    request_body = AcquireRequest,
+    responses((status = 200, description = "The session with its seat.", body = Seat)),
+)]
+pub(crate) async fn acquire_seat(
+    State(api): State<SeatsApi>,
+    source: Source,
+    request: Json<AcquireRequest>,
+) -> Result<Response, ApiError> {
+    let result = measured(&api, CallKind::Acquire, acquire(&api, source, request.value)).await;
+    let result = result.map_err(|error| soften(&api, error));
+    api.metrics().acquire(match &result {
+        Ok(_) => "granted",
+        Err(error) => error.code().name(),
+    });
+    result.map(|seat| respond(&api, &seat))
+}
+
+async fn acquire(api: &SeatsApi, source: Source, request: AcquireRequest) -> Result<Seat, ApiError> {
+    let key = api.lookup().license_key(request.license_key.0.reveal());
+    let license = license_by_hash(api, source, &request.license_key.0, &key).await?;
+    check_certificate(api)?;
+    let user = match request.jwt_token.as_ref().and_then(UserToken::reveal) {
+        Some(token) => user_of(api, license, token).await?,
+        None => None,
+    };
+    let call = Call::new(api, license, user, request);
+    let proposal = call.proposal(api, call.replaced(api).await?);
+    if let Admission::Heartbeat(session) = admit(api, license, &proposal).await? {
+        return renew(api, &call.session, session).await;
+    }
+    let command = proposal.command.clone();
+    let applied = api.propose(proposal).await?;
+    match applied.outcome {
+        Outcome::Granted(grant) => {
+            confirm_key(api, &key, grant.session, applied.seq).await?;
+            seat(api, &call.session, &grant, applied.seq, applied.at)
+        }
+        Outcome::Rejected(ref rejection) => {
+            let holder = api.cluster().ledger(|ledger| ledger.asker(&command));
+            let url = holder.and_then(|holder| explanation_url(api, license, holder, &applied, rejection));
+            Err(ApiError::from(rejection.clone()).explanation_url(url))
+        }
+        other => Err(ApiError::internal(format!(
+            "unexpected outcome of an acquire: {other:?}"
+        ))),
+    }
+}
+
+/// Takes back a seat whose key was replaced between the lookup and the grant. The command names only the license, so the
+/// session would outlive the key.
+async fn confirm_key(api: &Api, key: &SecretHash, session: SessionNo, granted: Seq) -> Result<(), ApiError> {
+    // A follower can get the outcome before it has applied the commands that came earlier.
+    api.cluster().wait_for_command(granted).await?;
+    if api.cluster().ledger(|ledger| ledger.license_by_key(key).is_some()) {
+        return Ok(());
+    }
+    let release = Proposal {
+        actor: Actor::Client,
+        request: None,
+        not_after: Some(api.valid_until()),
+        command: Command::Release { session },
+    };
+    api.propose(release).await.map_err(|_| ProposeError::OutcomeUnknown)?;
+    Err(not_found(Kind::License))
+}
+
+pub(crate) async fn license_of(api: &Api, source: Source, key: &LicenseKey) -> Result<LicenseId, ApiError> {
+    license_by_hash(api, source, key, &api.lookup().license_key(key.reveal())).await
+}
+
+async fn license_by_hash(
+    api: &Api,
+    source: Source,
+    key: &LicenseKey,
+    hash: &SecretHash,
+) -> Result<LicenseId, ApiError> {
+    let found = source
+        .find(api, |ledger: &Ledger| {
+            ledger.license_by_key(hash).map(|license| license.id)
+        })
+        .await?;
+    if found.is_some_and(|license| api.cluster().ledger(|ledger| ledger.is_at_site(license))) {
+        let detail =
+            "This license is used on your organization's own server. Ask your administrator for its URL and a key.";
+        return Err(ApiError::new(Code::LicenseNotFound, detail));
+    }
+    found.ok_or_else(|| {
+        api.metrics().unknown_license_key();
+        if_empty(api).unwrap_or_else(|| unknown(api, key.reveal()))
+    })
+}
+
+/// The error for a key that no license has. It is an invalid request only if it looks like a damaged key of usher:
+/// applications keep their offline token after that answer, which they must not do if an imported key was replaced.
+fn unknown(api: &Api, key: &str) -> ApiError {
+    let Err(fault) = LicenseKey::parse(key) else {
+        return not_found(Kind::License);
+    };
+    let (prefix, body) = key.split_once('-').unwrap_or((key, ""));
+    let is_cut_off =
+        body.split('-').all(|group| group.len() <= 5) && body.rsplit('-').skip(1).all(|group| group.len() == 5);
+    let is_similar = is_cut_off || matches!(fault, Fault::Mistyped | Fault::Incomplete { found: 29 | 31 });
+    // If only the prefix is mistyped, the check digits match with the right one.
+    let is_damaged = |known: &str| {
+        (is_similar && known.eq_ignore_ascii_case(prefix))
+            || (fault == Fault::Mistyped && LicenseKey::parse(&format!("{known}-{body}")).is_ok())
+    };
+    let is_invalid = |ledger: &Ledger| {
+        // Before version 2 no key is imported, and nodes of version 0.1 refuse all other forms.
+        !ledger.has_reached(ClusterVersion::V2) || ledger.products(None).any(|product| is_damaged(&product.key_prefix))
+    };
+    if api.cluster().ledger(is_invalid) {
+        return ApiError::field("license_key", fault.to_string());
+    }
+    let detail = "No license has this key. Copy it again, with its upper and lower case, spaces and dashes.";
+    ApiError::new(Code::LicenseNotFound, detail)
+}
+
+/// An acquire with its license resolved and a request id.
+struct Call {
+    license: LicenseId,
+    user: Option<Authenticated>,
+    name: String,
+    hardware: HardwareId,
+    client: ClientInfo,
+    replaces: Option<SessionSecret>,
+    session: SessionId,
+}
+
+impl Call {
+    fn new(api: &Api, license: LicenseId, user: Option<Authenticated>, request: AcquireRequest) -> Self {
+        let name = request
+            .request_id
+            .map_or_else(|| api.draw_name(), |name| name.to_string());
+        let (hardware, client) = (
+            request.hardware_id,
+            ClientInfo::from(request.client.unwrap_or_default()),
+        );
+        let instance = client.instance.as_deref().unwrap_or_default();
+        let session = api.lookup().session(license, &hardware, instance, &name);
+        Self {
+            license,
+            user,
+            name,
+            hardware,
+            client,
+            replaces: request.replaces,
+            session,
+        }
+    }
+
+    /// The session to replace. `None` if it is unknown: then it has already ended or never existed.
+    async fn replaced(&self, api: &Api) -> Result<Option<SessionNo>, ApiError> {
+        match &self.replaces {
+            Some(SessionSecret(secret)) => find_session(api, secret).await,
+            None => Ok(None),
+        }
+    }
+
+    fn proposal(&self, api: &Api, replaces: Option<SessionNo>) -> Proposal {
+        let (license, hardware) = (self.license, &self.hardware);
+        let instance = self.client.instance.as_deref();
+        let holder = |instance| api.lookup().holder(license, hardware, instance);
+        let ask = Acquire {
+            license,
+            session: self.session.hash(),
+            by_fingerprint: holder(None),
+            by_instance: instance.map(|instance| holder(Some(instance))),
+            fingerprint: fingerprint_hash(hardware),
+            replaces,
+            client: Some(Arc::new(self.client.clone())),
+        };
+        // The session's hash already includes license, hardware, instance and request id, so it is the complete scope.
+        let scope = self.session.hash();
+        let asked = self.replaces.as_ref().map(|SessionSecret(secret)| secret.hash());
+        let mut content = asked.map_or([0; 32], |hash| *hash.as_bytes()).to_vec();
+        let command = match &self.user {
+            None => Command::Acquire(ask),
+            Some(Authenticated { user, has_address }) => {
+                let holder = |with| api.lookup().user_holder(license, &user.issuer, &user.account, with);
+                // The same request id for a different user is a different request.
+                content.extend_from_slice(holder(None).as_bytes());
+                let by_user = AcquireByUser {
+                    ask,
+                    by_user: holder(None),
+                    by_user_and_fingerprint: holder(Some(hardware)),
+                    user: Arc::new(user.clone()),
+                };
+                match user.email.as_deref().filter(|_| *has_address) {
+                    None => Command::AcquireByUser(by_user),
+                    Some(email) => Command::AcquireByAddress(AcquireByAddress {
+                        by_user,
+                        by_address: api.lookup().address_holder(license, email),
+                    }),
+                }
+            }
+        };
+        Proposal {
+            actor: Actor::Client,
+            request: Some(api.lookup().request(scope.as_bytes(), &self.name, &content)),
+            not_after: Some(api.valid_until()),
+            command,
+        }
+    }
+}

@@ -1,0 +1,35 @@
+//! Refusals in the first day after a restore or recovery, and of a cluster that may have lost all its data.
+//!
+//! SDKs take a refusal that concerns the license as final: they stop and delete their offline token. The ledger may have lost
+//! a purchase, an extension or an assignment, so for a day such a refusal is answered as a temporary failure.
+
+use licensing::ledger::Ledger;
+use licensing::time::Span;
+use usher_api::Api;
+use usher_api::http::code::Code;
+use usher_api::http::problem::ApiError;
+
+/// When a client should ask again.
+const ASK_AGAIN_AFTER: Span = Span::from_secs(60);
+
+/// Replaces a final refusal with a temporary one while the operator may still repeat lost changes.
+pub(crate) fn soften(api: &Api, error: ApiError) -> ApiError {
+    let code = error.code();
+    let is_final = code.name().starts_with("LICENSE_") || code == Code::SeatNotAssigned;
+    if !is_final || api.cluster().ledger(Ledger::unsettled_until).is_none() {
+        return error;
+    }
+    let detail = format!(
+        "{}. However, the license server was restored recently and may lack the latest changes. Try again later, or ask \
+         the vendor.",
+        code.title()
+    );
+    ApiError::new(Code::RecentlyRestored, detail).retry_after(ASK_AGAIN_AFTER)
+}
+
+/// The answer to an unknown key while the cluster has no license at all.
+pub(crate) fn if_empty(api: &Api) -> Option<ApiError> {
+    let detail = "The license server has no licenses yet. Check its address, try again later, or ask the vendor.";
+    let is_empty = api.cluster().ledger(|ledger| ledger.licenses(None).next().is_none());
+    is_empty.then(|| ApiError::new(Code::NoLicensesYet, detail).retry_after(ASK_AGAIN_AFTER))
+}

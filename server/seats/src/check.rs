@@ -1,0 +1,69 @@
+//! Checks a license key without taking a seat.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use serde::{Deserialize, Serialize};
+use usher_api::auth::lookup_limit::Source;
+use usher_api::http::extract::Json;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::seat_text::KeyText;
+use usher_api::http::time::Timestamp;
+use usher_licenses::catalogue::license_status::Status;
+use usher_licenses::licenses::view::reason;
+use utoipa::ToSchema;
+
+use crate::acquire::license_of;
+use crate::state::SeatsApi;
+
+/// A key to check.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct KeyCheck {
+    /// The license key.
+    license_key: KeyText,
+}
+
+/// What the holder of a key may know about its license. It is not signed, and grants nothing.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct KeyStatus {
+    status: Status,
+    /// The operator's reason for the suspension or revocation.
+    reason: Option<String>,
+    starts_at: Timestamp,
+    /// When the license expires; `null` means never.
+    expires_at: Option<Timestamp>,
+    /// The page where the license can be renewed.
+    renewal_url: Option<String>,
+}
+
+/// Check a license key, for diagnosis. No seat is taken and nothing is recorded.
+#[utoipa::path(
+    post, path = "/licenses/check", tag = "seats", request_body = KeyCheck,
+    responses((status = 200, description = "The status of the key's license.", body = KeyStatus)),
+)]
+pub(crate) async fn check_license_key(
+    State(api): State<SeatsApi>,
+    source: Source,
+    request: Json<KeyCheck>,
+) -> Result<Answer<KeyStatus>, ApiError> {
+    let id = license_of(&api, source, &request.value.license_key.0).await?;
+    api.cluster().barrier().await?;
+    let status = |ledger: &Ledger| {
+        let license = ledger.license(id)?;
+        let product = ledger.product(ledger.plan(license.plan)?.product)?;
+        Some(KeyStatus {
+            status: Status::of(ledger, license),
+            reason: reason(&license.status),
+            starts_at: Timestamp(license.starts_at),
+            expires_at: license.expires_at.map(Timestamp),
+            renewal_url: product.renewal_url.as_deref().map(str::to_owned),
+        })
+    };
+    api.cluster()
+        .ledger(status)
+        .map(Answer)
+        .ok_or_else(|| not_found(Kind::License))
+}

@@ -1,0 +1,69 @@
+//! Renews a seat.
+
+use axum::extract::State;
+use axum::response::Response;
+use licensing::id::SessionNo;
+use licensing::outcome::Kind;
+use serde::Deserialize;
+use usher_api::Api;
+use usher_api::http::extract::Json;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::seat_text::SessionSecret;
+use usher_node::keyed_hash::SessionId;
+use utoipa::ToSchema;
+
+use crate::after_recovery::soften;
+use crate::measured::{CallKind, measured};
+use crate::response::respond;
+use crate::state::SeatsApi;
+use crate::{Seat, check_certificate, find_own_session, seat};
+
+/// A session, identified by its secret id.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SessionRequest {
+    /// The `session_id` from the acquire response.
+    pub(crate) session_id: SessionSecret,
+}
+
+/// Renew a seat. The response has the same members as for acquire, with a new token.
+#[utoipa::path(
+    put,
+    path = "/licenses/heartbeat",
+    tag = "seats",
+    request_body = SessionRequest,
+    responses((status = 200, description = "The renewed session.", body = Seat)),
+)]
+pub(crate) async fn keep_seat(
+    State(api): State<SeatsApi>,
+    request: Json<SessionRequest>,
+) -> Result<Response, ApiError> {
+    let SessionSecret(secret) = request.value.session_id;
+    let result = measured(&api, CallKind::Heartbeat, keep(&api, &secret))
+        .await
+        .map_err(|error| soften(&api, error));
+    api.metrics().heartbeat(match &result {
+        Ok(_) => "renewed",
+        Err(error) => error.code().name(),
+    });
+    result.map(|seat| respond(&api, &seat))
+}
+
+async fn keep(api: &Api, secret: &SessionId) -> Result<Seat, ApiError> {
+    let session = find_own_session(api, secret)
+        .await?
+        .ok_or_else(|| not_found(Kind::Session))?;
+    check_certificate(api)?;
+    renew(api, secret, session).await
+}
+
+/// Renews the session of a secret id.
+pub(crate) async fn renew(api: &Api, secret: &SessionId, session: SessionNo) -> Result<Seat, ApiError> {
+    let mut beats = api.heartbeat(vec![session]).await?;
+    match beats.answers.pop() {
+        Some(Ok(grant)) => seat(api, secret, &grant, beats.seq, beats.at),
+        Some(Err(rejection)) => Err(rejection.into()),
+        None => Err(ApiError::internal("a heartbeat returned no result")),
+    }
+}

@@ -1,0 +1,215 @@
+//! Acquire, renew and release seats. These calls need no API token: the license key, and then the secret session id,
+//! authorise them.
+#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
+
+mod acquire;
+mod admission;
+mod after_recovery;
+mod batch;
+mod check;
+pub mod direct;
+mod heartbeat;
+pub mod loans;
+mod measured;
+mod release;
+mod response;
+pub mod state;
+mod user;
+
+use std::sync::Arc;
+
+use licensing::catalogue::OfflineMode;
+use licensing::id::{Seq, SessionNo};
+use licensing::ledger::{Ledger, SessionState};
+use licensing::outcome::Grant;
+use licensing::time::{At, Span};
+use serde::Serialize;
+use usher_api::Api;
+use usher_api::http::code::Code;
+use usher_api::http::id::{self, Id};
+use usher_api::http::problem::ApiError;
+use usher_api::http::time::Timestamp;
+use usher_licenses::catalogue::entitlements::EntitlementsBody;
+use usher_licenses::catalogue::plan_terms::OfflineModeName;
+use usher_node::keyed_hash::SessionId;
+use usher_node::signer::{Signed, is_of_site};
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use state::SeatsApi;
+
+pub(crate) use acquire::acquire_seat;
+pub(crate) use heartbeat::keep_seat;
+pub(crate) use release::{release_seat, release_seat_by_post};
+
+/// The routes of this subject.
+pub fn routes() -> OpenApiRouter<SeatsApi> {
+    OpenApiRouter::default()
+        .routes(routes!(acquire::acquire_seat))
+        .routes(routes!(check::check_license_key))
+        .routes(routes!(heartbeat::keep_seat))
+        .routes(routes!(release::release_seat, release::release_seat_by_post))
+        .routes(routes!(batch::keep_seats))
+}
+
+/// An acquired seat, with all data for the client.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Seat {
+    /// The session's secret id. Anyone who has it can renew and release the seat.
+    pub session_id: String,
+    /// The session's public name, for lists and logs.
+    pub session: id::SessionName,
+    /// The session token: a compact JWS, described in docs/tokens.md.
+    pub signed_token: String,
+    /// The certificates for verifying the token, starting with the one that the root key signed.
+    #[schema(value_type = Vec<String>)]
+    pub chain: Arc<[String]>,
+    /// When the token expires.
+    pub expires_at: Timestamp,
+    /// The token's lifetime in seconds, counted from when the request was sent.
+    pub ttl_seconds: u64,
+    /// How often to send a heartbeat.
+    pub heartbeat_seconds: u64,
+    /// What the client may do while it is disconnected.
+    pub offline: Offline,
+    /// The license's seats.
+    pub seats: SeatsInUse,
+    /// The license's entitlements, including those of the plan.
+    pub entitlements: EntitlementsBody,
+    /// The plan.
+    pub plan: PlanName,
+    /// The license.
+    pub license: LicenseEnd,
+    /// The time on the cluster clock.
+    pub server_time: Timestamp,
+}
+
+/// What the client may do while it is disconnected.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Offline {
+    /// What happens to the seat while the client is disconnected.
+    pub mode: OfflineModeName,
+    /// The plan's grace period in seconds; 0 in `strict` mode.
+    pub grace_seconds: u64,
+    /// How long this client may continue while it is disconnected.
+    pub until: Timestamp,
+}
+
+/// The seats of a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct SeatsInUse {
+    /// The seat limit.
+    pub limit: u32,
+    /// The number of seats in use.
+    pub in_use: u32,
+}
+
+/// The plan of a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PlanName {
+    /// The short name.
+    pub code: String,
+    /// The display name.
+    pub name: String,
+}
+
+/// A license with its expiry.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct LicenseEnd {
+    /// The license's id.
+    pub id: id::LicenseId,
+    /// When it expires; `null` means never.
+    pub expires_at: Option<Timestamp>,
+}
+
+/// `Retry-After` while the certificate is expired: an operator must install a new one first.
+const CERTIFICATE_COMES_IN: Span = Span::from_secs(60);
+
+/// Signs the committed grant and creates the response for the client.
+fn seat(api: &Api, secret: &SessionId, grant: &Grant, seq: Seq, at: At) -> Result<Seat, ApiError> {
+    let signed = sign(api, grant, seq, at)?;
+    let grace_seconds = match grant.offline {
+        OfflineMode::Strict => 0,
+        OfflineMode::Lenient | OfflineMode::Reserved => grant.grace.secs_ceil(),
+    };
+    Ok(Seat {
+        session_id: secret.reveal(),
+        session: Id(grant.hash.public()),
+        signed_token: signed.token,
+        chain: api.signer().chain(),
+        expires_at: Timestamp(signed.expires_at),
+        ttl_seconds: signed.life.get(),
+        heartbeat_seconds: grant.heartbeat.secs_ceil(),
+        offline: Offline {
+            mode: grant.offline.into(),
+            grace_seconds,
+            until: Timestamp(signed.grace_until),
+        },
+        seats: SeatsInUse {
+            limit: grant.seats,
+            in_use: grant.in_use,
+        },
+        entitlements: EntitlementsBody(Arc::clone(&grant.entitlements)),
+        plan: PlanName {
+            code: grant.plan.to_string(),
+            name: grant.plan_name.to_string(),
+        },
+        license: LicenseEnd {
+            id: Id(grant.license),
+            expires_at: grant.license_until.map(Timestamp),
+        },
+        server_time: Timestamp(at),
+    })
+}
+
+fn sign(api: &Api, grant: &Grant, seq: Seq, at: At) -> Result<Signed, ApiError> {
+    let signed = api.signer().sign(grant, seq, at);
+    // The certificate may have expired between the check and the command.
+    signed.map_err(|error| certificate_expired(api, at).unwrap_or_else(|| ApiError::internal(error)))
+}
+
+/// Rejects a call that needs a signature if the certificate has expired, before a seat is taken.
+pub(crate) fn check_certificate(api: &Api) -> Result<(), ApiError> {
+    api.follow_grant();
+    certificate_expired(api, api.cluster().ledger(Ledger::at)).map_or(Ok(()), Err)
+}
+
+fn certificate_expired(api: &Api, at: At) -> Option<ApiError> {
+    let end = api.signer().certified_until();
+    let detail = || {
+        if !api.signer().is_certified() {
+            return "The server has no certificate yet. No seat can be acquired until the operator has installed one."
+                .to_owned();
+        }
+        let what = if is_of_site(&api.signer().chain()) {
+            "grant"
+        } else {
+            "certificate"
+        };
+        format!(
+            "The server's {what} expired at {}. No seat can be acquired or renewed until the operator has \
+             installed a new {what} from the vendor.",
+            Timestamp(end)
+        )
+    };
+    (at >= end).then(|| ApiError::new(Code::CertificateExpired, detail()).retry_after(CERTIFICATE_COMES_IN))
+}
+
+/// Finds a live or recently ended session by its secret id. Failures do not count for the rate limit: ended sessions
+/// are forgotten after ten minutes, so unknown ids usually come from applications that were suspended, possibly many
+/// behind one address. The 128-bit ids cannot be guessed.
+async fn find_session(api: &Api, secret: &SessionId) -> Result<Option<SessionNo>, ApiError> {
+    let hash = secret.hash();
+    api.find(|ledger| ledger.session_by_hash(&hash).map(SessionState::no))
+        .await
+}
+
+/// Like [`find_session`], for heartbeat and release. Counts unknown sessions in the metrics.
+async fn find_own_session(api: &Api, secret: &SessionId) -> Result<Option<SessionNo>, ApiError> {
+    let found = find_session(api, secret).await?;
+    if found.is_none() {
+        api.metrics().unknown_session();
+    }
+    Ok(found)
+}

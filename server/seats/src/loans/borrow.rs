@@ -1,0 +1,186 @@
+//! Borrows a seat and signs its token file.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::command::Command;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
+use licensing::outcome::{Grant, Outcome, Rejection};
+use licensing::time::{At, Span};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use trust::CLOCK_TOLERANCE;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::email_text::Email;
+use usher_api::http::extract::{InPath, Json};
+use usher_api::http::problem::ApiError;
+use usher_api::http::text::LoanText;
+use usher_api::http::time::{Timestamp, until};
+use usher_licenses::licenses::assignments::Target;
+use usher_licenses::licenses::view::named;
+use usher_node::keyed_hash::fingerprint_hash;
+use utoipa::ToSchema;
+
+use super::codes::MachineRequest;
+use super::list::Loan;
+use crate::check_certificate;
+
+/// A request to borrow a seat.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct BorrowRequest {
+    /// The machine's request, `borrow_…`, as `python -m usher_client borrow request` prints it.
+    request: LoanText,
+    /// When the loan ends: within the license's `borrow_days`, and not after its end.
+    #[serde(deserialize_with = "until")]
+    until: Timestamp,
+    /// For a license with named seats: the address whose seat is borrowed.
+    email: Option<Email>,
+}
+
+/// A borrowed seat with its token.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Borrowed {
+    #[serde(flatten)]
+    loan: Loan,
+    /// The content of the token file for the machine.
+    file: String,
+}
+
+/// Borrow a seat for a machine without a network. The seat is in use until the loan ends, is returned, or is written
+/// off. The same request of a machine gets the same loan again, with its original end.
+#[utoipa::path(
+    post, path = "/licenses/{id}/borrow", tag = "licenses", request_body = BorrowRequest,
+    security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The loan and its token file.", body = Borrowed)),
+)]
+pub(super) async fn borrow_seat(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<BorrowRequest>,
+) -> Result<Answer<Borrowed>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let machine = MachineRequest::parse(&request.value.request)?;
+    let borrow = Borrow {
+        license,
+        session: machine.session(),
+        by_fingerprint: api.lookup().holder(license, &machine.hardware_id, None),
+        by_address: request
+            .value
+            .email
+            .map(|email| Target::new(&api, license, &email).holder),
+        fingerprint: fingerprint_hash(&machine.hardware_id),
+        client: Some(machine.client()),
+        until: api
+            .cluster()
+            .ledger(|ledger| end_of(ledger, license, request.value.until.0)),
+    };
+    check_possible(&api, &borrow)?;
+    let outcome = caller
+        .decide(&api, &request.bytes, Command::Borrow(Box::new(borrow)))
+        .await?;
+    let Outcome::Granted(grant) = outcome.map_err(refusal)? else {
+        return Err(ApiError::internal("a loan was neither granted nor rejected"));
+    };
+    let loan = api.cluster().ledger(|ledger| Loan::of(ledger, &caller, grant.session));
+    Ok(Answer(Borrowed {
+        loan: loan.ok_or_else(has_ended)?,
+        file: file(&api, &grant)?,
+    }))
+}
+
+/// The end of a loan in whole seconds, as in its token. A caller whose clock is slightly ahead gets the longest loan.
+fn end_of(ledger: &Ledger, license: LicenseId, asked: At) -> At {
+    let latest = ledger.at().after(Span::from_secs(ledger.borrow_days(license) * 86_400));
+    let is_close = asked.since(latest) <= Span::from_secs(CLOCK_TOLERANCE.get());
+    let end = if is_close { asked.min(latest) } else { asked };
+    At::from_ms(end.ms() / 1_000 * 1_000)
+}
+
+/// Rejects a loan of a license at a site, or whose token could not be signed, before a seat is taken.
+fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
+    if api.cluster().ledger(|ledger| ledger.is_at_site(borrow.license)) {
+        return Err(ApiError::new(
+            Code::Conflict,
+            "This license is used on your organization's own server. Borrow the seat there.",
+        ));
+    }
+    if api.cluster().ledger(|ledger| ledger.borrow_days(borrow.license)) == 0 {
+        let detail = format!(
+            "The license does not allow borrowing. The vendor allows it with an entitlement such as {DAYS_ENTITLEMENT}=14."
+        );
+        return Err(ApiError::new(Code::Conflict, detail));
+    }
+    check_certificate(api)?;
+    let product = |ledger: &Ledger| {
+        let plan = ledger.plan(ledger.license(borrow.license)?.plan)?;
+        Some((ledger.product(plan.product)?.code.clone(), ledger.at()))
+    };
+    match api
+        .cluster()
+        .ledger(product)
+        .and_then(|(product, at)| api.signer().signs_until(&product, at))
+    {
+        Some(limit) if borrow.until <= limit => Ok(()),
+        Some(limit) => {
+            let problem = api.cluster().ledger(|ledger| too_long(ledger, borrow.license, limit));
+            Err(ApiError::field("until", problem))
+        }
+        None => Err(ApiError::new(
+            Code::Conflict,
+            "The server's certificate does not cover this product. Install one that does.",
+        )),
+    }
+}
+
+/// Names the tighter limit of a loan. A site's certificate often repeats that of the license.
+fn too_long(ledger: &Ledger, license: LicenseId, signs_until: At) -> String {
+    let days = ledger.borrow_days(license);
+    let latest = ledger.at().after(Span::from_secs(days * 86_400));
+    let limit = if latest.since(signs_until) <= Span::from_secs(CLOCK_TOLERANCE.get()) {
+        format!("because the license's {DAYS_ENTITLEMENT} allows at most {days} days")
+    } else {
+        "the limit of the server's certificate or the site's grant".to_owned()
+    };
+    format!("give a date up to {}, {limit}", Timestamp(latest.min(signs_until)))
+}
+
+/// The file has the members of an acquire's response that clients and `usher verify` read.
+fn file(api: &Api, grant: &Grant) -> Result<String, ApiError> {
+    let (seq, at) = api.cluster().ledger(|ledger| (ledger.seq(), ledger.at()));
+    let signed = api
+        .signer()
+        .sign(grant, seq, at.min(grant.token_until))
+        .map_err(ApiError::internal)?;
+    let file = json!({
+        "signed_token": signed.token,
+        "chain": api.signer().chain(),
+        "expires_at": Timestamp(signed.expires_at),
+        "plan": {"code": grant.plan, "name": grant.plan_name},
+        "license": {"id": grant.license.to_string(), "expires_at": grant.license_until.map(Timestamp)},
+    });
+    Ok(format!("{file:#}\n"))
+}
+
+fn refusal(rejection: Rejection) -> ApiError {
+    match rejection {
+        Rejection::SessionExpired | Rejection::SessionReleased | Rejection::SessionRevoked { .. } => has_ended(),
+        Rejection::RequestIdReused => ApiError::new(
+            Code::RequestIdReused,
+            "The machine's request has a loan of another license, or the Idempotency-Key was used for another call.",
+        ),
+        other => other.into(),
+    }
+}
+
+fn has_ended() -> ApiError {
+    ApiError::new(
+        Code::Conflict,
+        "The loan of this request has ended. Return it on the machine, and make a new request there.",
+    )
+}

@@ -1,0 +1,88 @@
+//! The two texts that people carry from a machine without a network: its request and its return code.
+//!
+//! The machine draws the return code first and puts only its hash into the request. The server can therefore recognise
+//! the code, but nobody else knows it until the machine has given up its token.
+
+use std::sync::Arc;
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use licensing::id::SessionHash;
+use licensing::session::ClientInfo;
+use serde::Deserialize;
+use sha2::{Digest, Sha256};
+use usher_api::http::problem::ApiError;
+use usher_api::http::seat_text::ClientText;
+use usher_api::http::text::{Challenge, HardwareId};
+
+const CHECKSUM_BYTES: usize = 4;
+const RETURN_CODE_BYTES: usize = "return_".len() + 32;
+
+/// A machine's request for a loan. Unknown members are ignored, so that newer clients can add some.
+#[derive(Deserialize)]
+pub(super) struct MachineRequest {
+    pub(super) hardware_id: HardwareId,
+    hostname: Option<ClientText>,
+    return_hash: Challenge,
+}
+
+impl MachineRequest {
+    pub(super) fn parse(text: &str) -> Result<Self, ApiError> {
+        let invalid = |problem| ApiError::field("request", problem);
+        let text = unwrapped(text);
+        let encoded = text.strip_prefix("borrow_");
+        let encoded = encoded.ok_or_else(|| invalid("expected the machine's request, which starts with borrow_"))?;
+        Self::decode(encoded).ok_or_else(|| invalid("it is incomplete or was changed; copy it again"))
+    }
+
+    fn decode(encoded: &str) -> Option<Self> {
+        let bytes = URL_SAFE_NO_PAD.decode(encoded).ok()?;
+        let (json, checksum) = bytes.split_last_chunk::<CHECKSUM_BYTES>()?;
+        serde_json::from_slice(json)
+            .ok()
+            .filter(|_| Sha256::digest(json).starts_with(checksum))
+    }
+
+    pub(super) fn session(&self) -> SessionHash {
+        session_of(&self.return_hash)
+    }
+
+    pub(super) fn client(self) -> Arc<ClientInfo> {
+        let hostname = self.hostname.filter(|name| !name.is_empty()).map(Arc::from);
+        Arc::new(ClientInfo {
+            hostname,
+            ..ClientInfo::default()
+        })
+    }
+}
+
+/// The sessions that return codes end. A machine that has extended its loan prints several.
+pub(super) fn returned_by(codes: &str) -> Result<Vec<SessionHash>, ApiError> {
+    let is_code = |code: &[u8]| {
+        code.len() == RETURN_CODE_BYTES
+            && code
+                .strip_prefix(b"return_")
+                .is_some_and(|digits| digits.iter().all(u8::is_ascii_hexdigit))
+    };
+    let text = unwrapped(codes).to_ascii_lowercase();
+    let codes = text.as_bytes().chunks(RETURN_CODE_BYTES);
+    if text.is_empty() || !codes.clone().all(is_code) {
+        return Err(ApiError::field(
+            "return_code",
+            "expected return_ and 32 hexadecimal digits; copy it again",
+        ));
+    }
+    Ok(codes
+        .map(|code| session_of(&URL_SAFE_NO_PAD.encode(Sha256::digest(code))))
+        .collect())
+}
+
+/// Hashed once more, so that a machine cannot choose the public name of its session.
+fn session_of(return_hash: &str) -> SessionHash {
+    SessionHash::from_bytes(Sha256::digest(format!("usher loan {return_hash}")).into())
+}
+
+/// Removes quotes, and the line breaks that mail programs add.
+fn unwrapped(text: &str) -> String {
+    pasted::name(text).split_whitespace().collect()
+}

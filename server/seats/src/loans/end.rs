@@ -1,0 +1,122 @@
+//! Ends a loan early: by the machine's return code, or by an operator.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::command::{Actor, Command, Proposal};
+use licensing::id::{SessionHash, SessionNo};
+use licensing::ledger::{Ledger, SessionState};
+use licensing::outcome::Outcome;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::extract::{InPath, Json};
+use usher_api::http::id::{self, Id};
+use usher_api::http::problem::ApiError;
+use usher_api::http::request_body::ReasonRequest;
+use usher_api::http::resource::Resource;
+use usher_api::http::text::LoanText;
+use usher_licenses::sessions::view::{Session, named, shown};
+use utoipa::ToSchema;
+
+use super::codes::returned_by;
+
+/// A request to return a borrowed seat.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReturnRequest {
+    /// One or more codes, `return_…`, as `python -m usher_client borrow return` prints them.
+    return_code: LoanText,
+}
+
+/// The loans that have ended.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Returned {
+    /// The public names of their sessions. Unknown codes are left out.
+    sessions: Vec<id::SessionName>,
+}
+
+/// Return a borrowed seat. The return code authorises the call. For ten minutes, repeating it is not an error.
+#[utoipa::path(
+    post, path = "/licenses/return", tag = "seats", request_body = ReturnRequest,
+    responses((status = 200, description = "The loan has ended.", body = Returned)),
+)]
+pub(super) async fn return_seat(
+    State(api): State<Api>,
+    request: Json<ReturnRequest>,
+) -> Result<Answer<Returned>, ApiError> {
+    let hashes = returned_by(&request.value.return_code)?;
+    api.cluster().barrier().await?;
+    let mut sessions = Vec::new();
+    for hash in hashes {
+        if end_returned(&api, &hash).await? {
+            sessions.push(Id(hash.public()));
+        }
+    }
+    if sessions.is_empty() {
+        let unknown = "No loan has this return code. Either the code is mistyped, or the seat is already free.";
+        return Err(ApiError::new(Code::SessionNotFound, unknown));
+    }
+    Ok(Answer(Returned { sessions }))
+}
+
+/// Ends a loan unless it has ended. Returns whether it is known.
+async fn end_returned(api: &Api, hash: &SessionHash) -> Result<bool, ApiError> {
+    let (is_known, live) = api.cluster().ledger(|ledger| {
+        let session = ledger.session_by_hash(hash);
+        (session.is_some(), live_loan(ledger, session))
+    });
+    let Some(session) = live? else { return Ok(is_known) };
+    let proposal = Proposal {
+        actor: Actor::Client,
+        ..Proposal::by_system(Command::EndLoan {
+            session,
+            written_off: None,
+        })
+    };
+    match api.propose(proposal).await?.outcome {
+        Outcome::Rejected(rejection) => Err(rejection.into()),
+        _ => Ok(true),
+    }
+}
+
+/// Write off the borrowed seat of a lost machine. The seat is free immediately, although the machine's token works until
+/// its end. A session that has already ended is returned unchanged.
+#[utoipa::path(
+    post, path = "/sessions/{id}/write-off", tag = "sessions", request_body = ReasonRequest,
+    security(("api_token" = [])),
+    params(("id" = String, Path, description = "The session's public name, `ses_…`.")),
+    responses((status = 200, description = "The ended session.", body = Session)),
+)]
+pub(super) async fn write_off_seat(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<ReasonRequest>,
+) -> Result<Resource<Session>, ApiError> {
+    let name = named(&api, &caller, &text).await?;
+    if let Some(session) = api
+        .cluster()
+        .ledger(|ledger| live_loan(ledger, ledger.session_by_name(&name)))?
+    {
+        let written_off = Some(request.value.reason.into());
+        caller
+            .change(&api, &request.bytes, Command::EndLoan { session, written_off })
+            .await?;
+    }
+    shown(&api, name)
+}
+
+/// The number of a borrowed session; `None` if it has ended. If there is a loan, every node knows the command to end it.
+fn live_loan(ledger: &Ledger, session: Option<SessionState<'_>>) -> Result<Option<SessionNo>, ApiError> {
+    let Some(SessionState::Live(session)) = session else {
+        return Ok(None);
+    };
+    match ledger.loan(session.no) {
+        Some(loan) => Ok(Some(loan.session)),
+        None => Err(ApiError::new(
+            Code::Conflict,
+            "This seat is not borrowed. Revoke the session instead.",
+        )),
+    }
+}

@@ -1,0 +1,92 @@
+//! Releases a seat.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::command::{Actor, Command, Proposal};
+use licensing::outcome::{Outcome, Rejection};
+use serde::Serialize;
+use usher_api::Api;
+use usher_api::http::extract::Json;
+use usher_api::http::id::{self, Id};
+use usher_api::http::problem::ApiError;
+use usher_api::http::seat_text::SessionSecret;
+use usher_node::keyed_hash::SessionId;
+use utoipa::ToSchema;
+
+use crate::find_own_session;
+use crate::heartbeat::SessionRequest;
+use crate::measured::{CallKind, measured};
+use crate::state::SeatsApi;
+
+/// The session has ended.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Released {
+    /// The session's public name.
+    session: id::SessionName,
+    /// Whether this call ended the session. `false` if it had already ended or never existed.
+    released: bool,
+}
+
+/// Release a seat. Repeating the call changes nothing and is not an error.
+#[utoipa::path(
+    delete,
+    path = "/licenses/release",
+    tag = "seats",
+    request_body = SessionRequest,
+    responses((status = 200, description = "The session has ended.", body = Released)),
+)]
+pub(crate) async fn release_seat(
+    State(api): State<SeatsApi>,
+    request: Json<SessionRequest>,
+) -> Result<Answer<Released>, ApiError> {
+    release(&api, request.value).await
+}
+
+/// Release a seat. For clients and proxies that drop the body of a DELETE request.
+#[utoipa::path(
+    post,
+    path = "/licenses/release",
+    tag = "seats",
+    request_body = SessionRequest,
+    responses((status = 200, description = "The session has ended.", body = Released)),
+)]
+pub(crate) async fn release_seat_by_post(
+    State(api): State<SeatsApi>,
+    request: Json<SessionRequest>,
+) -> Result<Answer<Released>, ApiError> {
+    release(&api, request.value).await
+}
+
+async fn release(api: &Api, request: SessionRequest) -> Result<Answer<Released>, ApiError> {
+    let SessionSecret(secret) = request.session_id;
+    let released = measured(api, CallKind::Release, end(api, &secret)).await?;
+    if released {
+        api.metrics().release();
+    }
+    Ok(Answer(Released {
+        session: Id(secret.hash().public()),
+        released,
+    }))
+}
+
+/// Ends the session if it exists. Returns whether this call ended it.
+async fn end(api: &Api, secret: &SessionId) -> Result<bool, ApiError> {
+    let Some(session) = find_own_session(api, secret).await? else {
+        return Ok(false);
+    };
+    let proposal = Proposal {
+        actor: Actor::Client,
+        request: None,
+        not_after: Some(api.valid_until()),
+        command: Command::Release { session },
+    };
+    match api.propose(proposal).await?.outcome {
+        Outcome::Released { by_this } => Ok(by_this),
+        // The session was deleted between the lookup and the command.
+        Outcome::Rejected(Rejection::SessionNotFound) => Ok(false),
+        Outcome::Rejected(rejection) => Err(rejection.into()),
+        other => Err(ApiError::internal(format!(
+            "unexpected outcome of a release: {other:?}"
+        ))),
+    }
+}

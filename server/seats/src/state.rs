@@ -1,0 +1,32 @@
+//! The state of the handlers of seat calls.
+
+use std::ops::Deref;
+use std::sync::Arc;
+
+use usher_api::Api;
+use usher_people::identity::providers::Providers;
+
+/// The shared [`Api`] with the state of this subject. Clones are handles to the same state.
+#[derive(Clone)]
+pub struct SeatsApi {
+    api: Api,
+    pub(crate) providers: Arc<Providers>,
+}
+
+impl SeatsApi {
+    /// `providers` verifies the tokens of users. Sign-in uses it too, so that a provider's keys are fetched once.
+    pub fn new(api: &Api, providers: &Arc<Providers>) -> Self {
+        Self {
+            api: api.clone(),
+            providers: Arc::clone(providers),
+        }
+    }
+}
+
+impl Deref for SeatsApi {
+    type Target = Api;
+
+    fn deref(&self) -> &Api {
+        &self.api
+    }
+}

@@ -1,0 +1,177 @@
+//! Verifies the user's token for an acquire: a user token of this cluster, or a token of an identity provider. The
+//! ledger only gets the user, never the token.
+
+use std::fmt::Display;
+
+use licensing::id::LicenseId;
+use licensing::identity::{IdentityProvider, User};
+use licensing::ledger::Ledger;
+use licensing::person::{EMAIL_CHARS_MAX, Person};
+use licensing::time::Span;
+use trust::{UserTokenError, is_artefact};
+use usher_api::Api;
+use usher_api::http::code::Code;
+use usher_api::http::problem::ApiError;
+use usher_node::signer::point;
+use usher_people::accounts::user_tokens::person_who_may_sign_in;
+use usher_people::identity::issuer::is_issuer;
+use usher_people::identity::jwt::{Claims, Expected, Refused, Unverified};
+use usher_people::identity::providers::NotVerified;
+use usher_people::identity::resets::is_newer_than;
+use usher_people::identity::verified_email::verified_email;
+use usher_people::sign_up::registered::placeholder;
+
+use crate::state::SeatsApi;
+
+/// `Retry-After` when the identity provider does not respond.
+const PROVIDER_COMES_IN: Span = Span::from_secs(10);
+
+const PERSON_DISABLED: &str = "the person can no longer sign in here";
+
+/// A user who was authenticated by a token.
+#[derive(Debug, Clone)]
+pub(crate) struct Authenticated {
+    pub(crate) user: User,
+    /// Whether the user's e-mail address is verified. It is then in lower case.
+    pub(crate) has_address: bool,
+}
+
+/// The user of a token. If no provider is accepted for acquiring seats, providers' tokens are ignored, so that clients
+/// can already send them before an operator enables a provider.
+pub(crate) async fn user_of(
+    api: &SeatsApi,
+    license: LicenseId,
+    token: &str,
+) -> Result<Option<Authenticated>, ApiError> {
+    // Tokens of usher's own type must never be accepted from a provider.
+    if is_artefact(token) {
+        return person_of(api, license, token).await.map(Some);
+    }
+    // This node may not know yet that a provider was removed or a person disabled.
+    api.cluster().barrier().await?;
+    let accepted: Vec<IdentityProvider> = api.cluster().ledger(|ledger| {
+        let accepted = ledger
+            .identity_providers(None)
+            .filter(|provider| provider.acquire_audience().is_some());
+        accepted.cloned().collect()
+    });
+    if accepted.is_empty() {
+        return Ok(None);
+    }
+    let token = Unverified::parse(token).map_err(|refused| refusal(&refused.into()))?;
+    let mut failed = NotVerified::Refused(Refused::Issuer);
+    for provider in accepted.iter().filter(|provider| is_issuer(provider, token.issuer())) {
+        let expected = Expected {
+            provider,
+            audience: provider
+                .acquire_audience()
+                .map(|audience| &**audience)
+                .unwrap_or_default(),
+            nonce: None,
+            unix_ms: api.unix_ms(),
+        };
+        match api.providers.verify(provider, &token, &expected).await {
+            Ok(claims) => return user(api, license, provider, claims).map(Some),
+            Err(error) => failed = error,
+        }
+    }
+    Err(refusal(&failed))
+}
+
+/// The current data of the person of a user token.
+async fn person_of(api: &Api, license: LicenseId, token: &str) -> Result<Authenticated, ApiError> {
+    let verify = || api.signer().verify_user(token, api.cluster().ledger(Ledger::at));
+    let named = match verify() {
+        // The token was just signed by another node, and this node's clock is behind.
+        Err(UserTokenError::NotYet) => {
+            api.cluster().barrier().await?;
+            verify()
+        }
+        named => named,
+    };
+    let named = named.map_err(|error| invalid(&error))?;
+    let person = match named.person.as_str().parse() {
+        Ok(id) => person_who_may_sign_in(api, id, named.resets.map_or(0, Into::into)).await?,
+        Err(_) => None,
+    };
+    // The last moment of the second in which the token was signed.
+    let made = point(named.issued_at).after(Span::from_ms(999));
+    let person = person.filter(|person| !api.cluster().ledger(|ledger| is_newer_than(ledger, person, made)));
+    let person = person.ok_or_else(|| invalid(&"the person can no longer sign in here, or their access was reset"))?;
+    if !api.cluster().ledger(|ledger| may_use(ledger, &person, license)) {
+        return Err(invalid(&"it belongs to a member of another customer"));
+    }
+    Ok(Authenticated {
+        user: User {
+            issuer: api.signer().cluster().as_str().into(),
+            account: named.person.as_str().into(),
+            email: Some(person.email),
+            person: Some(person.id),
+        },
+        has_address: true,
+    })
+}
+
+fn invalid(why: &dyn Display) -> ApiError {
+    ApiError::new(Code::TokenInvalid, format!("Invalid user token: {why}."))
+}
+
+/// Whether a person may use a license: members may use those of their customer. The vendor's staff may use all, for
+/// tests.
+fn may_use(ledger: &Ledger, person: &Person, license: LicenseId) -> bool {
+    let customer = ledger.license(license).map(|license| license.customer);
+    person.role.customer().is_none_or(|own| Some(own) == customer)
+}
+
+/// The user of a provider's token. If the account is linked to a person, that person's address applies. A disabled
+/// person is rejected, whether the account is linked to them or its verified address is theirs, or was until they
+/// signed up with it. For unknown accounts, the address only counts if the provider has verified it.
+///
+/// People of other customers are ignored, because that customer's administrators can give them any address.
+fn user(api: &Api, license: LicenseId, provider: &IdentityProvider, claims: Claims) -> Result<Authenticated, ApiError> {
+    let subject = api.lookup().subject(provider.id, &claims.sub);
+    let verified = verified_email(provider, &claims.profile);
+    let (person, is_disabled) = api.cluster().ledger(|ledger| {
+        let known = |person: Option<&Person>| person.filter(|person| may_use(ledger, person, license)).cloned();
+        let by_account = known(
+            ledger
+                .identity(subject)
+                .and_then(|identity| ledger.person(identity.person)),
+        );
+        let by_address = known(verified.as_deref().and_then(|email| ledger.person_by_email(email)));
+        let former = ledger.license(license).zip(verified.as_deref());
+        let former = former.map(|(license, email)| placeholder(api.lookup(), license.customer, email));
+        let by_former_address = known(former.and_then(|email| ledger.person_by_email(&email)));
+        let people = [&by_account, &by_address, &by_former_address];
+        let is_disabled = people.into_iter().flatten().any(|person| person.disabled_at.is_some());
+        (by_account, is_disabled)
+    });
+    if is_disabled {
+        return Err(invalid(&PERSON_DISABLED));
+    }
+    let address = person.as_ref().map(|person| person.email.clone());
+    let address = address.or_else(|| verified.map(Into::into));
+    let is_printable =
+        |email: &String| (1..=EMAIL_CHARS_MAX).contains(&email.chars().count()) && !email.chars().any(char::is_control);
+    let named = claims.profile.email.filter(is_printable).map(Into::into);
+    Ok(Authenticated {
+        has_address: address.is_some(),
+        user: User {
+            issuer: provider.issuer.clone(),
+            account: claims.sub.into(),
+            email: address.or(named),
+            person: person.map(|person| person.id),
+        },
+    })
+}
+
+fn refusal(failed: &NotVerified) -> ApiError {
+    match failed {
+        NotVerified::Refused(why) => invalid(why),
+        NotVerified::Unknown(_) => ApiError::new(
+            Code::ProviderUnavailable,
+            "The identity provider of the user's token does not respond, and its keys are not cached. Try again later.",
+        )
+        .retry_after(PROVIDER_COMES_IN),
+    }
+}

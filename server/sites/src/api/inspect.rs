@@ -1,0 +1,120 @@
+//! Verifies a request, grant or usage file and shows it, before anyone acts on it.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::ledger::Ledger;
+use serde::Serialize;
+use trust::{Artefact, ClusterId};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::Json;
+use usher_api::http::problem::ApiError;
+use usher_node::signer::seconds;
+use usher_reports::state::ReportsApi;
+use utoipa::ToSchema;
+
+use super::file::{SiteFile, invalid};
+use super::installed::{verified, why_not_own};
+use super::issuing::OWN_REQUEST;
+use super::list::{Known, Site};
+use super::usage::{REPORT_BYTES_MAX, check_report};
+use crate::lineage::Request;
+use crate::view::{RequestedAt, SiteGrant, UNKNOWN_FILE, UsageSummary};
+
+/// The contents of a valid file. Exactly one of `request`, `grant` and `usage` is not `null`.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct InspectedFile {
+    /// The cluster id of the site that the file is from or for.
+    site: String,
+    request: Option<SiteRequest>,
+    grant: Option<SiteGrant>,
+    usage: Option<UsageSummary>,
+    /// The site, if it got a grant from this cluster.
+    known: Option<Site>,
+    /// Why this cluster would refuse to answer the request, install the grant or import the report.
+    problem: Option<String>,
+}
+
+/// A site's request for a grant.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct SiteRequest {
+    /// The site's key, which has signed the request.
+    public_key: String,
+    /// The serial of the site's installed grant; 0 without one.
+    serial: u32,
+    state: RequestedAt,
+}
+
+impl InspectedFile {
+    fn about(api: &Api, site: &ClusterId, problem: Option<String>) -> Self {
+        Self {
+            site: site.to_string(),
+            request: None,
+            grant: None,
+            usage: None,
+            known: Known::find(api, site.as_str()).map(Known::shown),
+            problem,
+        }
+    }
+}
+
+/// Verify a request, grant or usage file and show its contents. Nothing is changed. A file that is damaged, forged,
+/// expired or under another root is an invalid `file`.
+#[utoipa::path(
+    post, path = "/grant/inspect", tag = "sites", request_body = SiteFile, security(("api_token" = [])),
+    responses((status = 200, description = "The contents of the valid file.", body = InspectedFile)),
+)]
+pub(super) async fn inspect_site_file(
+    State(api): State<ReportsApi>,
+    _: Caller,
+    body: Json<SiteFile, REPORT_BYTES_MAX>,
+) -> Result<Answer<InspectedFile>, ApiError> {
+    let file = crate::file_text(&body.value.file);
+    Ok(Answer(match trust::site_file_kind(&file) {
+        Some(Artefact::Request) => request(&api, &file)?,
+        Some(Artefact::Grant) => grant(&api, &file).await?,
+        Some(Artefact::Usage) => usage(&api, &file)?,
+        _ => return Err(invalid(UNKNOWN_FILE)),
+    }))
+}
+
+fn request(api: &Api, file: &str) -> Result<InspectedFile, ApiError> {
+    let request = Request::verify(file, seconds(api.cluster().ledger(Ledger::at))).map_err(invalid)?;
+    let site = &request.claims.cluster;
+    let last = Known::find(api, site.as_str()).map(|known| known.grant);
+    let problem = match request.divergence(last.as_ref()) {
+        _ if *site == api.signer().cluster() => Some(OWN_REQUEST.to_owned()),
+        Ok(divergence) => divergence.map(|divergence| divergence.to_string()),
+        Err(error) => Some(error.to_string()),
+    };
+    Ok(InspectedFile {
+        request: Some(SiteRequest {
+            public_key: request.key.to_string(),
+            serial: request.claims.serial,
+            state: RequestedAt::of(request.claims.state),
+        }),
+        ..InspectedFile::about(api, site, problem)
+    })
+}
+
+async fn grant(api: &Api, file: &str) -> Result<InspectedFile, ApiError> {
+    let claims = verified(api, file)?;
+    let installed = api.cluster().ledger(|ledger| ledger.site().map(|site| site.serial));
+    let outdated = installed
+        .filter(|serial| *serial >= claims.serial)
+        .map(|serial| format!("serial {serial} is installed; only a newer grant can replace it"));
+    let problem = why_not_own(api, &claims).await?.or(outdated);
+    Ok(InspectedFile {
+        grant: Some(SiteGrant::of(&claims)),
+        ..InspectedFile::about(api, &claims.cluster, problem)
+    })
+}
+
+fn usage(api: &Api, file: &str) -> Result<InspectedFile, ApiError> {
+    let (key, claims) = trust::verify_usage(file).map_err(invalid)?;
+    let problem = check_report(api, key, &claims).err().map(|error| error.to_string());
+    Ok(InspectedFile {
+        usage: Some(UsageSummary::of(&claims)),
+        ..InspectedFile::about(api, &claims.cluster, problem)
+    })
+}

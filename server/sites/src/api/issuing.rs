@@ -1,0 +1,321 @@
+//! The vendor answers a site's request.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::catalogue::{License, LicenseStatus};
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use serde::Deserialize;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::auth::lookup_limit::Source;
+use usher_api::http::code::Code;
+use usher_api::http::extract::Json;
+use usher_api::http::id;
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::given;
+use usher_api::http::time::{Timestamp, end};
+use usher_node::documents::{self, Transaction};
+use usher_node::signer::seconds;
+use usher_reports::state::ReportsApi;
+use utoipa::ToSchema;
+
+use super::file::{SiteFile, impossible, invalid};
+use super::list::{Known, Site};
+use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
+use crate::lineage::{Divergence, Request};
+use crate::record::{AtSite, Refused, SiteRecord, mark, mark_id, site_id};
+use crate::terms;
+
+const NOT_FOR_SITES: &str = "this cluster's certificate does not allow it to issue grants; create one with `usher key \
+    certify --sites` where the root key is, and install it with `usher key install`";
+
+pub(super) const OWN_REQUEST: &str = "it is this cluster's own request; create the request at the site";
+
+/// A first grant or a renewal.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewGrant {
+    /// The text of the site's request file.
+    #[schema(pattern = r"^[\s\S]*$")]
+    file: String,
+    /// Licenses of one customer, with different plans. Default for a renewal: the active ones of those chosen before.
+    #[schema(max_items = 16)]
+    #[serde(default)]
+    licenses: Vec<id::LicenseId>,
+    /// The latest end. Default: 90 days from now, or for a renewal as long as was chosen before.
+    #[serde(default, deserialize_with = "end")]
+    expires_at: Option<Timestamp>,
+    /// Issue the grant even if the site was restored or copied. Every other copy can then no longer renew.
+    #[serde(default)]
+    allow: bool,
+    /// Whether the site may fetch renewals from this cluster. Default: as before, at first `false`.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    self_renewal: Option<bool>,
+}
+
+/// Issue a grant for a site's request. Its licenses can then no longer be used on this cluster. A request of a restored or
+/// copied site is refused with a conflict, and stored as the site's `refused`.
+#[utoipa::path(
+    post, path = "/sites", tag = "sites", request_body = NewGrant, security(("api_token" = [])),
+    responses((status = 200, description = "The site, with the grant file.", body = Site)),
+)]
+pub(super) async fn issue_grant(
+    State(api): State<ReportsApi>,
+    caller: Caller,
+    body: Json<NewGrant>,
+) -> Result<Answer<Site>, ApiError> {
+    let (new, call) = (body.value, caller.derive_of(&api, "grant", &body.bytes));
+    let case = Case::open(&api, verified(&api, &new.file)?)?;
+    let mut record = case.record();
+    if record.call != call {
+        if !new.allow {
+            let remedy = match case.known {
+                Some(_) => "Ask the customer. To issue the grant anyway, allow it on the Sites page or with --allow.",
+                None => "To issue the grant anyway, use `usher grant issue --allow`.",
+            };
+            case.refuse_divergence(&new.file, remedy).await?;
+        }
+        record.life = new.expires_at.map_or(record.life, |Timestamp(end)| end.since(case.now));
+        record.self_renewal = new.self_renewal.unwrap_or(record.self_renewal);
+        record.allowed += u32::from(case.divergence.is_some());
+        (record.call, record.is_undecided) = (call, false);
+        let licenses = (!new.licenses.is_empty()).then(|| new.licenses.iter().map(|id| id.0).collect());
+        caller.commit(&api, &body.bytes, case.grant(record, licenses)?).await?;
+    }
+    Ok(Answer(Known::named(&api, case.site())?.shown()))
+}
+
+/// Renew a grant, for a site that may fetch renewals. The signature of the request authorises the call.
+#[utoipa::path(
+    post, path = "/sites/renewals", tag = "sites", request_body = SiteFile,
+    responses((status = 200, description = "The grant file.", body = SiteFile)),
+)]
+pub(super) async fn fetch_renewal(
+    State(api): State<ReportsApi>,
+    source: Source,
+    body: Json<SiteFile>,
+) -> Result<Answer<SiteFile>, ApiError> {
+    let forbidden = || {
+        ApiError::new(
+            Code::Forbidden,
+            "This site may not fetch renewals. Send the request file to the vendor.",
+        )
+    };
+    let request = verified(&api, &body.value.file)?;
+    let id = site_id(request.claims.cluster.as_str());
+    source
+        .find(&api, |ledger| documents::get::<SiteRecord>(ledger, id?))
+        .await?
+        .ok_or_else(forbidden)?;
+    api.cluster().barrier().await?;
+    let case = Case::open(&api, request)?;
+    let known = case
+        .known
+        .as_ref()
+        .filter(|known| known.stored.value.self_renewal)
+        .ok_or_else(forbidden)?;
+    if known.grant.seen != case.request.claims.state {
+        case.refuse_divergence(&body.value.file, "Ask the vendor to allow it, and try again.")
+            .await?;
+        case.commit(case.grant(case.record(), None)?).await?;
+    }
+    Ok(Answer(SiteFile {
+        file: Known::named(&api, case.site())?.stored.value.grant,
+    }))
+}
+
+fn verified(api: &Api, file: &str) -> Result<Request, ApiError> {
+    let request = Request::verify(file, seconds(api.cluster().ledger(Ledger::at))).map_err(invalid)?;
+    if request.claims.cluster == api.signer().cluster() {
+        return Err(invalid(OWN_REQUEST));
+    }
+    Ok(request)
+}
+
+/// A request, compared with what is known about its site.
+struct Case<'a> {
+    api: &'a Api,
+    now: At,
+    request: Request,
+    known: Option<Known>,
+    divergence: Option<Divergence>,
+}
+
+impl<'a> Case<'a> {
+    fn open(api: &'a Api, request: Request) -> Result<Self, ApiError> {
+        let known = Known::find(api, request.claims.cluster.as_str());
+        let divergence = request
+            .divergence(known.as_ref().map(|known| &known.grant))
+            .map_err(invalid)?;
+        Ok(Self {
+            api,
+            now: api.cluster().ledger(Ledger::at),
+            request,
+            known,
+            divergence,
+        })
+    }
+
+    fn site(&self) -> &str {
+        self.request.claims.cluster.as_str()
+    }
+
+    fn record(&self) -> SiteRecord {
+        let first = || SiteRecord {
+            life: DEFAULT_LIFE,
+            ..SiteRecord::default()
+        };
+        self.known
+            .as_ref()
+            .map_or_else(first, |known| known.stored.value.clone())
+    }
+
+    /// Fails if the record has changed since it was read, so that of two copies that ask together only one is renewed.
+    fn store(&self, record: &SiteRecord, action: &'static str) -> Result<Transaction, ApiError> {
+        let id = site_id(self.site()).ok_or_else(|| invalid("its cluster id is malformed"))?;
+        let (revision, mut transaction) = (
+            self.known.as_ref().map(|known| known.stored.revision),
+            Transaction::default(),
+        );
+        transaction.put(id, revision, record).audit(action, Some(self.site()));
+        Ok(transaction)
+    }
+
+    async fn commit(&self, transaction: Transaction) -> Result<(), ApiError> {
+        Ok(transaction
+            .commit(self.api.cluster(), &*self.api.config().seams.entropy)
+            .await?)
+    }
+
+    /// Fails if the request diverges, and keeps it as evidence.
+    async fn refuse_divergence(&self, file: &str, remedy: &str) -> Result<(), ApiError> {
+        let Some(divergence) = self.divergence else {
+            return Ok(());
+        };
+        let mut record = self.record();
+        let request = crate::file_text(file);
+        if self.known.is_some() && record.undecided().is_none_or(|refused| refused.request != request) {
+            record.refuse(Refused {
+                divergence,
+                request,
+                at: self.now,
+            });
+            self.commit(self.store(&record, "refuse_diverged_site")?).await?;
+            tracing::warn!(site = self.site(), "refused a renewal. {divergence}");
+        }
+        Err(ApiError::new(Code::Conflict, format!("{divergence} {remedy}")))
+    }
+
+    /// Signs the grant, and returns the transaction that stores it.
+    fn grant(&self, mut record: SiteRecord, chosen: Option<Vec<LicenseId>>) -> Result<Transaction, ApiError> {
+        let (cluster, signer) = (self.api.cluster(), self.api.signer());
+        let (certificate, claims) = signer
+            .certificate_for_sites()
+            .ok_or_else(|| impossible(NOT_FOR_SITES))?;
+        let last = self.known.as_ref().map(|known| &known.grant);
+        let before = record.licenses.clone();
+        record.licenses = chosen.clone().unwrap_or(record.licenses);
+        let still_active = |ledger: &Ledger| {
+            before
+                .iter()
+                .copied()
+                .filter(|id| active(ledger, *id).is_some())
+                .collect()
+        };
+        let licenses = chosen.unwrap_or_else(|| cluster.ledger(still_active));
+        let contents = cluster.ledger(|ledger| contents(ledger, &licenses, self.now.after(record.life)))?;
+        let issuer = Issuer {
+            key: signer.key(),
+            certificate: &certificate,
+            claims: &claims,
+        };
+        record.grant = issuer
+            .issue(&self.request, last, contents, self.now)
+            .map_err(impossible)?;
+        let action = if self.divergence.is_some() {
+            "allow_diverged_site"
+        } else {
+            "issue_grant"
+        };
+        let mut transaction = self.store(&record, action)?;
+        cluster.ledger(|ledger| self.move_marks(ledger, &before, &record.licenses, &mut transaction))?;
+        Ok(transaction)
+    }
+
+    /// A license is at one site at most. Otherwise a second installation would not even have to be a copy.
+    fn move_marks(
+        &self,
+        ledger: &Ledger,
+        before: &[LicenseId],
+        now: &[LicenseId],
+        transaction: &mut Transaction,
+    ) -> Result<(), ApiError> {
+        for gone in before
+            .iter()
+            .filter(|id| !now.contains(id))
+            .filter_map(|id| mark(ledger, *id))
+        {
+            transaction.delete(&gone);
+        }
+        for id in now.iter().filter(|id| !before.contains(id)) {
+            if let Some(other) = mark(ledger, *id) {
+                let site = other.value.site;
+                return Err(impossible(format!(
+                    "{id} is already granted to the site {site}; remove that site first"
+                )));
+            }
+            if ledger.seats_in_use(*id) > 0 {
+                return Err(impossible(format!(
+                    "{id} has seats in use on this cluster; revoke its sessions and end its loans first"
+                )));
+            }
+            if let Some(end) = ledger.ghosts_of(*id).map(|ghost| ghost.grace_until).max() {
+                return Err(impossible(format!(
+                    "machines that lost contact with this cluster may use {id} until {}; issue the grant after that, or \
+                     grant a new license",
+                    Timestamp(end)
+                )));
+            }
+            transaction.put(
+                mark_id(*id),
+                None,
+                &AtSite {
+                    site: self.site().to_owned(),
+                },
+            );
+        }
+        Ok(())
+    }
+}
+
+fn active(ledger: &Ledger, id: LicenseId) -> Option<&License> {
+    let is_current =
+        |license: &License| (license.starts_at..license.expires_at.unwrap_or(terms::NEVER)).contains(&ledger.at());
+    ledger
+        .license(id)
+        .filter(|license| license.status == LicenseStatus::Active && is_current(license))
+}
+
+fn contents(ledger: &Ledger, ids: &[LicenseId], until: At) -> Result<Contents, ApiError> {
+    let wrong = |problem: &str| ApiError::field("licenses", problem);
+    let find = |id: &LicenseId| active(ledger, *id).ok_or_else(|| wrong(&format!("{id} is not an active license")));
+    let licenses = ids.iter().map(find).collect::<Result<Vec<_>, _>>()?;
+    let customer = licenses.first().and_then(|first| ledger.customer(first.customer));
+    let customer =
+        customer.ok_or_else(|| wrong("the site has no active license; the vendor must choose at least one"))?;
+    if licenses.iter().any(|license| license.customer != customer.id) {
+        return Err(wrong("expected licenses of one customer"));
+    }
+    let licenses = licenses
+        .into_iter()
+        .filter_map(|license| terms::of_license(ledger, license))
+        .collect();
+    Ok(Contents {
+        customer: customer.name.to_string(),
+        licenses,
+        until,
+    })
+}

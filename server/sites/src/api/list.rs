@@ -1,0 +1,190 @@
+//! The vendor's sites.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use axum::http::StatusCode;
+use serde::{Deserialize, Serialize};
+use trust::GrantClaims;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::extract::{InPath, MaybeJson, Query};
+use usher_api::http::id;
+use usher_api::http::page::{Limit, Page};
+use usher_api::http::problem::ApiError;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::time::Timestamp;
+use usher_node::documents::{self, Document, Stored, Transaction};
+use usher_reports::state::ReportsApi;
+use utoipa::{IntoParams, ToSchema};
+
+use crate::lineage::Divergence;
+use crate::record::{Refused, SiteRecord, mark, site_id};
+use crate::view::{SiteGrant, UsageSummary};
+
+/// A customer's cluster that got a grant from this one.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Site {
+    /// Its cluster id.
+    id: String,
+    /// Its last grant.
+    grant: SiteGrant,
+    /// The file of that grant.
+    file: String,
+    /// Whether it may fetch renewals.
+    self_renewal: bool,
+    /// A request that was refused because it may come from a second copy, until the vendor issues the next grant.
+    refused: Option<RefusedRequest>,
+    /// The last such request for each reason, the newest first. They are kept as evidence.
+    refusals: Vec<RefusedRequest>,
+    /// How many such requests were allowed.
+    allowed: u32,
+    /// The last imported usage report.
+    usage: Option<UsageSummary>,
+}
+
+/// A request that may come from a second copy of a site.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct RefusedRequest {
+    reason: Divergence,
+    /// The reason as a sentence.
+    detail: String,
+    /// When it was refused.
+    at: Timestamp,
+    /// The request file. To allow it, issue a grant for it with `allow`.
+    file: String,
+}
+
+impl RefusedRequest {
+    fn of(refused: &Refused) -> Self {
+        Self {
+            reason: refused.divergence,
+            detail: refused.divergence.to_string(),
+            at: Timestamp(refused.at),
+            file: refused.request.clone(),
+        }
+    }
+}
+
+/// The record of a site, with its last grant decoded.
+pub(super) struct Known {
+    pub(super) stored: Stored<SiteRecord>,
+    pub(super) grant: GrantClaims,
+}
+
+impl Known {
+    pub(super) fn find(api: &Api, cluster: &str) -> Option<Self> {
+        let id = site_id(cluster)?;
+        Self::of(api.cluster().ledger(|ledger| documents::get(ledger, id))?)
+    }
+
+    pub(super) fn named(api: &Api, cluster: &str) -> Result<Self, ApiError> {
+        Self::find(api, pasted::name(cluster)).ok_or_else(|| ApiError::new(Code::NotFound, "No site has this id."))
+    }
+
+    fn of(stored: Stored<SiteRecord>) -> Option<Self> {
+        let grant = trust::read_grant_unverified(&stored.value.grant).ok()?;
+        Some(Self { stored, grant })
+    }
+
+    pub(super) fn shown(self) -> Site {
+        let record = self.stored.value;
+        Site {
+            id: self.grant.cluster.to_string(),
+            grant: SiteGrant::of(&self.grant),
+            refused: record.undecided().map(RefusedRequest::of),
+            refusals: record.refusals.iter().map(RefusedRequest::of).collect(),
+            file: record.grant,
+            self_renewal: record.self_renewal,
+            allowed: record.allowed,
+            usage: record.usage,
+        }
+    }
+}
+
+/// The page to show.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(super) struct SitesQuery {
+    /// The maximum number of items per page.
+    #[serde(default)]
+    limit: Limit,
+    /// The `next_cursor` of the previous page.
+    cursor: Option<id::ClusterId>,
+}
+
+/// List the sites that got a grant from this cluster.
+#[utoipa::path(
+    get, path = "/sites", tag = "sites", security(("api_token" = [])), params(SitesQuery),
+    responses((status = 200, description = "A page of sites.", body = Page<Site>)),
+)]
+pub(super) async fn list_sites(
+    State(api): State<ReportsApi>,
+    _: Caller,
+    Query(query): Query<SitesQuery>,
+) -> Answer<Page<Site>> {
+    let (limit, after) = (
+        query.limit.get(),
+        query.cursor.and_then(|cursor| site_id(&cursor.0.to_string())),
+    );
+    let rows: Vec<_> = api.cluster().ledger(|ledger| {
+        ledger
+            .documents(SiteRecord::COLLECTION, after)
+            .take(limit + 1)
+            .cloned()
+            .collect()
+    });
+    let items: Vec<Site> = rows
+        .iter()
+        .take(limit)
+        .filter_map(Stored::decode)
+        .filter_map(Known::of)
+        .map(Known::shown)
+        .collect();
+    let next_cursor = items.last().filter(|_| rows.len() > limit).map(|site| site.id.clone());
+    Answer(Page {
+        items,
+        next_cursor,
+        total: None,
+    })
+}
+
+/// Get a site with its last grant.
+#[utoipa::path(
+    get, path = "/sites/{id}", tag = "sites", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The site's cluster id.")),
+    responses((status = 200, description = "The site.", body = Site)),
+)]
+pub(super) async fn get_site(
+    State(api): State<ReportsApi>,
+    _: Caller,
+    InPath(text): InPath,
+) -> Result<Answer<Site>, ApiError> {
+    Ok(Answer(Known::named(&api, &text)?.shown()))
+}
+
+/// Remove a site, so that its licenses can be used elsewhere. Its last grant stays valid until it expires.
+#[utoipa::path(
+    delete, path = "/sites/{id}", tag = "sites", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The site's cluster id.")),
+    responses((status = 204, description = "The site was removed.")),
+)]
+pub(super) async fn remove_site(
+    State(api): State<ReportsApi>,
+    caller: Caller,
+    InPath(text): InPath,
+    body: MaybeJson<Nothing>,
+) -> Result<StatusCode, ApiError> {
+    let (Known { stored, grant }, mut transaction) = (Known::named(&api, &text)?, Transaction::default());
+    transaction
+        .delete(&stored)
+        .audit("remove_site", Some(grant.cluster.as_str()));
+    for &license in &stored.value.licenses {
+        if let Some(mark) = api.cluster().ledger(|ledger| mark(ledger, license)) {
+            transaction.delete(&mark);
+        }
+    }
+    caller.commit(&api, &body.bytes, transaction).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

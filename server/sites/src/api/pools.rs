@@ -1,0 +1,140 @@
+//! Pools: the licenses of a site. A pool's name is that of its customer, so a department can have members and a portal.
+
+use axum::extract::State;
+use licensing::catalogue::{Entitlements, LicenseStatus};
+use licensing::command::{Command, CreateCustomer, CreateLicense};
+use licensing::id::{CustomerId, LicenseId};
+use licensing::ledger::Ledger;
+use pasted::LicenseKey;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::Json;
+use usher_api::http::id::{self, Id};
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Resource;
+use usher_api::http::text::{Handle, Name};
+use usher_licenses::catalogue::plans::plan_of_request;
+use usher_licenses::licenses::list::{LicenseWithKey, existing};
+use usher_node::documents::id_of;
+use usher_reports::state::ReportsApi;
+use utoipa::ToSchema;
+
+use super::file::impossible;
+
+pub(super) const NO_GRANT: &str = "this cluster has no grant; see `usher grant --help`";
+
+/// A share of a granted license.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Pool {
+    /// Its id as a license of this cluster.
+    id: id::LicenseId,
+    name: String,
+    /// The codes of product and plan, as in the grant.
+    plan: String,
+    /// The seats that it takes from the grant.
+    seats: u32,
+    in_use: u32,
+}
+
+/// A new pool.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewPool {
+    /// Its name, such as that of a department.
+    name: Name,
+    /// A plan of the grant, such as `cad:pro`.
+    plan: Handle,
+    /// Its seats. Default: all seats of the granted license, also after renewals.
+    #[schema(maximum = 10_000_000)]
+    seats: Option<u32>,
+}
+
+/// The pools that are not revoked, by name.
+pub(super) fn pools(ledger: &Ledger) -> Vec<Pool> {
+    let pool = |id: &LicenseId| {
+        let license = ledger
+            .license(*id)
+            .filter(|license| !matches!(license.status, LicenseStatus::Revoked { .. }))?;
+        let plan = ledger.plan(license.plan)?;
+        Some(Pool {
+            id: Id(*id),
+            name: ledger.customer(license.customer)?.name.to_string(),
+            plan: format!("{}:{}", ledger.product(plan.product)?.code, plan.code),
+            seats: ledger.pooled_seats(*id),
+            in_use: ledger.seats_in_use(*id),
+        })
+    };
+    let allotments = ledger.site().into_iter().flat_map(|site| &site.allotments);
+    let mut pools: Vec<_> = allotments
+        .flat_map(|allotment| &allotment.pools)
+        .filter_map(pool)
+        .collect();
+    pools.sort_by(|one, other| one.name.cmp(&other.name));
+    pools
+}
+
+/// A notice for each pool that has fewer seats than before.
+pub(super) fn reductions(before: &[Pool], after: &[Pool]) -> Vec<String> {
+    let reduction = |pool: &Pool| {
+        let had = before.iter().find(|old| old.id.0 == pool.id.0)?.seats;
+        let Pool { name, seats, .. } = pool;
+        (*seats < had).then(|| format!("The grant has reduced the seats of the pool {name} from {had} to {seats}."))
+    };
+    after.iter().filter_map(reduction).collect()
+}
+
+/// Create a pool: a license with a share of the granted seats. Change it like any other license.
+#[utoipa::path(
+    post, path = "/grant/pools", tag = "sites", request_body = NewPool, security(("api_token" = [])),
+    responses((status = 201, description = "The license, with its key. The key is shown only once.", body = LicenseWithKey)),
+)]
+pub(super) async fn create_pool(
+    State(api): State<ReportsApi>,
+    caller: Caller,
+    body: Json<NewPool>,
+) -> Result<Resource<LicenseWithKey>, ApiError> {
+    let NewPool { name, plan, seats } = body.value;
+    let (plan, prefix) = api.cluster().ledger(|ledger| {
+        ledger.site().ok_or_else(|| impossible(NO_GRANT))?;
+        let plan = plan_of_request(ledger, &plan)?;
+        let product = ledger.plan(plan).and_then(|plan| ledger.product(plan.product));
+        let product = product.ok_or_else(|| ApiError::internal("a plan without a product"))?;
+        Ok::<_, ApiError>((plan, product.key_prefix.clone()))
+    })?;
+    let id = LicenseId::from_bytes(caller.derive(&api, "id"));
+    let key = LicenseKey::new(&prefix, caller.derive(&api, "license key"));
+    let customer = CustomerId::from_bytes(*id_of(&[api.signer().cluster().as_str(), &*name]).as_bytes());
+    let command = Command::CreateLicense(CreateLicense {
+        id,
+        plan,
+        customer,
+        key: api.lookup().license_key(key.reveal()),
+        key_hint: key.hint().into(),
+        seats,
+        starts_at: None,
+        expires_at: None,
+        entitlements: Entitlements::new(),
+    });
+    // A refused pool must not leave its customer behind.
+    api.cluster().ledger(|ledger| ledger.check_grant(&command))?;
+    ensure_customer(&api, &caller, customer, &name).await?;
+    caller.change(&api, &body.bytes, command).await?;
+    Ok(existing(&api, id, &key)?.created(&format!("/licenses/{id}")))
+}
+
+/// Creates the customer that all pools of this name share, if it is missing.
+async fn ensure_customer(api: &Api, caller: &Caller, id: CustomerId, name: &str) -> Result<(), ApiError> {
+    if api.cluster().ledger(|ledger| ledger.customer(id).is_none()) {
+        let create = CreateCustomer {
+            id,
+            name: name.into(),
+            email: None,
+            reference: None,
+        };
+        // It is rejected if another call was faster, which is as good.
+        api.propose(caller.one_of_many(api, Command::CreateCustomer(create)))
+            .await?;
+    }
+    Ok(())
+}

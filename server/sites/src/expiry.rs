@@ -1,0 +1,43 @@
+//! Warnings before a grant ends.
+
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
+use usher_api::http::time::Timestamp;
+
+/// How many days before the end a new warning is given.
+const WARNING_DAYS: [u64; 3] = [3, 14, 30];
+
+/// When the licenses of the grant end. It is empty unless this cluster is a site.
+fn ends(ledger: &Ledger) -> impl Iterator<Item = At> {
+    let allotments = ledger.site().into_iter().flat_map(|site| &site.allotments);
+    allotments.map(|allotment| allotment.ends_at)
+}
+
+/// When the next license of the grant ends, or else when the last one ended.
+pub fn next_end(ledger: &Ledger) -> Option<At> {
+    let coming = ends(ledger).filter(|end| *end > ledger.at());
+    coming.min().or_else(|| ends(ledger).max())
+}
+
+/// The current warning, about the latest end that has passed and the next one. Its text changes only when the next
+/// warning is due.
+pub fn warning(ledger: &Ledger) -> Option<String> {
+    let (now, last) = (ledger.at(), ends(ledger).max()?);
+    let sentence = |end: At, when: &str| {
+        let what = if end == last {
+            "The grant"
+        } else {
+            "A license of the grant"
+        };
+        format!("{what} {when}: its seats end at {}. ", Timestamp(end))
+    };
+    let passed = ends(ledger).filter(|end| *end <= now).max();
+    let passed = passed.map(|end| sentence(end, "has expired"));
+    let coming = next_end(ledger).filter(|end| *end > now).and_then(|end| {
+        let is_due = |days: &u64| end.since(now) <= Span::from_secs(days * 86_400);
+        let days = WARNING_DAYS.into_iter().find(is_due)?;
+        Some(sentence(end, &format!("expires within {days} days")))
+    });
+    let text: String = passed.into_iter().chain(coming).collect();
+    (!text.is_empty()).then(|| text + "Send the vendor a new request, from the console or with `usher grant renew`.")
+}

@@ -1,0 +1,156 @@
+//! Decides whether a request comes from the same copy of a site as the one before.
+
+use anyhow::{Result, ensure};
+use licensing::consistency::is_consistent;
+use licensing::merkle::TreeHash;
+use serde::{Deserialize, Serialize};
+use trust::{GrantClaims, PublicKey, RequestClaims, Seconds, SiteState, UnixSeconds};
+use utoipa::ToSchema;
+
+/// Without a limit, two copies could renew forever with one request from before they were copied.
+const REQUEST_VALID: Seconds = Seconds::new(30 * 86_400);
+
+/// How far a site's clock may be ahead.
+pub(crate) const AHEAD_MAX: Seconds = Seconds::new(86_400);
+
+/// Why a request needs the vendor's decision.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema, thiserror::Error)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Divergence {
+    /// The site has a new epoch.
+    #[error("The site was restored from a backup or recovered since its last grant, and the original may still run.")]
+    Restored,
+    /// The site's audit log does not continue the one of the last grant.
+    #[error("The site was copied or reverted: its audit log does not continue the one that got the last grant.")]
+    Copied,
+    /// The site has a grant that the vendor does not know.
+    #[error("The site already has a grant, but none is known here to compare it with.")]
+    Unknown,
+}
+
+/// A verified request.
+pub(crate) struct Request {
+    pub(crate) key: PublicKey,
+    pub(crate) claims: RequestClaims,
+}
+
+impl Request {
+    pub(crate) fn verify(file: &str, now: UnixSeconds) -> Result<Self> {
+        let (key, claims) = trust::verify_request(&crate::file_text(file))?;
+        let at = claims.state.at;
+        ensure!(
+            now.since(at) <= REQUEST_VALID,
+            "it is older than 30 days; ask the site to check its clock and make a new one"
+        );
+        ensure!(
+            at.since(now) <= AHEAD_MAX,
+            "it is dated in the future; ask the site to correct its clock and make a new one"
+        );
+        Ok(Self { key, claims })
+    }
+
+    /// Compares it with the site's last grant. An error means that it cannot be answered at all.
+    pub(crate) fn divergence(&self, last: Option<&GrantClaims>) -> Result<Option<Divergence>> {
+        let RequestClaims {
+            cluster, serial, state, ..
+        } = &self.claims;
+        let Some(last) = last else {
+            return Ok((*serial > 0).then_some(Divergence::Unknown));
+        };
+        ensure!(
+            (cluster, self.key.kid()) == (&last.cluster, last.site_key),
+            "it is not signed by {}, which got the last grant",
+            last.cluster
+        );
+        if state.epoch > last.seen.epoch {
+            return Ok(Some(Divergence::Restored));
+        }
+        if self.continues(last.seen) {
+            return Ok(None);
+        }
+        ensure!(
+            state.at > last.seen.at || (state.epoch == last.seen.epoch && state.size >= last.seen.size),
+            "it is older than the request of the last grant; ask the site for a new one"
+        );
+        Ok(Some(Divergence::Copied))
+    }
+
+    fn continues(&self, seen: SiteState) -> bool {
+        let RequestClaims { state, continues, .. } = &self.claims;
+        let tree = |state: &SiteState| (state.size, TreeHash::from_bytes(state.root.0));
+        let proof = continues.iter().find(|earlier| earlier.size == seen.size);
+        let hashes: Vec<_> = proof
+            .iter()
+            .flat_map(|earlier| &earlier.proof)
+            .map(|hash| TreeHash::from_bytes(hash.0))
+            .collect();
+        *state == seen || (state.size > seen.size && is_consistent(tree(&seen), tree(state), &hashes))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+    use trust::{AuditHash, Continuation, SigningKey, sign_request};
+
+    use super::*;
+
+    const DAY: u64 = 86_400;
+
+    /// A request of day 100 whose audit log has two records.
+    fn request(key: u8, first: &[u8], today: u64) -> Result<Request> {
+        let second = TreeHash::leaf(b"second");
+        let root = AuditHash(*TreeHash::node(TreeHash::leaf(first), second).as_bytes());
+        let claims = RequestClaims {
+            cluster: "clu_site".parse()?,
+            serial: 1,
+            state: SiteState {
+                at: UnixSeconds::new(100 * DAY),
+                epoch: 0,
+                size: 2,
+                root,
+            },
+            continues: vec![Continuation {
+                size: 1,
+                proof: vec![AuditHash(*second.as_bytes())],
+            }],
+        };
+        Request::verify(
+            &sign_request(&SigningKey::from_seed([key; 32].into()), &claims)?,
+            UnixSeconds::new(today * DAY),
+        )
+    }
+
+    #[test]
+    fn a_request_is_valid_from_the_day_before_for_30_days() {
+        assert_eq!(
+            [98, 99, 130, 131].map(|today| request(1, b"", today).is_ok()),
+            [false, true, true, false]
+        );
+    }
+
+    #[test]
+    fn only_the_same_key_with_the_same_records_continues_a_grant() {
+        let (own, at) = (request(1, b"first", 100).unwrap(), UnixSeconds::new(0));
+        let last = GrantClaims {
+            cluster: own.claims.cluster.clone(),
+            site_key: own.key.kid(),
+            serial: 1,
+            issued_at: at,
+            expires_at: at,
+            customer: String::new(),
+            seen: SiteState {
+                at,
+                epoch: 0,
+                size: 1,
+                root: AuditHash(*TreeHash::leaf(b"first").as_bytes()),
+            },
+            licenses: Vec::new(),
+        };
+        let judge = |key, first: &[u8]| request(key, first, 100).unwrap().divergence(Some(&last)).ok();
+        assert_eq!(judge(1, b"first"), Some(None));
+        assert_eq!(judge(1, b"other"), Some(Some(Divergence::Copied)));
+        assert_eq!(judge(2, b"first"), None);
+    }
+}

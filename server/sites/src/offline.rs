@@ -1,0 +1,154 @@
+//! Issues a grant with the root key, without a cluster. The site's last grant takes the place of the vendor's records.
+
+use anyhow::{Context, Result, bail};
+use licensing::catalogue::Entitlements;
+use licensing::id::{LicenseId, PlanId, ProductId};
+use licensing::site::{GrantedTerms, Named};
+use licensing::time::At;
+use serde::Deserialize;
+use trust::{
+    GrantClaims, IssuerClaims, IssuerLimits, PathLength, RootSet, SigningKey, issue_certificate, read_grant_unverified,
+    verify_grant,
+};
+use usher_api::http::resource::Edit;
+use usher_api::http::time::{Timestamp, end};
+use usher_licenses::catalogue::entitlements::{EntitlementsBody, check_reserved};
+use usher_licenses::catalogue::plan_terms::{Holder, OfflineModeName, TermsChange};
+use usher_licenses::request_with_terms;
+use usher_node::documents::id_of;
+use usher_node::signer::seconds;
+use utoipa::ToSchema;
+
+use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
+use crate::lineage::Request;
+use crate::terms::NEVER;
+
+/// The inputs of `usher grant issue --root-key`, with the contents of its files.
+pub struct Order<'a> {
+    /// The site's request.
+    pub request: &'a str,
+    /// The customer and the licenses, as JSON.
+    pub terms: &'a str,
+    /// The site's last grant.
+    pub previous: Option<&'a str>,
+    /// The end of the grant.
+    pub until: Option<At>,
+    /// Whether a restored or copied site gets the grant.
+    pub allow: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct TermsFile {
+    customer: String,
+    licenses: Vec<Line>,
+}
+
+request_with_terms! {
+    /// A license in a terms file.
+    pub(crate) struct Line {
+        product: String,
+        plan: String,
+        product_name: Option<String>,
+        plan_name: Option<String>,
+        key_prefix: Option<String>,
+        #[serde(default, deserialize_with = "end")]
+        expires_at: Option<Timestamp>,
+    }
+}
+
+impl Line {
+    fn granted(&self, id: LicenseId) -> GrantedTerms {
+        let (product, plan) = (self.product.as_str(), self.plan.as_str());
+        let prefix = || {
+            product
+                .chars()
+                .filter(char::is_ascii_alphanumeric)
+                .take(16)
+                .collect::<String>()
+                .to_uppercase()
+        };
+        GrantedTerms {
+            id,
+            product: Named {
+                new_id: ProductId::from_bytes(*id.as_bytes()),
+                code: product.into(),
+                name: self.product_name.as_deref().unwrap_or(product).into(),
+            },
+            key_prefix: self.key_prefix.clone().unwrap_or_else(prefix).into(),
+            plan: Named {
+                new_id: PlanId::from_bytes(*id.as_bytes()),
+                code: plan.into(),
+                name: self.plan_name.as_deref().unwrap_or(plan).into(),
+            },
+            terms: self.terms().make(),
+            ends_at: self.expires_at.map_or(NEVER, |Timestamp(at)| at),
+        }
+    }
+}
+
+impl Order<'_> {
+    /// Returns the grant file.
+    pub fn issue(&self, root: &SigningKey, now: At) -> Result<String> {
+        let request = Request::verify(self.request, seconds(now)).context("the request")?;
+        let last = self
+            .previous
+            .map(|file| own_grant(file, root))
+            .transpose()
+            .context("--previous")?;
+        if let Some(divergence) = request
+            .divergence(last.as_ref())
+            .context("the request")?
+            .filter(|_| !self.allow)
+        {
+            bail!("{divergence} Check that --previous is its last grant. To issue the grant anyway, add --allow.");
+        }
+        let contents = self.contents(request.claims.cluster.as_str(), now).context("--terms")?;
+        // The root certifies its own key, because a site's chain is recognised by its two certificates.
+        let claims = IssuerClaims {
+            issuer: root.kid(),
+            cluster: "clu_root".parse()?,
+            key: root.public(),
+            issued_at: seconds(now),
+            limits: IssuerLimits {
+                expires_at: seconds(contents.until),
+                path: PathLength::new(1),
+                products: None,
+                grace_max: None,
+            },
+        };
+        let certificate = issue_certificate(root, None, &claims).context("--expires")?;
+        Issuer {
+            key: root,
+            certificate: &certificate,
+            claims: &claims,
+        }
+        .issue(&request, last.as_ref(), contents, now)
+    }
+
+    fn contents(&self, site: &str, now: At) -> Result<Contents> {
+        let TermsFile { customer, licenses } = serde_json::from_str(&pasted::document(self.terms))?;
+        let granted = |line: &Line| {
+            // The only license of a product keeps its id when its plan changes, so that the site's pools follow it.
+            let is_only = licenses.iter().filter(|other| other.product == line.product).count() == 1;
+            let id = id_of(&[site, &line.product, if is_only { "" } else { &line.plan }]);
+            line.granted(LicenseId::from_bytes(*id.as_bytes()))
+        };
+        let licenses: Vec<_> = licenses.iter().map(granted).collect();
+        for license in &licenses {
+            check_reserved(&license.terms.entitlements, &Entitlements::new()).map_err(anyhow::Error::msg)?;
+        }
+        Ok(Contents {
+            customer,
+            licenses,
+            until: self.until.unwrap_or(now.after(DEFAULT_LIFE)),
+        })
+    }
+}
+
+/// A grant under this root, which may have expired.
+fn own_grant(file: &str, root: &SigningKey) -> Result<GrantClaims> {
+    let file = crate::file_text(file);
+    let issued_at = read_grant_unverified(&file)?.issued_at;
+    Ok(verify_grant(&file, &RootSet::new([root.public()])?, issued_at)?.claims)
+}

@@ -1,0 +1,84 @@
+//! What the vendor's cluster stores about its sites. Each site has at least one license, which bounds their number.
+
+use licensing::document::Collection;
+use licensing::id::{ClusterId, DocumentId, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::site::AT_SITE;
+use licensing::time::{At, Span};
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, Stored};
+
+use crate::lineage::Divergence;
+use crate::view::UsageSummary;
+
+/// A site, stored under its cluster id.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(crate) struct SiteRecord {
+    /// The last grant file.
+    pub(crate) grant: String,
+    /// The licenses that the vendor chose. Each grant has those of them that are active at its time.
+    pub(crate) licenses: Vec<LicenseId>,
+    /// Identifies the call that issued it, so that a repeated call issues no other.
+    pub(crate) call: [u8; 16],
+    /// How long its renewals last.
+    pub(crate) life: Span,
+    /// Whether the site may fetch renewals.
+    pub(crate) self_renewal: bool,
+    /// The evidence of copies: the last refused request for each reason, the newest first.
+    pub(crate) refusals: Vec<Refused>,
+    /// Whether the newest of them was refused after the vendor last issued a grant.
+    pub(crate) is_undecided: bool,
+    /// How many such requests the vendor has allowed.
+    pub(crate) allowed: u32,
+    /// The last imported usage report.
+    pub(crate) usage: Option<UsageSummary>,
+}
+
+impl SiteRecord {
+    /// The refused request that waits for the vendor's decision.
+    pub(crate) fn undecided(&self) -> Option<&Refused> {
+        self.refusals.first().filter(|_| self.is_undecided)
+    }
+
+    pub(crate) fn refuse(&mut self, refused: Refused) {
+        self.refusals.retain(|earlier| earlier.divergence != refused.divergence);
+        self.refusals.insert(0, refused);
+        self.is_undecided = true;
+    }
+}
+
+/// A request that was refused because it may come from a second copy.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Refused {
+    pub(crate) divergence: Divergence,
+    pub(crate) request: String,
+    pub(crate) at: At,
+}
+
+impl Document for SiteRecord {
+    const COLLECTION: Collection = Collection::named("sites");
+}
+
+/// Marks a license as granted to a site. It is stored under the license's id.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct AtSite {
+    /// The site's cluster id.
+    pub(crate) site: String,
+}
+
+impl Document for AtSite {
+    const COLLECTION: Collection = AT_SITE;
+}
+
+/// The id of a site's record; `None` if the text is not a cluster id.
+pub(crate) fn site_id(cluster: &str) -> Option<DocumentId> {
+    Some(DocumentId::from_bytes(*cluster.parse::<ClusterId>().ok()?.as_bytes()))
+}
+
+pub(crate) const fn mark_id(license: LicenseId) -> DocumentId {
+    DocumentId::from_bytes(*license.as_bytes())
+}
+
+pub(crate) fn mark(ledger: &Ledger, license: LicenseId) -> Option<Stored<AtSite>> {
+    documents::get(ledger, mark_id(license))
+}

@@ -1,0 +1,107 @@
+//! Makes a site's request from its stored audit log.
+//!
+//! Each request first adds a record with a random value to the log, and describes the log up to this record. So two copies
+//! of a site never make the same request, and because retention keeps the record, a later request can prove that it
+//! continues this one.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Context, Result};
+use licensing::audit::AuditLeaf;
+use licensing::document::Collection;
+use licensing::id::Seq;
+use licensing::ledger::Ledger;
+use licensing::merkle::TreeHash;
+use raft::Cluster;
+use serde::{Deserialize, Serialize};
+use trust::{AuditHash, ClusterId, Continuation, GrantClaims, RequestClaims, SiteState, read_grant_unverified};
+use usher_node::documents::{self, Document, ONLY, Transaction};
+use usher_node::signer::seconds;
+
+/// How many earlier requests a request continues, in addition to that of the installed grant.
+const EARLIER_MAX: usize = 7;
+
+pub(crate) const INCOMPLETE: &str =
+    "this node lacks a part of the audit log; wait until `usher status` shows it complete, or use another node";
+
+/// The commands that recorded earlier requests, the newest first. That of the latest request is the document's revision.
+#[derive(Serialize, Deserialize)]
+struct Requests {
+    earlier: Vec<Seq>,
+}
+
+impl Document for Requests {
+    const COLLECTION: Collection = Collection::named("grant_requests");
+}
+
+/// The commands of the remembered requests, the newest first.
+fn commands(ledger: &Ledger) -> Vec<Seq> {
+    let stored = documents::get::<Requests>(ledger, ONLY);
+    stored.map_or_else(Vec::new, |stored| {
+        [vec![stored.revision], stored.value.earlier].concat()
+    })
+}
+
+/// The transaction that records a new request.
+pub(crate) fn record(ledger: &Ledger, random: &str) -> Transaction {
+    let (mut earlier, mut transaction) = (commands(ledger), Transaction::default());
+    earlier.truncate(EARLIER_MAX);
+    transaction
+        .put(ONLY, earlier.first().copied(), &Requests { earlier })
+        .audit("request_grant", Some(random));
+    transaction
+}
+
+/// The claims of the installed grant.
+pub(crate) fn installed(cluster: &Cluster) -> Option<GrantClaims> {
+    let file = cluster.ledger(|ledger| ledger.site().map(|site| site.file.clone()))?;
+    read_grant_unverified(&file).ok()
+}
+
+/// The claims of the request that was recorded last.
+pub(crate) async fn latest(cluster: &Cluster, id: ClusterId) -> Result<RequestClaims> {
+    let (mut commands, installed) = (cluster.ledger(commands), installed(cluster));
+    commands.reverse();
+    let (newest, history) = (commands.last().copied(), cluster.latest_history().await?);
+    let mut records = history.audit_of_commands(commands).await?;
+    let leaf = AuditLeaf::decode(&records.pop().context(INCOMPLETE)?.leaf)?;
+    let leaf = Some(leaf.content())
+        .filter(|leaf| Some(leaf.seq) == newest)
+        .context(INCOMPLETE)?;
+    let end = leaf.index + 1;
+    let root = history.audit_hash(0..end).await?.context(INCOMPLETE)?;
+
+    let mut sizes: BTreeSet<u64> = records.iter().map(|record| record.index + 1).collect();
+    sizes.extend(installed.as_ref().map(|grant| grant.seen.size));
+    let mut continues = Vec::new();
+    for size in sizes {
+        let proof = history.audit_consistency(size, end).await?.context(INCOMPLETE)?;
+        continues.push(Continuation {
+            size,
+            proof: proof.into_iter().map(claim).collect(),
+        });
+    }
+    Ok(RequestClaims {
+        cluster: id,
+        serial: installed.map_or(0, |grant| grant.serial),
+        state: SiteState {
+            at: seconds(leaf.at),
+            epoch: leaf.seq.epoch(),
+            size: end,
+            root: claim(root),
+        },
+        continues,
+    })
+}
+
+/// Whether this cluster's audit log once had this state.
+pub(crate) async fn was_made_here(cluster: &Cluster, state: SiteState) -> Result<bool> {
+    let history = cluster.latest_history().await?;
+    let root = history.audit_hash(0..state.size).await?;
+    anyhow::ensure!(root.is_some() || history.audit_missing() == 0, INCOMPLETE);
+    Ok(root.map(claim) == Some(state.root))
+}
+
+const fn claim(hash: TreeHash) -> AuditHash {
+    AuditHash(*hash.as_bytes())
+}

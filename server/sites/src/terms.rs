@@ -1,0 +1,124 @@
+//! Converts the licenses of a grant between the types of the ledger and the claims of the file.
+
+use licensing::catalogue::{Entitlement, HolderPolicy, License, OfflineMode, PlanTerms};
+use licensing::id::{PlanId, ProductId};
+use licensing::ledger::Ledger;
+use licensing::site::{GrantedTerms, Named};
+use licensing::time::{At, Span};
+use trust::{EntitlementValue, GrantedLicense, Holder, NameError};
+use usher_node::signer::{entitlement, offline, point, seconds};
+
+/// The end of a license that has none, before it is limited to the grant.
+pub(crate) const NEVER: At = At::from_ms(u64::MAX);
+
+/// The terms of a vendor's license. Extra seats are not part of them.
+pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedTerms> {
+    let plan = ledger.plan(license.plan)?.clone();
+    let product = ledger.product(plan.product)?.clone();
+    let mut terms = plan.terms;
+    terms.seats = ledger.seat_limit(license)?.regular;
+    terms.entitlements.extend(license.entitlements.clone());
+    Some(GrantedTerms {
+        id: license.id,
+        product: Named {
+            new_id: product.id,
+            code: product.code,
+            name: product.name,
+        },
+        key_prefix: product.key_prefix,
+        plan: Named {
+            new_id: plan.id,
+            code: plan.code,
+            name: plan.name,
+        },
+        terms,
+        ends_at: license.expires_at.unwrap_or(NEVER),
+    })
+}
+
+pub(crate) fn to_claims(granted: &GrantedTerms) -> Result<GrantedLicense, NameError> {
+    let terms = &granted.terms;
+    Ok(GrantedLicense {
+        id: granted.id.to_string().parse()?,
+        product: granted.product.code.parse()?,
+        product_name: granted.product.name.to_string(),
+        key_prefix: granted.key_prefix.to_string(),
+        plan: granted.plan.code.parse()?,
+        plan_name: granted.plan.name.to_string(),
+        seats: terms.seats,
+        overage: terms.overage_max,
+        expires_at: seconds(granted.ends_at),
+        ttl_ms: terms.ttl.ms(),
+        heartbeat_ms: terms.heartbeat.ms(),
+        offline: offline(terms.offline),
+        grace_ms: terms.grace.ms(),
+        ghosts_max: terms.ghosts_max,
+        sessions_per_holder: terms.sessions_per_holder_max,
+        holder: match terms.holder {
+            HolderPolicy::Fingerprint => Holder::Fingerprint,
+            HolderPolicy::FingerprintAndInstance => Holder::FingerprintAndInstance,
+            HolderPolicy::User => Holder::User,
+            HolderPolicy::UserAndFingerprint => Holder::UserAndFingerprint,
+            HolderPolicy::NamedUser => Holder::NamedUser,
+        },
+        entitlements: terms
+            .entitlements
+            .iter()
+            .map(|(name, value)| (name.to_string(), entitlement(value)))
+            .collect(),
+    })
+}
+
+/// `new_id` is for a product or plan that the site does not have yet. `None` if the license's id is malformed.
+pub(crate) fn from_claims(license: &GrantedLicense, new_id: [u8; 16]) -> Option<GrantedTerms> {
+    Some(GrantedTerms {
+        id: license.id.as_str().parse().ok()?,
+        product: Named {
+            new_id: ProductId::from_bytes(new_id),
+            code: license.product.as_str().into(),
+            name: license.product_name.as_str().into(),
+        },
+        key_prefix: license.key_prefix.as_str().into(),
+        plan: Named {
+            new_id: PlanId::from_bytes(new_id),
+            code: license.plan.as_str().into(),
+            name: license.plan_name.as_str().into(),
+        },
+        terms: plan_terms(license),
+        ends_at: point(license.expires_at),
+    })
+}
+
+pub(crate) fn plan_terms(license: &GrantedLicense) -> PlanTerms {
+    let value_of = |value: &EntitlementValue| match value {
+        EntitlementValue::Granted => Entitlement::Granted,
+        EntitlementValue::Integer(number) => Entitlement::Number(*number),
+        EntitlementValue::Text(text) => Entitlement::Text(text.as_str().into()),
+    };
+    PlanTerms {
+        seats: license.seats,
+        overage_max: license.overage,
+        ttl: Span::from_ms(license.ttl_ms),
+        heartbeat: Span::from_ms(license.heartbeat_ms),
+        offline: match license.offline {
+            trust::OfflineMode::Strict => OfflineMode::Strict,
+            trust::OfflineMode::Lenient => OfflineMode::Lenient,
+            trust::OfflineMode::Reserved => OfflineMode::Reserved,
+        },
+        grace: Span::from_ms(license.grace_ms),
+        ghosts_max: license.ghosts_max,
+        sessions_per_holder_max: license.sessions_per_holder,
+        holder: match license.holder {
+            Holder::Fingerprint => HolderPolicy::Fingerprint,
+            Holder::FingerprintAndInstance => HolderPolicy::FingerprintAndInstance,
+            Holder::User => HolderPolicy::User,
+            Holder::UserAndFingerprint => HolderPolicy::UserAndFingerprint,
+            Holder::NamedUser => HolderPolicy::NamedUser,
+        },
+        entitlements: license
+            .entitlements
+            .iter()
+            .map(|(name, value)| (name.as_str().into(), value_of(value)))
+            .collect(),
+    }
+}

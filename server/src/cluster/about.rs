@@ -1,0 +1,176 @@
+//! What the server adds to a node's facts for its peers. New members go at the end and may be missing.
+
+use futures::future::join_all;
+use licensing::cluster::Node;
+use licensing::id::NodeId;
+use licensing::time::{At, Span};
+use raft::{Cluster, SupportedVersion};
+use serde::{Deserialize, Deserializer, Serialize};
+use usher_api::ApiConfig;
+use usher_node::backups::report::Report;
+use usher_node::metrics::service_levels::LastHour;
+use usher_node::workers::WorkerReport;
+
+/// The data that the API adds to a node's status report.
+#[derive(Serialize, Deserialize)]
+pub(super) struct About {
+    /// The usher version of the node.
+    pub(super) version: String,
+    pub(super) certified_until_ms: u64,
+    /// The newest cluster version that it supports.
+    pub(super) supports: SupportedVersion,
+    /// The time until it agrees to finish an upgrade automatically; `None` if it never does.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) finishes_in: Option<Span>,
+    /// Its backups; `None` without backup settings.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) backups: Option<Report>,
+    /// The certificates of the signing key.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) chain: Option<Vec<String>>,
+    /// Its seat calls.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) last_hour: Option<LastHour>,
+    /// Why it is sealed, if it is.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) sealed: Option<String>,
+    /// Why the keys of an unsealed node are not stored as configured.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) seal_problem: Option<String>,
+    /// Its workers that have panicked recently.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) failing_workers: Option<Vec<WorkerReport>>,
+}
+
+#[allow(clippy::unnecessary_wraps, reason = "serde calls it")]
+fn if_sent<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Option<T>, D::Error> {
+    Ok(Option::deserialize(from).unwrap_or(None))
+}
+
+impl About {
+    fn to_bytes(&self) -> Vec<u8> {
+        postcard::to_stdvec(self).expect("postcard can always serialise plain data of known length")
+    }
+
+    /// Decodes it from a node's reply.
+    pub(super) fn of(facts: &raft::NodeFacts) -> Option<Self> {
+        postcard::from_bytes(&facts.about).ok()
+    }
+}
+
+/// Adds this node's data to its status reports from now on.
+pub(crate) fn publish(config: &ApiConfig) {
+    let (signer, backups, clock) = (
+        config.signer.clone(),
+        config.backups.clone(),
+        config.seams.clock.clone(),
+    );
+    let (metrics, seal_problem) = (config.metrics.clone(), config.seal_problem.clone());
+    let finishes_at = config.finish_upgrade_after.map(|wait| clock.boot_ms() + wait.ms());
+    config.cluster.tell_about(move || {
+        let mut workers = metrics.workers().reports();
+        workers.retain(|worker| worker.failure.is_some());
+        let about = About {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            certified_until_ms: signer.certified_until().ms(),
+            supports: SupportedVersion::OURS,
+            finishes_in: finishes_at.map(|at| Span::from_ms(at.saturating_sub(clock.boot_ms()))),
+            backups: backups.report(),
+            chain: Some(signer.chain().to_vec()),
+            last_hour: Some(metrics.service_levels().last_hour()),
+            sealed: None,
+            seal_problem: seal_problem.current(),
+            failing_workers: Some(workers),
+        };
+        about.to_bytes()
+    });
+}
+
+/// The same for a sealed node. `why` returns the current reason.
+pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl Fn() -> String + Send + Sync + 'static) {
+    cluster.tell_about(move || {
+        let about = About {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            certified_until_ms: certified_until.ms(),
+            supports: SupportedVersion::OURS,
+            finishes_in: None,
+            backups: None,
+            chain: None,
+            last_hour: None,
+            sealed: Some(why()),
+            seal_problem: None,
+            failing_workers: None,
+        };
+        about.to_bytes()
+    });
+}
+
+/// A node, and its data if it responded.
+pub(super) struct Asked {
+    pub(super) id: u64,
+    pub(super) name: String,
+    pub(super) about: Option<About>,
+}
+
+/// Asks every node that was not removed.
+pub(super) async fn ask_all(cluster: &Cluster) -> Vec<Asked> {
+    let is_present = |node: &&Node| node.removed_at.is_none();
+    let nodes: Vec<Node> = cluster.ledger(|ledger| ledger.nodes().filter(is_present).cloned().collect());
+    join_all(nodes.into_iter().map(|node| async move {
+        Asked {
+            id: node.id.get(),
+            name: node.name.to_string(),
+            about: cluster.facts_of(node.id).await.as_ref().and_then(About::of),
+        }
+    }))
+    .await
+}
+
+/// The certificates with which each responding node signs.
+pub(crate) async fn chains(cluster: &Cluster) -> Vec<Vec<String>> {
+    ask_all(cluster)
+        .await
+        .into_iter()
+        .filter_map(|node| node.about?.chain)
+        .collect()
+}
+
+/// The responding nodes that have their keys.
+pub(crate) async fn unsealed(cluster: &Cluster) -> Vec<NodeId> {
+    let nodes = ask_all(cluster).await.into_iter();
+    nodes
+        .filter_map(|node| node.about?.sealed.is_none().then_some(NodeId::new(node.id)))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The members that release 0.2.0 sends and reads.
+    type Released = (
+        String,
+        u64,
+        SupportedVersion,
+        Option<Span>,
+        Option<Report>,
+        Option<Vec<String>>,
+        Option<LastHour>,
+        Option<String>,
+    );
+
+    #[test]
+    fn this_release_and_the_previous_one_read_each_other() {
+        let (version, sealed) = ("0.2.0".to_owned(), Some("why".to_owned()));
+        let released: Released = (version, 7, SupportedVersion::OURS, None, None, None, None, sealed);
+        let mut about: About = postcard::from_bytes(&postcard::to_stdvec(&released).unwrap()).unwrap();
+        assert_eq!((&about.sealed, &about.failing_workers), (&released.7, &None));
+        about.failing_workers = Some(vec![WorkerReport {
+            name: "mail".to_owned(),
+            panics: 1,
+            failure: Some("a bug".to_owned()),
+        }]);
+        let read: Released = postcard::from_bytes(&about.to_bytes()).unwrap();
+        assert_eq!((read.1, read.7), (7, released.7));
+    }
+}

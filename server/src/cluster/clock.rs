@@ -1,0 +1,107 @@
+//! The cluster clock compared with the nodes' system clocks, and the confirmation that a large step needs.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::command::Command;
+use licensing::time::{At, Span};
+use raft::{ClusterStatus, STEP_UNPROVEN_MAX};
+use serde::Deserialize;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::extract::Json;
+use usher_api::http::problem::ApiError;
+use usher_api::http::time::Timestamp;
+use utoipa::ToSchema;
+
+use super::nodes::{ClusterView, view};
+
+/// How far the cluster clock may be ahead of the system clocks without a notice.
+const AHEAD_MAX: Span = Span::from_secs(3_600);
+
+/// How far a confirmed time may differ from the system clocks. A date alone is precise enough, in any time zone.
+pub const CONFIRMED_WITHIN: Span = Span::from_secs(2 * 86_400);
+
+const DAY: Span = Span::from_secs(86_400);
+
+/// If the cluster clock and the system clocks are far apart: what is wrong, and what to do.
+pub(crate) fn notice(status: &ClusterStatus) -> Option<String> {
+    let (cluster, system) = (status.at, status.system_time?);
+    let (shown, system_shown) = (Timestamp(cluster), Timestamp(system));
+    if system > cluster.after(STEP_UNPROVEN_MAX) {
+        return Some(format!(
+            "The system clocks of the nodes show {system_shown}, {} ahead of the cluster clock, which shows {shown}. The \
+             cluster clock does not follow them, because a wrong time would make licenses expire too early, permanently. \
+             Seats and tokens continue to work. If the system clocks are wrong, correct them. If they are right, \
+             synchronise them with a time server, or run `usher cluster clock confirm DATE` with today's date.",
+            length(system.since(cluster))
+        ));
+    }
+    (cluster > system.after(AHEAD_MAX)).then(|| {
+        format!(
+            "The cluster clock shows {shown}, {} ahead of the system clocks of the nodes, which show {system_shown}. If the \
+             system clocks are wrong, correct them. If they are right, licenses expire too early by this difference: extend \
+             them with `usher license extend`, or stop all nodes and run `usher cluster recover --clock` on one.",
+            length(cluster.since(system))
+        )
+    })
+}
+
+/// A duration of more than an hour in words.
+fn length(span: Span) -> String {
+    let (unit, name) = if span.ms() >= 2 * DAY.ms() {
+        (DAY.ms(), "days")
+    } else {
+        (3_600_000, "hours")
+    };
+    format!("{} {name}", (span.ms() + unit / 2) / unit)
+}
+
+/// The current time, from a reliable source.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Confirmation {
+    /// The current time, or today's date. It may differ from the system clocks of the nodes by up to two days.
+    time: Timestamp,
+}
+
+/// Confirm that the system clocks of the nodes are right. The cluster clock then steps forward to their time. This is
+/// necessary only if they are more than seven days ahead of it and not synchronised with a time server. It cannot be
+/// undone.
+#[utoipa::path(
+    post, path = "/cluster/clock/confirm", tag = "cluster", request_body = Confirmation, security(("api_token" = [])),
+    responses((status = 200, description = "The cluster after the step.", body = ClusterView)),
+)]
+pub(crate) async fn confirm_clock(
+    State(api): State<Api>,
+    caller: Caller,
+    request: Json<Confirmation>,
+) -> Result<Answer<ClusterView>, ApiError> {
+    api.cluster().barrier().await?;
+    let status = api.cluster().status_by_leader().await;
+    let to = checked(status.system_time, request.value.time.0)?;
+    if to > status.at.after(STEP_UNPROVEN_MAX) {
+        let from = status.at;
+        let command = Command::StepClock { from, to };
+        caller.change(&api, &request.bytes, command).await?;
+    }
+    Ok(Answer(view(&api).await))
+}
+
+/// The time of the system clocks, if the confirmed time agrees with it.
+fn checked(system_time: Option<At>, confirmed: At) -> Result<At, ApiError> {
+    let conflict = |detail: String| Err(ApiError::new(Code::Conflict, detail));
+    let Some(system) = system_time else {
+        return conflict(
+            "The system clocks of most nodes are not known at the moment. Try again in a few seconds.".to_owned(),
+        );
+    };
+    if system.since(confirmed).max(confirmed.since(system)) > CONFIRMED_WITHIN {
+        return conflict(format!(
+            "The system clocks of the nodes show {}, but the confirmed time is {}. Correct the clocks that are wrong.",
+            Timestamp(system),
+            Timestamp(confirmed)
+        ));
+    }
+    Ok(system)
+}

@@ -1,0 +1,145 @@
+//! The limits for customers, and who has reached them.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::ledger::Ledger;
+use licensing::time::{At, Hour, Span};
+use serde::Serialize;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::NoQuery;
+use usher_api::http::id::{self, Id};
+use usher_api::http::time::Timestamp;
+use usher_node::limits::tally::{Limit, Subject};
+use utoipa::ToSchema;
+
+/// The maximum length of the list.
+const LISTED_MAX: usize = 100;
+
+/// A customer counts as being limited for this long after its last limited call.
+const CURRENT_FOR: Span = Span::from_secs(600);
+
+/// The maximum number of customers in the warnings.
+const WARNED_MAX: usize = 5;
+
+/// The limits for customers, and who has reached them.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct LimitsView {
+    settings: LimitSettings,
+    /// The live and ended sessions in memory.
+    sessions_stored: u64,
+    /// Who was limited in the last 24 hours, the latest first; at most 100.
+    limited: Vec<Limited>,
+    /// What needs an operator's attention now.
+    warnings: Vec<String>,
+}
+
+/// The responding node's settings, from the section `limits` of its configuration.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct LimitSettings {
+    refusals_per_hour: u64,
+    sessions_per_seat_hour: u64,
+    sessions_per_hour_max: u64,
+    sessions_stored_max: u64,
+    changes_per_hour: u64,
+    streams_per_customer: u64,
+}
+
+/// The calls of a customer that one limit applied to.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Limited {
+    customer: id::CustomerId,
+    customer_name: String,
+    /// The license; `null` for calls by the customer's people.
+    license: Option<id::LicenseId>,
+    limit: Limit,
+    /// The number of calls.
+    calls: u64,
+    /// The time of the last one.
+    last_at: Timestamp,
+}
+
+impl Limited {
+    fn of(ledger: &Ledger, (subject, limit): (Subject, Limit), (calls, last_at): (u64, At)) -> Option<Self> {
+        let (customer, license) = match subject {
+            Subject::License(license) => (ledger.license(license)?.customer, Some(Id(license))),
+            Subject::Customer(customer) => (customer, None),
+        };
+        Some(Self {
+            customer: Id(customer),
+            customer_name: ledger.customer(customer)?.name.to_string(),
+            license,
+            limit,
+            calls,
+            last_at: Timestamp(last_at),
+        })
+    }
+
+    fn warning(&self) -> String {
+        let name = &self.customer_name;
+        let who = match self.license {
+            Some(Id(license)) => format!("License {license} of {name}"),
+            None => format!("Customer {name}"),
+        };
+        let what = match self.limit {
+            Limit::Refusals => "is refused so often that its refusals are only counted",
+            Limit::Sessions => "starts too many sessions, so acquires get 429",
+            Limit::Changes => "makes too many changes or sign-ins, so they get 429",
+            Limit::Streams => "opens too many streams, so they get 429",
+            Limit::Reads => "requests too many figures or lists, so they get 429",
+        };
+        format!("{who} {what}.")
+    }
+}
+
+/// Show the limits for customers, and who was limited in the last 24 hours.
+#[utoipa::path(
+    get, path = "/cluster/limits", tag = "cluster", security(("api_token" = [])),
+    responses((status = 200, description = "The limits, and who has reached them.", body = LimitsView)),
+)]
+pub(crate) async fn get_limits(State(api): State<Api>, _: Caller, _: NoQuery) -> Answer<LimitsView> {
+    let (now, sessions_stored) = api.cluster().ledger(|ledger| (ledger.at(), ledger.sessions_stored()));
+    let limited = limited_since(&api, Hour::new(Hour::of(now).get().saturating_sub(23))).await;
+    let current = limited.iter().filter(|item| now.since(item.last_at.0) < CURRENT_FOR);
+    let mut warnings: Vec<String> = current.take(WARNED_MAX).map(Limited::warning).collect();
+    let limits = api.limits().customers;
+    if sessions_stored > limits.sessions_stored_max / 4 * 3 {
+        warnings.push(format!(
+            "This node stores {sessions_stored} sessions and has room for {}. The licenses with the most sessions are \
+             limited first. Give the nodes more memory.",
+            limits.sessions_stored_max
+        ));
+    }
+    Answer(LimitsView {
+        settings: LimitSettings {
+            refusals_per_hour: limits.refusals_per_hour,
+            sessions_per_seat_hour: limits.sessions_per_seat_hour,
+            sessions_per_hour_max: limits.sessions_per_hour_max,
+            sessions_stored_max: limits.sessions_stored_max,
+            changes_per_hour: limits.changes_per_hour,
+            streams_per_customer: limits.streams_per_customer,
+        },
+        sessions_stored,
+        limited,
+        warnings,
+    })
+}
+
+async fn limited_since(api: &Api, hour: Hour) -> Vec<Limited> {
+    let mut sums: BTreeMap<(Subject, Limit), (u64, At)> = BTreeMap::new();
+    for day in api.tally().since(api.cluster(), hour).await {
+        for count in day.counts {
+            let (calls, last_at) = sums.entry((day.subject, count.limit)).or_default();
+            (*calls, *last_at) = (*calls + count.calls, count.last_at.max(*last_at));
+        }
+    }
+    let mut sums = Vec::from_iter(sums);
+    sums.sort_by_key(|(_, (_, last_at))| Reverse(*last_at));
+    api.cluster().ledger(|ledger| {
+        let items = sums.into_iter().filter_map(|(who, sum)| Limited::of(ledger, who, sum));
+        items.take(LISTED_MAX).collect()
+    })
+}

@@ -1,0 +1,34 @@
+//! Nodes, join tokens, upgrades, backups, branding and root keys.
+
+pub(crate) mod about;
+pub(crate) mod backups;
+pub(crate) mod branding;
+pub mod clock;
+pub(crate) mod join_tokens;
+pub(crate) mod limits;
+pub(crate) mod nodes;
+pub(crate) mod root_keys;
+pub(crate) mod service_levels;
+pub(crate) mod upgrade;
+mod workers;
+
+use usher_api::Api;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(crate) fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::default()
+        .routes(routes!(nodes::get_cluster))
+        .routes(routes!(nodes::transfer_lead))
+        .routes(routes!(nodes::get_node, nodes::remove_node))
+        .routes(routes!(nodes::can_stop_node))
+        .routes(routes!(clock::confirm_clock))
+        .routes(routes!(upgrade::get_upgrade))
+        .routes(routes!(upgrade::finish_upgrade))
+        .routes(routes!(backups::get_backups, backups::create_backup))
+        .routes(routes!(service_levels::get_service_levels))
+        .routes(routes!(limits::get_limits))
+        .routes(routes!(join_tokens::list_join_tokens, join_tokens::create_join_token))
+        .routes(routes!(branding::get_branding, branding::set_branding))
+        .routes(routes!(root_keys::get_root_keys))
+}

@@ -1,0 +1,392 @@
+//! The status of the cluster and its nodes, leadership transfer, and removal of nodes.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::cluster::Node;
+use licensing::command::Command;
+use licensing::id::NodeId;
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use licensing::time::At;
+use pasted::name;
+use raft::{ClusterStatus, Member};
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::extract::{InPath, MaybeJson, NoQuery};
+use usher_api::http::id::{self, Id};
+use usher_api::http::middleware::FORMING;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::text::digits;
+use usher_api::http::time::Timestamp;
+use utoipa::ToSchema;
+
+use super::about::{self, About};
+use super::{clock, workers};
+
+/// The cluster as seen by the responding node. Available without a quorum.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ClusterView {
+    id: id::ClusterId,
+    /// The responding node.
+    node: u64,
+    /// The usher version of the responding node.
+    version: &'static str,
+    /// The cluster version: it selects the commands and rules in use.
+    cluster_version: u32,
+    /// How often the cluster was restored or recovered.
+    epoch: u16,
+    /// The current leader, as seen by the responding node.
+    leader: Option<u64>,
+    term: u64,
+    /// The number of voters.
+    voters: usize,
+    /// How many more nodes can fail before the cluster loses its quorum, as seen by the leader. `null` if the leader
+    /// does not respond.
+    tolerance: Option<usize>,
+    /// The index of the last log entry on the responding node.
+    last_log: u64,
+    /// The index of the last entry that it has applied.
+    applied: u64,
+    /// The number of entries that are not applied yet.
+    lag: u64,
+    /// The index of the last entry that its snapshot contains.
+    snapshot: u64,
+    /// Commands and heartbeats that are queued on it.
+    waiting: Waiting,
+    /// The cluster clock.
+    at: Timestamp,
+    /// The time that a majority of the voters' system clocks have reached; `null` if it is not known.
+    system_time: Option<Timestamp>,
+    /// What to do if the cluster clock and the system clocks differ too much; `null` if they do not.
+    clock_notice: Option<String>,
+    /// What else needs an operator's attention, such as a node that runs twice. Each says what to do.
+    notices: Vec<String>,
+    /// When the issuer certificate of the responding node expires. Without a valid certificate, no seat can be acquired
+    /// or renewed. The start of 1970 if there is none yet.
+    certified_until: Timestamp,
+    /// Whether the cluster runs under a vendor's grant, with which its certificate is renewed.
+    site: bool,
+    /// The number of audit records, and the root of their hash tree in hexadecimal.
+    audit: AuditTree,
+    /// Every node that was not removed.
+    nodes: Vec<NodeView>,
+}
+
+/// The queues of a node.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Waiting {
+    proposals: usize,
+    heartbeats: usize,
+}
+
+/// The state of the audit log.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct AuditTree {
+    size: u64,
+    root: String,
+}
+
+/// A node of the cluster.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct NodeView {
+    id: u64,
+    /// The display name.
+    name: String,
+    /// The address for connections from other nodes.
+    peer_address: String,
+    /// The URL of its API.
+    api_url: String,
+    role: Role,
+    /// The number of entries that it has not received yet. `null` if the leader does not respond.
+    lag: Option<u64>,
+    /// Its clock minus the leader's clock, at its last response.
+    clock_offset_ms: Option<i64>,
+    /// The time since its last response to the leader.
+    heard_ms_ago: Option<u64>,
+    /// The number of audit records that it has not copied from the other nodes yet; `null` if it is not known.
+    audit_missing: Option<u64>,
+    admitted_at: Timestamp,
+    /// The node that it replaces.
+    replaces: Option<u64>,
+}
+
+/// The role of a node in the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Role {
+    /// The leader.
+    Leader,
+    /// A follower that votes.
+    Voter,
+    /// A follower that does not vote.
+    Learner,
+    /// The node was admitted, but is not a member of the Raft group yet.
+    Admitted,
+}
+
+impl NodeView {
+    fn of(node: &Node, status: &ClusterStatus, audit_missing: Option<u64>) -> Self {
+        let mut members = status.member_list.members.iter();
+        let member = members.find(|member| member.node == node.id);
+        let leads = status.leader == Some(node.id);
+        Self {
+            id: node.id.get(),
+            name: node.name.to_string(),
+            peer_address: node.peer_address.to_string(),
+            api_url: node.api_url.to_string(),
+            role: role(member, leads),
+            lag: member.and_then(|member| member.lag),
+            clock_offset_ms: member.and_then(|member| member.clock_offset_ms),
+            heard_ms_ago: member.and_then(|member| member.heard_ms_ago),
+            audit_missing,
+            admitted_at: Timestamp(node.admitted_at),
+            replaces: node.replaces.map(NodeId::get),
+        }
+    }
+}
+
+fn role(member: Option<&Member>, leads: bool) -> Role {
+    match member {
+        Some(_) if leads => Role::Leader,
+        Some(member) if member.voter => Role::Voter,
+        Some(_) => Role::Learner,
+        None => Role::Admitted,
+    }
+}
+
+/// Get the status of the cluster.
+#[utoipa::path(
+    get, path = "/cluster", tag = "cluster", security(("api_token" = [])),
+    responses((status = 200, description = "The cluster as seen by the responding node.", body = ClusterView)),
+)]
+pub(crate) async fn get_cluster(State(api): State<Api>, _: Caller, _: NoQuery) -> Answer<ClusterView> {
+    Answer(view(&api).await)
+}
+
+pub(super) async fn view(api: &Api) -> ClusterView {
+    let status = api.cluster().status_by_leader().await;
+    let failing_workers = workers::notices(api.cluster(), &status).await;
+    let missing = api.cluster().audit_missing();
+    let read = |ledger: &Ledger| {
+        let present = ledger.nodes().filter(|node| node.removed_at.is_none());
+        let nodes = present
+            .map(|node| NodeView::of(node, &status, missing.get(&node.id).copied()))
+            .collect();
+        let audit = AuditTree {
+            size: ledger.audit_size(),
+            root: ledger.audit_root().to_string(),
+        };
+        (nodes, audit, ledger.cluster_version().get())
+    };
+    let (nodes, audit, cluster_version) = api.cluster().ledger(read);
+    ClusterView {
+        id: Id(api.config().cluster_id),
+        node: status.node.get(),
+        version: env!("CARGO_PKG_VERSION"),
+        cluster_version,
+        epoch: api.cluster().ledger(|ledger| ledger.seq().epoch()),
+        leader: status.leader.map(NodeId::get),
+        term: status.term,
+        voters: status.member_list.voters(),
+        tolerance: status.tolerance(),
+        last_log: status.last_log,
+        applied: status.applied,
+        lag: status.last_log.saturating_sub(status.applied),
+        snapshot: status.snapshot,
+        waiting: Waiting {
+            proposals: status.proposals_waiting,
+            heartbeats: status.heartbeats_waiting,
+        },
+        at: Timestamp(status.at),
+        system_time: status.system_time.map(Timestamp),
+        clock_notice: clock::notice(&status),
+        notices: [notices(api), failing_workers].concat(),
+        certified_until: Timestamp(api.signer().certified_until()),
+        site: api.cluster().ledger(|ledger| ledger.site().is_some()),
+        audit,
+        nodes,
+    }
+}
+
+fn notices(api: &Api) -> Vec<String> {
+    api.follow_grant();
+    let first_day = api.cluster().ledger(|ledger| {
+        Some(format!(
+            "The cluster was restored or recovered from its state at {}. Repeat the changes that were made after that. \
+             Until {}, applications whose license is refused keep their offline grace.",
+            Timestamp(ledger.epoch()?.continues_from),
+            Timestamp(ledger.unsettled_until()?)
+        ))
+    });
+    api.cluster()
+        .notices()
+        .iter()
+        .map(ToString::to_string)
+        .chain(api.cluster().is_forming().then(|| FORMING.to_owned()))
+        .chain(api.signer().certificate_missing())
+        .chain(api.cluster().ledger(usher_sites::expiry::warning))
+        .chain(api.cluster().ledger(usher_sites::spare_seats::urgent_notices))
+        .chain(first_day)
+        .collect()
+}
+
+/// The target of a leadership transfer.
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Transfer {
+    /// The number of the new leader. Default: the most up-to-date voter.
+    to: Option<u64>,
+}
+
+/// Transfer the leadership to another node. Any node accepts this call and forwards it to the leader.
+#[utoipa::path(
+    post, path = "/cluster/transfer", tag = "cluster", request_body = Transfer, security(("api_token" = [])),
+    responses((status = 200, description = "The cluster after the transfer.", body = ClusterView)),
+)]
+pub(crate) async fn transfer_lead(
+    State(api): State<Api>,
+    _: Caller,
+    request: MaybeJson<Transfer>,
+) -> Result<Answer<ClusterView>, ApiError> {
+    let leader = api
+        .cluster()
+        .known_leader()
+        .leader
+        .ok_or(raft::ProposeError::NoLeader)?;
+    let to = request.value.to.map(NodeId::new);
+    let conflict = |why: String| ApiError::new(Code::Conflict, format!("The leadership was not transferred: {why}."));
+    let asked = api.cluster().ask_to_transfer_lead(leader, to).await;
+    asked.map_err(conflict)?;
+    Ok(Answer(view(&api).await))
+}
+
+/// The status of a node, as reported by the node itself.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct NodeFacts {
+    id: u64,
+    /// Whether the node responded. If not, all other members are `null`.
+    answers: bool,
+    /// The usher version of the node.
+    version: Option<String>,
+    /// The index of its last log entry.
+    last_log: Option<u64>,
+    /// The number of entries that are not applied yet.
+    lag: Option<u64>,
+    /// The size of its log on disk.
+    log_bytes: Option<u64>,
+    /// The free space on the disk with its data.
+    disk_free_bytes: Option<u64>,
+    /// Its clock minus the responding node's clock, including the network latency.
+    clock_offset_ms: Option<i64>,
+    /// When its issuer certificate expires.
+    certified_until: Option<Timestamp>,
+    /// Why the node is sealed and answers no calls; `null` if it is not.
+    sealed: Option<String>,
+    /// Why the keys of an unsealed node are not stored as `seal.key` says; `null` if they are.
+    seal_problem: Option<String>,
+}
+
+/// Get the status of a node: version, disk, clock and certificate. Works without a quorum.
+#[utoipa::path(
+    get, path = "/cluster/nodes/{id}", tag = "cluster", security(("api_token" = [])),
+    params(("id" = u64, Path, description = "The node's number.")),
+    responses((status = 200, description = "The status of the node, or that it does not respond.", body = NodeFacts)),
+)]
+pub(crate) async fn get_node(
+    State(api): State<Api>,
+    _: Caller,
+    InPath(text): InPath,
+) -> Result<Answer<NodeFacts>, ApiError> {
+    let node = member(&api, &text)?;
+    let facts = api.cluster().facts_of(node).await;
+    let about = facts.as_ref().and_then(About::of);
+    let now = i128::from(api.unix_ms());
+    let offset = |wall_ms: u64| i64::try_from(i128::from(wall_ms) - now).ok();
+    let facts = facts.as_ref();
+    Ok(Answer(NodeFacts {
+        id: node.get(),
+        answers: facts.is_some(),
+        certified_until: about
+            .as_ref()
+            .map(|about| Timestamp(At::from_ms(about.certified_until_ms))),
+        sealed: about.as_ref().and_then(|about| about.sealed.clone()),
+        seal_problem: about.as_ref().and_then(|about| about.seal_problem.clone()),
+        version: about.map(|about| about.version),
+        last_log: facts.map(|facts| facts.last_log),
+        lag: facts.map(|facts| facts.last_log.saturating_sub(facts.applied)),
+        log_bytes: facts.map(|facts| facts.log_bytes),
+        disk_free_bytes: facts.and_then(|facts| facts.disk_free_bytes),
+        clock_offset_ms: facts.and_then(|facts| offset(facts.wall_ms)),
+    }))
+}
+
+/// The member with the number in a path.
+fn member(api: &Api, text: &str) -> Result<NodeId, ApiError> {
+    let node = NodeId::new(digits(name(text)).ok_or_else(|| not_found(Kind::Node))?);
+    let is_there = |ledger: &Ledger| ledger.node(node).is_some_and(|node| node.removed_at.is_none());
+    if !api.cluster().ledger(is_there) {
+        return Err(not_found(Kind::Node));
+    }
+    Ok(node)
+}
+
+/// Whether a node can be stopped now.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct CanStop {
+    can_stop: bool,
+    /// The answer as a sentence.
+    reason: String,
+}
+
+/// Check whether the cluster keeps its majority and its history while a node is stopped.
+#[utoipa::path(
+    get, path = "/cluster/nodes/{id}/can-stop", tag = "cluster", security(("api_token" = [])),
+    params(("id" = u64, Path, description = "The node's number.")),
+    responses((status = 200, description = "The answer, with its reason.", body = CanStop)),
+)]
+pub(crate) async fn can_stop_node(
+    State(api): State<Api>,
+    _: Caller,
+    InPath(text): InPath,
+) -> Result<Answer<CanStop>, ApiError> {
+    let node = member(&api, &text)?;
+    let mut checked = api.cluster().check_stop(node).await.map_err(|risk| risk.to_string());
+    if checked.is_ok() && node == api.cluster().me() && about::unsealed(api.cluster()).await == [node] {
+        checked = Err("no other node is unsealed".to_owned());
+    }
+    Ok(Answer(CanStop {
+        can_stop: checked.is_ok(),
+        reason: match checked {
+            Ok(()) => format!("Node {node} can stop: the other nodes keep the majority and the history."),
+            Err(risk) => format!("Do not stop node {node}: {risk}."),
+        },
+    }))
+}
+
+/// Remove a node permanently. Its number is never reused; to return, the node must join again with a new one. Rejected
+/// if the cluster would lose its quorum without the node.
+#[utoipa::path(
+    delete, path = "/cluster/nodes/{id}", tag = "cluster", security(("api_token" = [])),
+    params(("id" = u64, Path, description = "The node's number.")),
+    responses((status = 200, description = "The cluster as seen by the responding node.", body = ClusterView)),
+)]
+pub(crate) async fn remove_node(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: MaybeJson<Nothing>,
+) -> Result<Answer<ClusterView>, ApiError> {
+    let node = NodeId::new(digits(name(&text)).ok_or_else(|| not_found(Kind::Node))?);
+    // This node's membership list may be outdated.
+    api.cluster().barrier().await?;
+    let conflict = |why| ApiError::new(Code::Conflict, format!("The node was not removed: {why}."));
+    api.cluster().check_removal(node).await.map_err(conflict)?;
+    caller
+        .change(&api, &request.bytes, Command::RemoveNode { node })
+        .await?;
+    Ok(Answer(view(&api).await))
+}

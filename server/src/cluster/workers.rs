@@ -1,0 +1,46 @@
+//! Notices about the failing workers of all nodes.
+
+use std::time::Duration;
+
+use futures::future::join_all;
+use licensing::id::NodeId;
+use raft::{Cluster, ClusterStatus, Member};
+use tokio::time::timeout;
+use usher_node::workers::WorkerReport;
+
+use super::about::About;
+
+/// The status of the cluster is needed most when nodes are down, so it hardly waits for them.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
+
+/// One notice for each worker that has panicked recently.
+pub(super) async fn notices(cluster: &Cluster, status: &ClusterStatus) -> Vec<String> {
+    let is_up = |member: &&Member| {
+        let is_heard = member
+            .heard_ms_ago
+            .is_some_and(|ms| Duration::from_millis(ms) <= ANSWERS_WITHIN);
+        is_heard || member.node == status.node || Some(member.node) == status.leader
+    };
+    let members = status.member_list.members.iter().filter(is_up);
+    let notices = join_all(members.map(|member| of_node(cluster, member.node))).await;
+    notices.into_iter().flatten().flatten().collect()
+}
+
+async fn of_node(cluster: &Cluster, node: NodeId) -> Option<Vec<String>> {
+    let facts = timeout(ANSWERS_WITHIN, cluster.facts_of(node)).await.ok()??;
+    let workers = About::of(&facts)?.failing_workers?;
+    let node_name = cluster.ledger(|ledger| Some(ledger.node(node)?.name.clone()))?;
+    let notice = |WorkerReport { name, panics, failure }| {
+        let times = if panics == 1 {
+            "once".to_owned()
+        } else {
+            format!("{panics} times")
+        };
+        Some(format!(
+            "On node {node} ({node_name}), the worker `{name}` has failed {times} with an internal error: {}. It \
+             restarts automatically. Run `usher support-bundle` on that node, and report the error.",
+            failure?.trim_end_matches('.')
+        ))
+    };
+    Some(workers.into_iter().filter_map(notice).collect())
+}

@@ -1,0 +1,117 @@
+//! Joins the routes of all subjects, each with its state, to one router and one OpenAPI document.
+
+use axum::Router;
+use axum::body::Bytes;
+use axum::extract::State;
+use axum::http::header::CONTENT_TYPE;
+use axum::routing::{any, get};
+use usher_api::http::base_path;
+use usher_api::{Api, ApiConfig, BASE, around};
+use usher_billing::api::state::BillingApi;
+use usher_people::state::PeopleApi;
+use usher_reports::state::ReportsApi;
+use usher_seats::direct::Direct;
+use usher_seats::state::SeatsApi;
+use utoipa::openapi::OpenApi;
+use utoipa_axum::router::OpenApiRouter;
+
+use crate::{cluster, fallback, openapi};
+
+/// The state of every subject of the API.
+pub struct Subjects {
+    /// What they share.
+    pub api: Api,
+    pub(crate) billing: BillingApi,
+    people: PeopleApi,
+    reports: ReportsApi,
+    seats: SeatsApi,
+}
+
+impl Subjects {
+    /// `stripe_url` is the address of Stripe's API; `None` turns billing with Stripe off.
+    pub fn new(config: ApiConfig, stripe_url: Option<String>) -> Self {
+        cluster::about::publish(&config);
+        let api = Api::new(config);
+        let people = PeopleApi::new(&api);
+        Self {
+            billing: BillingApi::new(&api, stripe_url),
+            reports: ReportsApi::new(&api),
+            seats: SeatsApi::new(&api, people.providers()),
+            people,
+            api,
+        }
+    }
+
+    /// The API with its OpenAPI document, and the console.
+    pub fn router(&self) -> Router {
+        let Joined { router, document, .. } = Joined::all(Some(self));
+        let document = Bytes::from(openapi::to_json(&openapi::complete(document)));
+        let served = get(move |State(api): State<Api>| async move {
+            (
+                [(CONTENT_TYPE, "application/json")],
+                openapi::below(&api.base_path(), document),
+            )
+        });
+        let router = router
+            .route(&format!("{BASE}/openapi.json"), served)
+            .route("/", any(fallback::console))
+            .route("/assets/{*path}", any(fallback::console))
+            .fallback(fallback::console)
+            .method_not_allowed_fallback(fallback::unknown_method);
+        base_path::mounted(self.api.clone(), around(&self.api, router).with_state(self.api.clone()))
+    }
+
+    /// Answers seat calls without a router, and leaves all other requests to `router`.
+    pub fn seats_before(&self, router: Router) -> Direct {
+        Direct::before(router, self.seats.clone())
+    }
+}
+
+/// The complete OpenAPI document, as checked in and served.
+pub fn document() -> String {
+    openapi::to_json(&openapi::complete(Joined::all(None).document))
+}
+
+/// The documented routes. Without the states of the subjects, only the document is filled.
+struct Joined<'a> {
+    subjects: Option<&'a Subjects>,
+    router: Router<Api>,
+    document: OpenApi,
+}
+
+impl<'a> Joined<'a> {
+    fn all(subjects: Option<&'a Subjects>) -> Self {
+        let (router, document) = OpenApiRouter::default().split_for_parts();
+        let none = Self {
+            subjects,
+            router,
+            document,
+        };
+        none.with(usher_seats::routes(), |all| &all.seats)
+            .with(usher_licenses::catalogue::routes(), |all| &all.api)
+            .with(usher_licenses::licenses::routes(), |all| &all.api)
+            .with(usher_seats::loans::routes(), |all| &all.api)
+            .with(usher_billing::api::routes(), |all| &all.billing)
+            .with(usher_licenses::import::routes(), |all| &all.api)
+            .with(usher_reports::figures::routes(), |all| &all.reports)
+            .with(usher_reports::refusals::routes(), |all| &all.api)
+            .with(usher_reports::history::routes(), |all| &all.reports)
+            .with(usher_licenses::sessions::routes(), |all| &all.api)
+            .with(usher_people::accounts::routes(), |all| &all.people)
+            .with(usher_people::sign_up::api::routes(), |all| &all.people)
+            .with(usher_notices::mail::api::routes(), |all| &all.api)
+            .with(usher_notices::webhooks::api::routes(), |all| &all.api)
+            .with(usher_reports::audit::routes(), |all| &all.api)
+            .with(usher_sites::api::routes(), |all| &all.reports)
+            .with(cluster::routes(), |all| &all.api)
+    }
+
+    fn with<S: Clone + Send + Sync + 'static>(mut self, more: OpenApiRouter<S>, state: fn(&Subjects) -> &S) -> Self {
+        let (router, document) = OpenApiRouter::default().nest(BASE, more).split_for_parts();
+        self.document.merge(document);
+        if let Some(subjects) = self.subjects {
+            self.router = self.router.merge(router.with_state(state(subjects).clone()));
+        }
+        self
+    }
+}
