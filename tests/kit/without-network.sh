@@ -1,10 +1,19 @@
 #!/usr/bin/env bash
-# Runs a command in a network namespace without a route, where the system allows one. Tests configure servers with
-# generated hosts and keys for mail, webhooks and Stripe, and those servers must not call anybody.
+# Runs a command with only a loopback interface, and with its own mounts: without-network.sh COMMAND [ARGUMENT]...
+#
+# Tests give servers hosts and keys for mail, webhooks, Stripe and cloud storage, and those servers must reach nothing.
+# Without root, the command runs as root of a user namespace. If that is not possible, it does not run.
 set -euo pipefail
 
-if unshare --net ip link set lo up 2> /dev/null; then
-    exec unshare --net sh -c 'ip link set lo up && exec "$@"' sh "$@"
-fi
-echo "no network namespace: that needs root and \`ip\`" >&2
-exec "$@"
+unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
+# WITHOUT_NETWORK lets the kit check that it runs in these namespaces.
+inside='ip link set lo up && WITHOUT_NETWORK=$(readlink /proc/self/ns/net /proc/self/ns/mnt) && export WITHOUT_NETWORK && exec "$@"'
+
+for user in "" --map-root-user; do
+    if problem=$(unshare $user --net --mount sh -c "$inside" sh true 2>&1); then
+        exec unshare $user --net --mount sh -c "$inside" sh "$@"
+    fi
+done
+echo "$1 was not run, because no network namespace can be created: $problem" >&2
+echo "Install util-linux and iproute2. Then allow user namespaces, or run this as root." >&2
+exit 69

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from pathlib import Path
+
+from .checks import Failed
+from .commands import REPOSITORY
 
 FENCE = re.compile(r"\s*(```+|~~~+)\s*(\S*)\s*$")
 HEADING = re.compile(r"#+ (.*)")
@@ -23,10 +25,6 @@ class Block:
     language: str
     text: str
 
-    @property
-    def first_line(self) -> str:
-        return self.text.partition("\n")[0]
-
     def __str__(self) -> str:
         return f"{self.file}:{self.line}"
 
@@ -43,22 +41,34 @@ class Mention:
         return f"{self.file}:{self.line}"
 
 
-def documents(root: Path) -> list[Path]:
-    """Every document, in the order in which a new user reads them."""
-    first = [root / "README.md", root / "docs/operations.md"]
-    others = [*root.glob("*.md"), *root.glob("docs/**/*.md"), *root.glob("sdk/*/README.md")]
-    return first + sorted(set(others) - set(first))
+@dataclass(frozen=True)
+class Page:
+    blocks: list[Block]
+    commands: list[Mention]
+    links: list[Mention]
 
 
-def read(root: Path, document: Path) -> tuple[list[Block], list[Mention], list[Mention]]:
-    """The blocks, commands and links of a document."""
-    file = str(document.relative_to(root))
-    blocks, prose = [], []
-    heading, lines = "", enumerate(document.read_text(encoding="utf-8").splitlines(), start=1)
+def blocks(file: str, language: str | None = None) -> list[Block]:
+    """The blocks of a page such as `docs/api.md`."""
+    return [block for block in read(file).blocks if language in (None, block.language)]
+
+
+def fill(text: str, stands_for: dict[str, str]) -> str:
+    """Replaces placeholders with real values. No text with `…` may remain."""
+    for shown, real in stands_for.items():
+        text = text.replace(shown, real)
+    if left := re.search(r"\S*…\S*", text):
+        raise Failed(f"no value is known for {left[0]} in:\n{text}")
+    return text
+
+
+def read(file: str) -> Page:
+    fenced, prose = [], []
+    heading, lines = "", enumerate((REPOSITORY / file).read_text(encoding="utf-8").splitlines(), start=1)
     for number, line in lines:
         if fence := FENCE.match(line):
             text = "\n".join(_until(fence[1], lines, f"{file}:{number}"))
-            blocks.append(Block(file, number, heading, fence[2], text))
+            fenced.append(Block(file, number, heading, fence[2], text))
         elif found := HEADING.match(line):
             heading = found[1]
         prose.append((number, line))
@@ -66,7 +76,7 @@ def read(root: Path, document: Path) -> tuple[list[Block], list[Mention], list[M
     def mentions(pattern: re.Pattern[str]) -> list[Mention]:
         return [Mention(file, number, found) for number, line in prose for found in pattern.findall(line)]
 
-    return blocks, mentions(COMMAND), mentions(LINK)
+    return Page(fenced, mentions(COMMAND), mentions(LINK))
 
 
 def _until(fence: str, lines: Iterator[tuple[int, str]], begun: str) -> Iterator[str]:
