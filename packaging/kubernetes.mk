@@ -2,8 +2,7 @@
 
 KUBERNETES_VENV := $(VENV)/kubernetes
 KUBERNETES_PYTHON := $(KUBERNETES_VENV)/bin/python
-KUBERNETES_ENV := PYTHONPATH=tests/docs:tests/install \
-	PATH="$(abspath $(KUBERNETES_VENV))/clients/bin:$(abspath $(KUBERNETES_VENV))/servers/bin:$$PATH"
+KUBERNETES_ENV := PATH="$(abspath $(KUBERNETES_VENV))/clients/bin:$(abspath $(KUBERNETES_VENV))/servers/bin:$$PATH"
 
 # From conda-forge, because Debian does not have them.
 CONDA_clients := kubernetes-helm=4.2 kubernetes-client=1.34
@@ -18,10 +17,8 @@ PODS_IMAGE ?=
 
 chart-tools: $(KUBERNETES_VENV)/clients.installed $(KUBERNETES_VENV)/tofu.installed
 
-# Without a route to other machines, where the system allows it.
 chart: build chart-tools ## Check the Helm chart, the plain manifests and the GKE module
-	$(KUBERNETES_ENV) USHER=$(USHER) $$(unshare -rn true 2> /dev/null && echo unshare -rn) \
-		$(KUBERNETES_PYTHON) -m pytest --quiet --tb=short tests/kubernetes
+	$(KUBERNETES_ENV) USHER=$(USHER) $(ISOLATED) $(KUBERNETES_PYTHON) -m pytest --quiet tests/kubernetes
 
 chart-package: $(KUBERNETES_VENV)/clients.installed ## Pack the Helm chart into dist/
 	$(KUBERNETES_ENV) helm package packaging/helm/usher --destination dist
@@ -31,13 +28,13 @@ manifests: $(KUBERNETES_VENV)/clients.installed ## Copy the alerts and the dashb
 	$(KUBERNETES_ENV) $(KUBERNETES_PYTHON) tests/kubernetes/chart.py
 
 pods-test: build web-ui/node_modules/.installed $(KUBERNETES_VENV)/clients.installed $(KUBERNETES_VENV)/servers.installed ## Run the chart's pods through failures and docs/kubernetes.md; needs root
-	$(KUBERNETES_ENV) $(KUBERNETES_PYTHON) -c 'import podman; podman.install(*podman.PACKAGES, "openssl")'
+	$(KUBERNETES_ENV) $(KUBERNETES_PYTHON) -c 'from usher_kit import podman; podman.install(*podman.PACKAGES, "openssl")'
 	$(if $(PODS_IMAGE),,COMPRESSION=1 bash packaging/image/build.sh $(USHER) $(TARGET)/pods-image.tar)
-	$(KUBERNETES_ENV) unshare -n $(KUBERNETES_PYTHON) -u tests/kubernetes/pods.py $(USHER) $(or $(PODS_IMAGE),$(TARGET)/pods-image.tar)
+	$(KUBERNETES_ENV) $(ISOLATED) $(KUBERNETES_PYTHON) -u tests/kubernetes/pods.py $(USHER) $(or $(PODS_IMAGE),$(TARGET)/pods-image.tar)
 
-$(KUBERNETES_VENV)/.installed: tests/kubernetes/requirements.txt | $(VENV)/.installed
+$(KUBERNETES_VENV)/.installed: tests/kubernetes/requirements.txt tests/kit/pyproject.toml | $(VENV)/.installed
 	@test -x $(KUBERNETES_PYTHON) || python3 -m venv $(KUBERNETES_VENV)
-	$(KUBERNETES_PYTHON) $(PIP_INSTALL) --requirement $< --editable sdk/python
+	$(KUBERNETES_PYTHON) $(PIP_INSTALL) --requirement $< --editable sdk/python --editable tests/kit
 	@touch $@
 
 $(KUBERNETES_VENV)/%.installed: packaging/kubernetes.mk $(KUBERNETES_VENV)/.installed

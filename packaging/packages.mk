@@ -2,8 +2,6 @@
 
 BINARY ?=
 SIGNING_KEY ?=
-# Runs only the installation tests whose names match this pytest expression, without pods and simulation.
-ONLY ?=
 # The systems for which the bundle has the SDK's dependencies.
 WHEEL_PYTHONS ?= 3.9.2 3.10 3.11 3.12 3.13 3.14
 WHEEL_PLATFORMS ?= manylinux2014_$(shell uname -m) win_amd64 macosx_11_0_arm64
@@ -39,7 +37,7 @@ bundle: packages ## Pack the packages, docs and wheels into one signed archive i
 	PYTHON=$(PACKAGES_PYTHON) WHEEL_PYTHONS='$(WHEEL_PYTHONS)' WHEEL_PLATFORMS='$(WHEEL_PLATFORMS)' \
 		packaging/bundle/build.sh dist usher-$(PACKAGE_VERSION)-bundle-$(PACKAGE_ARCHITECTURE) $(SIGNING_KEY)
 
-installer-test: $(VENV)/.installed
+installer-test: $(KIT)
 	$(PYTHON) -m pytest --quiet --noconftest tests/install/test_installer.py
 
 # The license texts of the console's libraries are in node_modules.
@@ -47,15 +45,16 @@ packaged-binary: $(if $(BINARY),web-ui/node_modules/.installed,web-docs)
 	@mkdir -p $(dir $(PACKAGED))
 	binary=$$($(if $(BINARY),realpath --canonicalize-existing $(BINARY),packaging/build-binary.sh)) && cp --remove-destination "$$binary" $(PACKAGED)
 
+# With ONLY, it leaves out the pods and the simulation.
 install-test: bundle ## Install the packages in containers as docs/install.md says; needs root: BINARY=file ONLY=name
-	$(PACKAGES_PYTHON) -m pytest tests/install --downloads=$(TARGET)/install-test -k '$(ONLY)'
+	$(PACKAGES_PYTHON) -m pytest --verbose tests/install --downloads=$(TARGET)/install-test -k '$(ONLY)'
 	$(if $(ONLY),,$(MAKE) --no-print-directory --assume-old=build pods-test USHER=$(PACKAGED) PODS_IMAGE=$(CURDIR)/$(PACKAGE_IMAGE))
 	$(if $(ONLY),,$(MAKE) --no-print-directory bootstraps SEEDS=200)
 
 cargo-install-test: $(PACKAGES_VENV)/.installed ## Test `cargo install --git` of the last commit: QUICK=1 does not optimize
-	$(if $(QUICK),CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off) $(PACKAGES_PYTHON) -m pytest tests/install/cargo_install.py
+	$(if $(QUICK),CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off) $(PACKAGES_PYTHON) -m pytest --verbose tests/install/cargo_install.py
 
-$(PACKAGES_VENV)/.installed: packaging/requirements.txt
+$(PACKAGES_VENV)/.installed: packaging/requirements.txt tests/kit/pyproject.toml
 	@test -x $(PACKAGES_PYTHON) || python3 -m venv $(PACKAGES_VENV)
-	$(PACKAGES_PYTHON) -m pip install --quiet --requirement $<
+	$(PACKAGES_PYTHON) -m pip install --quiet --requirement $< --editable tests/kit
 	@touch $@

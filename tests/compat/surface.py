@@ -1,7 +1,6 @@
 """The surface that programs rely on: commands, flags, variables and settings, the HTTP API, the Python SDK.
 
-surface.py dump USHER > FILE       writes the surface of this checkout and its binary
-surface.py compare FILE USHER      prints what FILE has and this build lacks; exits with 1 if there is anything
+surface.py USHER > FILE    writes the surface of this checkout and its binary
 """
 
 from __future__ import annotations
@@ -87,7 +86,7 @@ def call(document: dict[str, Any], item: dict[str, Any], operation: dict[str, An
     listed = (*item.get("parameters", []), *operation.get("parameters", []))
     parameters = [resolved(document, parameter) for parameter in listed]
     content: dict[str, Any] = resolved(document, operation.get("requestBody", {})).get("content", {})
-    body = next((media.get("schema", {}) for media in content.values()), {})
+    body: dict[str, Any] = next((media.get("schema", {}) for media in content.values()), {})
     answers = {
         f"{status} {mime}": members(document, media.get("schema", {}))
         for status, response in operation.get("responses", {}).items()
@@ -224,23 +223,15 @@ def lacks(expected: list[str], found: list[str]) -> list[str]:
 
 
 def main() -> None:
-    if len(sys.argv) == 3 and sys.argv[1] == "dump":
-        usher = sys.argv[2]
-        found = surface(usher)
-        # A help text also names flags of other commands.
-        found["cli"] = {
-            command: [flag for flag in flags if is_known(usher, command, flag)]
-            for command, flags in found["cli"].items()
-        }
-        json.dump(found, sys.stdout, indent=0, sort_keys=True)
-    elif len(sys.argv) == 4 and sys.argv[1] == "compare":
-        file, usher = sys.argv[2:]
-        old = json.loads(Path(file).read_text(encoding="utf-8"))
-        gone = list(missing(old, surface(usher), usher))
-        print("\n".join([*gone, f"{len(gone)} parts of the surface in {file} are missing"]))
-        sys.exit(bool(gone))
-    else:
+    if len(sys.argv) != 2:
         sys.exit(__doc__)
+    usher = sys.argv[1]
+    found = surface(usher)
+    # A help text also names flags of other commands.
+    found["cli"] = {
+        command: [flag for flag in flags if is_known(usher, command, flag)] for command, flags in found["cli"].items()
+    }
+    json.dump(found, sys.stdout, indent=0, sort_keys=True)
 
 
 if __name__ == "__main__":

@@ -1,16 +1,24 @@
-"""surface.py names each kind of break. The breaks are made in copies of the binary, the OpenAPI document and the SDK."""
+"""This build has the surface of every release, and surface.py names each kind of break.
+
+The breaks are made in copies of the binary, the OpenAPI document and the SDK.
+"""
 
 from __future__ import annotations
 
 import json
-import os
 import shutil
 from pathlib import Path
 
 import pytest
-import surface
+
+from . import surface
 
 RELEASED = json.loads((Path(__file__).parent / "surface-53e2513.json").read_text(encoding="utf-8"))
+
+
+@pytest.mark.parametrize("file", sorted(Path(__file__).parent.glob("surface-*.json")), ids=lambda path: path.stem)
+def test_no_part_of_a_release_is_missing(binary: Path, file: Path) -> None:
+    assert list(surface.missing(json.loads(file.read_bytes()), surface.surface(str(binary)), str(binary))) == []
 
 
 def renamed(source: Path, folder: Path, names: dict[str, str]) -> Path:
@@ -26,11 +34,11 @@ def renamed(source: Path, folder: Path, names: dict[str, str]) -> Path:
 
 
 @pytest.fixture(scope="module")
-def reported(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
+def reported(binary: Path, tmp_path_factory: pytest.TempPathFactory) -> list[str]:
     folder = tmp_path_factory.mktemp("broken")
     # Names of the same length keep the binary valid.
     in_binary = {"rotate-key": "rotate-yek", "failover-gap": "failover-pag", "USHER_CACERT": "USHER_TRECAC"}
-    usher = str(renamed(Path(os.environ["USHER"]), folder, {**in_binary, "election_max_ms": "election_xam_ms"}))
+    usher = str(renamed(binary, folder, {**in_binary, "election_max_ms": "election_xam_ms"}))
     in_document = {
         '"/api/v1/retention"': '"/api/v1/keeping"',
         '"key_prefix"': '"prefix"',

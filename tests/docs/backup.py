@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import datetime
-import json
 import re
 from collections.abc import Callable
 
-from blocks import Block
-from dev import fill
-from machine import Machine
+from usher_kit import Machine
+from usher_kit.manual import Block, fill
 
 
 class Backup:
@@ -28,17 +26,11 @@ class Backup:
 
     def config(self, block: Block) -> None:
         machine = self._machine
-        machine.config_file.write_text(fill(block.text, self._stands_for), encoding="utf-8")
-        made = json.loads(machine.run("usher init -o json"))
-        machine.environment |= {
-            "USHER_URL": made["api_url"],
-            "USHER_TOKEN": made["admin_token"],
-            "USHER_CACERT": made["ca_file"],
-        }
+        machine.config.write_text(fill(block.text, self._stands_for), encoding="utf-8")
+        machine.init()
         machine.run("usher server")
 
     def restore(self, block: Block) -> None:
         self._machine.stop()
-        self._machine.wait()
         now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%MZ")
         self._spare.run(fill(block.text, {**self._stands_for, "2027-03-01T14:30Z": now}))

@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 import re
 import textwrap
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
-from blocks import Block
-from machine import Failed, Machine
+from usher_kit import Machine, expect, expect_in
+from usher_kit.manual import Block, fill
 
 # Definitions that a reader's own program would have.
 OWN_PROGRAM = """\
@@ -65,9 +65,9 @@ class Dev:
         (self.machine.home / "program.py").write_text(OWN_PROGRAM + text, encoding="utf-8")
         return self.machine.run("python program.py")
 
-    def python_says(self, *words: str) -> Any:
+    def python_says(self, *words: str) -> Callable[[Block], None]:
         """The same for a block that must print these words."""
-        return lambda block: check_says(self.python(block), *words)
+        return lambda block: expect_in(self.python(block), *words)
 
     def python_refused(self, block: Block) -> None:
         """Runs a block with a full license, an expired one, and a mistyped key."""
@@ -82,14 +82,14 @@ class Dev:
             before = self.machine.environment["USHER_LICENSE_KEY"]
             self.machine.environment["USHER_LICENSE_KEY"] = key
             try:
-                check_says(self.python(block), words)
+                expect_in(self.python(block), words)
             finally:
                 self.machine.environment["USHER_LICENSE_KEY"] = before
 
     def pytest(self, block: Block) -> None:
         """Runs a block that is a test."""
         (self.machine.home / "test_of_theirs.py").write_text(block.text, encoding="utf-8")
-        check_says(self.machine.run("python -m pytest -q test_of_theirs.py"), "1 passed")
+        expect_in(self.machine.run("python -m pytest -q test_of_theirs.py"), "1 passed")
 
     def config(self, block: Block) -> None:
         """A block that is a configuration file."""
@@ -101,12 +101,11 @@ def introduce(machine: Machine, block: Block) -> None:
     """Starts a development server with the block's command, then runs every example that it prints."""
     welcome = machine.run(fill(block.text, {"cargo run --": "usher"}))
     shown = re.findall(r"^((?:  .*\n|\n(?=  ))+)", welcome, re.MULTILINE)
-    if [line.split()[0] for line in shown] != ["curl", "import", "export"]:
-        raise Failed(block.text, f"{welcome}\n(it does not show curl, Python and command lines)")
+    expect([line.split()[0] for line in shown] == ["curl", "import", "export"], "it shows three examples", welcome)
     curl, python, commands = map(textwrap.dedent, shown)
-    check_says(machine.run(curl), '"session_id"')
+    expect_in(machine.run(curl), '"session_id"')
     (machine.home / "program.py").write_text(python, encoding="utf-8")
-    check_says(machine.run("python program.py"), "'gpu': True")
+    expect_in(machine.run("python program.py"), "'gpu': True")
     # A single node is `degraded`, so the exit code is 2.
     machine.run(commands.replace("usher status", "usher status || test $? = 2"))
 
@@ -116,21 +115,5 @@ def on_new_cluster(machine: Machine, block: Block) -> None:
     machine.environment["USHER_API__TLS"] = "off"
     token = re.search(r"usher_\w+", machine.run("usher init\nusher server"))
     assert token is not None, "`usher init` prints the admin token"
-    machine.environment |= {"USHER_URL": f"http://{machine.address}:4600", "USHER_TOKEN": token[0]}
-    check_says(machine.run(block.text), '"license_key"')
-
-
-def fill(text: str, stands_for: dict[str, str]) -> str:
-    """Replaces placeholders with real values. No text with `…` may remain."""
-    for shown, real in stands_for.items():
-        text = text.replace(shown, real)
-    if left := re.search(r"\S*…\S*", text):
-        raise Failed(text, f"(nothing is known that {left[0]} stands for)")
-    return text
-
-
-def check_says(out: str, *words: str) -> None:
-    """Fails unless the output contains these words."""
-    for word in words:
-        if word not in out:
-            raise Failed("the snippet", f"{out}\n(it should say: {word})")
+    machine.environment |= {"USHER_URL": f"http://{machine.host}:4600", "USHER_TOKEN": token[0]}
+    expect_in(machine.run(block.text), '"license_key"')

@@ -1,4 +1,4 @@
-"""Commands and links within the text: each must exist."""
+"""Whether a command that the text names exists."""
 
 from __future__ import annotations
 
@@ -6,8 +6,6 @@ import itertools
 import re
 import subprocess
 from pathlib import Path
-
-from blocks import Mention
 
 
 def is_known(root: Path, usher: Path, command: str) -> bool:
@@ -25,16 +23,3 @@ def is_known(root: Path, usher: Path, command: str) -> bool:
     told = subprocess.run([usher, *verbs, "--help"], stdin=subprocess.DEVNULL, capture_output=True, check=False)
     options = [word for word in words if word.startswith("--") and len(word) > 2]
     return told.returncode == 0 and all(option in told.stdout.decode() for option in options)
-
-
-def wrong_mentions(root: Path, usher: Path, commands: list[Mention], links: list[Mention]) -> list[str]:
-    """Commands and links that do not exist."""
-    known = {text: is_known(root, usher, text) for text in {command.text for command in commands}}
-    unknown = [f"{command}: there is no `{command.text}`" for command in commands if not known[command.text]]
-    dead = [
-        f"{link}: {link.text} is not there"
-        for link in links
-        if not (root / link.file).parent.joinpath(link.text).exists()
-    ]
-    print(f"{len(known)} commands and {len(links)} links inside the text: {len(unknown) + len(dead)} lead nowhere")
-    return unknown + dead

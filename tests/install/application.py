@@ -11,9 +11,9 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-import podman
 from manual import NODES, block
 from shell import sh
+from usher_kit import podman
 
 HOLD_UNTIL_END_OF_INPUT = "\n    import sys; sys.stdin.read(); seat.check()"
 

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import manual
-import podman
 import pytest
 from application import Application
 from hosts import debian_image
 from shell import sh
+from usher_kit import podman
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

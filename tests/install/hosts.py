@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import podman
 from application import Application, license_key
 from manual import NODES, block
 from shell import BASH, eventually, sh
+from usher_kit import podman
 
 HOME = "/home/alex"
 PACKAGES = "*.deb *-linux-*.tar.gz"

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from blocks import read
+from usher_kit.manual import blocks
 
 ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs/install.md"
-BLOCKS = read(ROOT, PAGE)[0]
+BLOCKS = blocks("docs/install.md")
 NODES = ("usher-1", "usher-2", "usher-3")
 REPOSITORY = {"https://git.example/usher.git": ROOT.as_uri()}
 

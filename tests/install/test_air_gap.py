@@ -9,16 +9,16 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-import podman
 import pytest
 from application import Application, license_key
-from blocks import read
 from hosts import HOME, Host, copy_public_files, set_up, three_hosts
-from manual import ROOT
 from shell import eventually, sh
+from usher_kit import podman
+from usher_kit.manual import blocks
+from usher_kit.network import WITHOUT_NETWORK
 
-INSTALL, SET_UP, REQUEST, USE_GRANT, INSTALL_SDK = (one.text for one in read(ROOT, ROOT / "docs/air-gap.md")[0])
-SEAL, INIT, ROTATE = (one.text for one in read(ROOT, ROOT / "docs/sealing.md")[0] if one.text.startswith("sudo"))
+INSTALL, SET_UP, REQUEST, USE_GRANT, INSTALL_SDK = (one.text for one in blocks("docs/air-gap.md"))
+SEAL, INIT, ROTATE = (one.text for one in blocks("docs/sealing.md") if one.text.startswith("sudo"))
 LICENSE = {"product": "coditect", "plan": "pro", "seats": 10, "entitlements": {"gpu": True}}
 
 
@@ -68,7 +68,9 @@ def test_a_site_is_installed_from_the_bundle_alone(
     set_up(*hosts, command=SET_UP)
     fetch_grant(first, usher, tmp_path)
     key = license_key(first.type(USE_GRANT))
-    application = Application(tmp_path / "application", f"unshare --net sh -ec {shlex.quote(INSTALL_SDK)}", carried)
+    application = Application(
+        tmp_path / "application", f"'{WITHOUT_NETWORK}' sh -ec {shlex.quote(INSTALL_SDK)}", carried
+    )
     copy_public_files(first, application)
     with application.seat(key):
         figures["air gap: bundle to a held seat"] = f"{(time.monotonic() - begun) / 60:.1f} minutes"

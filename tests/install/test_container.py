@@ -7,11 +7,11 @@ import tarfile
 from pathlib import Path
 
 import doctor
-import podman
 import pytest
 from application import Application, license_key
 from manual import NODES, block
 from shell import eventually, sh
+from usher_kit import podman
 
 
 @pytest.fixture(scope="module")

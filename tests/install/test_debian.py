@@ -11,13 +11,13 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import doctor
-import podman
 import pytest
 from application import Application
-from blocks import read
 from hosts import HOME, Host, create_cluster, set_up, three_hosts
-from manual import PAGE, ROOT, block
+from manual import PAGE, block
 from shell import eventually, sh
+from usher_kit import podman
+from usher_kit.manual import blocks
 
 IDLE_SECONDS = 20
 
@@ -65,7 +65,7 @@ def test_a_seat_is_held_after_five_commands_and_one_minute(installation: Install
 
 def test_the_readme_has_the_same_commands() -> None:
     commands = f"{block('sudo apt install')}\n{block('sudo usher setup --peers')}"
-    assert commands in [one.text for one in read(ROOT, ROOT / "README.md")[0]]
+    assert commands in [one.text for one in blocks("README.md")]
 
 
 def test_an_idle_node_needs_little_memory_and_cpu(hosts: list[Host], figures: dict[str, str]) -> None:

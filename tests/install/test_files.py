@@ -8,12 +8,12 @@ import re
 import shutil
 from pathlib import Path
 
-import podman
 import pytest
 from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
 from manual import PAGE, ROOT, block
 from shell import sh
+from usher_kit import podman
 
 
 def test_every_documented_file_is_signed(dist: Path, usher: Path, figures: dict[str, str]) -> None:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-import podman
 import pytest
 from manual import ROOT
 from shell import sh
+from usher_kit import podman
 
 UNPACK = f"sh '{ROOT}/packaging/bundle/install.sh' 'a bundle.tar' allowed_signers unpacked"
 SIGN_AGAIN = "rm *.sig; ssh-keygen -q -Y sign"

@@ -7,18 +7,14 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-import blocks
 import yaml
+from usher_kit import Failed, manual
 
 ROOT = Path(__file__).parents[2]
 CHART = ROOT / "packaging/helm/usher"
 MANIFESTS = ROOT / "packaging/kustomize/usher.yaml"
 
 Object = dict[str, Any]
-
-
-class Failed(Exception):
-    """A command or an expectation failed."""
 
 
 def run(*command: str | Path, stdin: str = "", **options: Any) -> str:
@@ -59,8 +55,8 @@ def open_egress_ports(objects: dict[str, Object]) -> set[int]:
     return {port["port"] for rule in rules if "to" not in rule for port in rule["ports"]}
 
 
-def examples(page: str, language: str) -> list[blocks.Block]:
-    return [block for block in blocks.read(ROOT, ROOT / "docs" / page)[0] if block.language == language]
+def examples(page: str, language: str) -> list[manual.Block]:
+    return manual.blocks(f"docs/{page}", language)
 
 
 if __name__ == "__main__":

@@ -13,7 +13,8 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from chart import Failed, Object, run
+from chart import Object, run
+from usher_kit import Failed
 
 CONTROLLERS = "statefulset,serviceaccount,pvc-protection,garbagecollector,disruption"
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import time
 
-import podman
 from control_plane import until
-from installation import PODS, Installation, expect
+from installation import PODS, Installation
 from load import HELD, PASSING, Load
+from usher_kit import expect, podman
 
 
 def kill_each(usher: Installation) -> None:

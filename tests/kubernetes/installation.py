@@ -6,11 +6,11 @@ import json
 import re
 from pathlib import Path
 
-import podman
 import yaml
-from chart import CHART, Failed, Object, examples, run
+from chart import CHART, Object, examples, run
 from control_plane import until
 from kubelet import Kubelet
+from usher_kit import expect, podman
 
 PODS = ("usher-0", "usher-1", "usher-2")
 
@@ -26,11 +26,6 @@ kind: PersistentVolumeClaim
 metadata: {name: backups, namespace: usher}
 spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}
 """
-
-
-def expect(holds: object, claim: str) -> None:
-    if not holds:
-        raise Failed(f"not true: {claim}")
 
 
 class Installation:

@@ -14,10 +14,10 @@ import time
 from pathlib import Path
 from typing import Self
 
-import podman
 import volumes
 from chart import Object, variables
 from control_plane import Kubernetes
+from usher_kit import podman
 
 POLL_SECONDS = 0.5
 

@@ -1,6 +1,6 @@
 """Installs the chart on a real API server, runs its pods with podman, and follows docs/kubernetes.md: `make pods-test`.
 
-    unshare -n pods.py USHER IMAGE.tar
+    tests/kit/without-network.sh python pods.py USHER IMAGE.tar
 
 The variable STEPS selects steps by name, separated by spaces.
 """
@@ -20,13 +20,13 @@ from pathlib import Path
 
 import control_plane
 import load
-import podman
 import service
-from chart import CHART, MANIFESTS, Failed, examples, run
+from chart import CHART, MANIFESTS, examples
 from control_plane import self_signed, until
 from failures import under_load
-from installation import PODS, Installation, expect
+from installation import PODS, Installation
 from kubelet import Kubelet
+from usher_kit import Failed, expect, podman, require_isolation
 
 UPGRADE = f"helm -n usher upgrade --install usher {CHART} -f values.yaml"
 DELETE_CLAIMS = "kubectl -n usher delete pvc -l app.kubernetes.io/name=usher"
@@ -156,9 +156,9 @@ def walk(usher: Installation, archive: Path) -> None:
 
 
 def main() -> None:
-    if len(sys.argv) != 3 or run("ip", "-oneline", "address"):
+    if len(sys.argv) != 3:
         sys.exit(__doc__)
-    run("ip", "link", "set", "lo", "up")
+    require_isolation()
     os.environ["PATH"] = f"{Path(sys.argv[1]).resolve().parent}:{os.environ['PATH']}"
     # Helm's own variables would override the test's cluster.
     for name in [name for name in os.environ if name.startswith(("HELM_", "USHER_"))]:

@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import schemathesis
-from expected_refusals import expected
+
+from .expected_refusals import expected
 
 FACTS = json.loads(Path(os.environ["SCHEMA_FACTS"]).read_text(encoding="utf-8"))
 EXCUSED = Path(os.environ["SCHEMA_EXCUSED"])

@@ -56,7 +56,7 @@ def _forms(secret: bytes) -> Iterator[bytes]:
 def exposed(secrets: dict[str, bytes], data: Path) -> set[str]:
     """The secrets in any byte of a stopped node's data directory or log."""
     assert secrets
-    files = [*data.rglob("*"), data.with_name("server.log")]
+    files = [*data.rglob("*"), data.with_name("usher.log")]
     everything = b"".join(file.read_bytes() for file in files if file.is_file())
     found = {name for name, secret in secrets.items() if any(form in everything for form in _forms(secret))}
     return found | ({"admin token"} if re.search(rb"usher_[0-9a-zA-Z]{32}", everything) else set())

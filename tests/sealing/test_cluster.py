@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import pytest
-from key_file import exposed, with_line
-from sealed_nodes import Node, configure_bootstrap, new_key, until
+from usher_kit import until
+
+from .key_file import exposed, with_line
+from .nodes import Node, configure_bootstrap, new_key
 
 
 def test_sealed_nodes_vote_pass_the_lead_on_and_unseal_without_a_restart(nodes: list[Node]) -> None:
@@ -19,31 +19,31 @@ def test_sealed_nodes_vote_pass_the_lead_on_and_unseal_without_a_restart(nodes: 
     configure_bootstrap(nodes)
     keys = {node: node.use_key_file() for node in nodes}
     for node in nodes:
-        node.start()
+        node.respawn()
     until(lambda: first.json("usher status").get("state") == "healthy")
     license_key = first.sell()
 
     for node in (second, third):
         node.kill()
         node.key_file.unlink()
-        node.start()
+        node.respawn()
         node.wait_until_sealed("seal.key cannot be read")
     status, problem = second.acquire(license_key)
     assert (status, problem["code"], problem["retry_after"]) == (503, "NODE_SEALED", 1)
     assert str(second.home) not in problem["detail"]
-    assert second.ops("/livez") == "200 ok\n" and "usher_sealed 1" in second.ops("/metrics")
+    assert tuple(second.ops("/livez")) == (200, "ok\n") and "usher_sealed 1" in second.metrics()
     assert "seal.key cannot be read" in second.fails("usher status")
     # Every majority includes a sealed node now.
-    until(first.grants, license_key)
+    until(lambda: first.grants(license_key))
     until(lambda: "sealed nodes" in first.json("usher status")["reason"])
-    until(lambda: f"({third.address}) is sealed: seal.key" in first.fails("usher status"))
+    until(lambda: f"({third.host}) is sealed: seal.key" in first.fails("usher status"))
     until(lambda: "no other node is unsealed" in first.fails("usher cluster can-stop 1"))
 
     first.kill()
-    until(lambda: "usher_raft_has_majority 1" in second.ops("/metrics"))
+    second.wait_for("/metrics", 200, "usher_raft_has_majority 1")
     second.write_keys(keys[second])
     second.wait_until_ready()
-    until(second.grants, license_key)
+    until(lambda: second.grants(license_key))
 
     def has_passed_the_lead_on() -> bool:
         second.json(f"usher cluster transfer {third.stored()['node']} --timeout 2s")
@@ -53,12 +53,11 @@ def test_sealed_nodes_vote_pass_the_lead_on_and_unseal_without_a_restart(nodes: 
 
     # Only the node that started sealed can admit it.
     shutil.rmtree(first.data)
-    first.start()
+    first.respawn()
     first.wait_until_ready()
-    until(first.grants, license_key)
+    until(lambda: first.grants(license_key))
 
-    third.stop()
-    assert third.exit_code() == 0
+    assert third.stop() == 0
     for node in nodes:
         node.kill()
         assert not exposed({**with_line(node.stored(), keys[node]), "seal key": keys[node].encode()}, node.data)
@@ -69,27 +68,27 @@ def test_no_session_expires_while_all_nodes_are_sealed(nodes: list[Node]) -> Non
     configure_bootstrap(nodes)
     keys = {node: node.use_key_file() for node in nodes}
     for node in nodes:
-        node.start()
+        node.respawn()
     until(lambda: first.json("usher status").get("state") == "healthy")
     license_key = first.sell()
     first.run(f"usher plan update cad:pro --ttl {ttl}s --heartbeat 5s")
-    held, silent = (first.acquire(license_key)[1] for _ in range(2))
+    held, silent = (first.acquire(license_key).body for _ in range(2))
 
     for node in nodes:
         node.kill()
         node.key_file.unlink()
     for node in nodes:
-        node.start()
-    until(lambda: "usher_raft_has_majority 1" in first.ops("/metrics"))
+        node.respawn()
+    first.wait_for("/metrics", 200, "usher_raft_has_majority 1")
     sealed_until = time.monotonic() + ttl + 2
     while time.monotonic() < sealed_until:
-        assert first.call("PUT", "heartbeat", session_id=held["session_id"])[1]["code"] == "NODE_SEALED"
+        assert first.heartbeat(held["session_id"]).body["code"] == "NODE_SEALED"
         time.sleep(1)
 
     for node in nodes:
         node.write_keys(keys[node])
     first.wait_until_ready()
-    status, answer = first.call("PUT", "heartbeat", session_id=held["session_id"])
+    status, answer = first.heartbeat(held["session_id"])
     assert status == 200, answer
     # Session time has begun to pass again.
     until(lambda: first.json(f"usher session show {silent['session']}").get("status") == "expired")
@@ -97,7 +96,7 @@ def test_no_session_expires_while_all_nodes_are_sealed(nodes: list[Node]) -> Non
 
 def test_no_call_fails_and_no_certificate_is_lost_while_the_seal_key_is_rotated(node: Node) -> None:
     old = node.use_key_file()
-    node.init()
+    node.init("--root-out", "root")
     node.run("usher server")
     license_key, done = node.sell(), threading.Event()
 
@@ -123,7 +122,7 @@ def test_no_call_fails_and_no_certificate_is_lost_while_the_seal_key_is_rotated(
         finally:
             done.set()
     print(f"25 rotations during {sum(client.result() for client in clients)} acquires")
-    until(lambda: node.acquire(license_key)[1]["chain"] == node.stored()["chain"])
+    until(lambda: node.acquire(license_key).body["chain"] == node.stored()["chain"])
 
 
 def test_join_recover_and_restore_keep_the_keys_sealed(nodes: list[Node]) -> None:
@@ -131,16 +130,16 @@ def test_join_recover_and_restore_keep_the_keys_sealed(nodes: list[Node]) -> Non
     keys = {node: node.use_key_file() for node in nodes}
     recovery_key = third.json("usher backup key --out recovery.key")["recovery_key"]
     first.set(backup__destination=third.home / "backups", backup__recovery_key=recovery_key)
-    first.init()
+    first.init("--root-out", "root")
     first.run("usher server")
     license_key = first.sell()
     first.run("usher backup create")
-    join = f"usher join {first.address}:4601 --token {first.json('usher cluster join-token')['token']}"
+    join = f"usher join {first.addresses.peer} --token {first.json('usher cluster join-token')['token']}"
     assert "cannot be read" in second.fails(f"{join} --set seal.key=file:{second.home}/missing")
 
     # A sealed node lets the new one wait, and does not use its token up.
     first.key_file.unlink()
-    first.start()
+    first.respawn()
     first.wait_until_sealed("cannot be read")
     second.run(f"timeout 1 {join} || test $? = 124")
     first.write_keys(keys[first])
@@ -156,25 +155,26 @@ def test_join_recover_and_restore_keep_the_keys_sealed(nodes: list[Node]) -> Non
     assert third.grants(license_key)
 
 
-def test_a_node_can_return_to_the_first_release_until_the_upgrade_is_finished(node: Node) -> None:
-    released = Path(os.environ.get("RELEASED", ""))
-    if not released.is_file():
-        pytest.skip("release 53e2513 is not built")
-    node.init(f"{released} init")
+def test_a_node_can_return_to_the_first_release_until_the_upgrade_is_finished(
+    node: Node, binary: Path, released: Path
+) -> None:
+    node.usher = released
+    node.init("--root-out", "root")
+    node.usher = binary
     before = (node.data / "keys.json").read_bytes()
     key = node.use_key_file()
-    node.start()
+    node.respawn()
     node.wait_for_problem("available after the upgrade is finished")
     assert "upgrade is finished" in node.fails("usher seal rotate")
     node.run(f"echo {node.stored()['chain'][0]} | usher key install -")
     assert (node.data / "keys.json").read_bytes() == before
 
     del node.environment["USHER_SEAL__KEY"]
-    node.start(released)
-    node.wait_until_ready()
+    node.kill()
+    node.start(usher=released)
     node.set(seal__key=f"file:{node.key_file}")
-    node.start()
-    node.wait_until_ready()
+    node.kill()
+    node.start(usher=binary)
     node.run("usher cluster upgrade finish")
     until(lambda: "sealed" in node.stored())
     node.kill()

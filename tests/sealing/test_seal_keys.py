@@ -11,9 +11,11 @@ from collections.abc import Iterator
 
 import pytest
 import usher_client
-from key_file import decrypt, exposed, key_input, with_line, with_passphrase
-from kms import KEY, Kms
-from sealed_nodes import Node, configure_bootstrap, new_key, until
+from usher_kit import until
+
+from .key_file import decrypt, exposed, key_input, with_line, with_passphrase
+from .kms import KEY, Kms
+from .nodes import Node, configure_bootstrap, new_key
 
 PASSPHRASE = "six r\u00e9ally random words go here"
 
@@ -26,7 +28,7 @@ def test_an_existing_node_is_sealed_and_can_be_decrypted_again(node: Node) -> No
     node.follow_manual("(set -C")
     old = node.key_file.read_text().strip()
     node.set(seal__key=f"file:{node.key_file}")
-    node.start()
+    node.respawn()
     until(lambda: "sealed" in node.stored())
     node.follow_manual("usher seal status")
     secrets = with_line(node.stored(), old)
@@ -35,7 +37,7 @@ def test_an_existing_node_is_sealed_and_can_be_decrypted_again(node: Node) -> No
 
     # The node misses a rotation.
     node.follow_manual("cd /mnt/keys")
-    node.start()
+    node.respawn()
     until(lambda: with_line(node.stored(), node.key_file.read_text().split()[0]))
     assert not with_line(node.stored(), old)
     assert node.json("usher seal status")["fingerprint"] == node.run("head -n 1 seal.key | sha256sum")[:8]
@@ -45,11 +47,11 @@ def test_an_existing_node_is_sealed_and_can_be_decrypted_again(node: Node) -> No
     node.key_file.rename(node.home / "usher-seal")
     node.environment["CREDENTIALS_DIRECTORY"] = str(node.home)
     node.set(seal__key="credential:usher-seal")
-    node.start()
+    node.respawn()
     until(lambda: node.stored()["sealed"]["seal_key"] == "credential:usher-seal")
 
     node.set(seal__key="off")
-    node.start()
+    node.respawn()
     until(lambda: node.stored() == before and (node.data / "admin-token").exists())
     node.kill()
     assert exposed(secrets, node.data) == {"lookup", "signing", "authority", "admin token"}
@@ -57,7 +59,7 @@ def test_an_existing_node_is_sealed_and_can_be_decrypted_again(node: Node) -> No
 
 def test_a_wrong_key_or_a_changed_file_leaves_the_node_sealed(node: Node) -> None:
     key = node.use_key_file()
-    node.init()
+    node.init("--root-out", "root")
     node.run("usher server")
     license_key, good = node.sell(), node.stored()
     node.write_keys("# a comment that is as long as a key would be", key)
@@ -66,7 +68,7 @@ def test_a_wrong_key_or_a_changed_file_leaves_the_node_sealed(node: Node) -> Non
     node.wait_for_problem("does not open")
     assert node.stored() == good and node.grants(license_key)
 
-    node.start()
+    node.respawn()
     node.wait_until_sealed("does not open")
     results = {found["check"]: found["result"] for found in node.json("usher doctor")["checks"]}
     assert (results["sealing"], results["chain"], results["ports"]) == ("fail", "ok", "ok")
@@ -83,22 +85,22 @@ def test_a_wrong_key_or_a_changed_file_leaves_the_node_sealed(node: Node) -> Non
     good["sealed"]["ciphertext"] = base64.b64encode(changed).decode()
     (node.data / "keys.json").write_text(json.dumps(good))
     node.write_keys(key)
-    node.start()
+    node.respawn()
     node.wait_until_sealed("does not open")
 
 
 def test_a_passphrase_is_needed_after_each_start(node: Node) -> None:
     configure_bootstrap([node])
     node.set(seal__key="passphrase")
-    node.start()
-    until(lambda: "usher seal passphrase" in node.ops("/readyz"))
+    node.respawn()
+    node.wait_for("/readyz", 503, "usher seal passphrase")
     assert "fewer than 15" in node.fails("usher seal passphrase <<< short")
     assert not (node.data / "keys.json").exists()
     node.run("usher seal passphrase <<< 'the first long passphrase'")
     until(lambda: node.json("usher seal status")["unsealed"])
     node.run(f"usher seal passphrase <<< '{PASSPHRASE}'")
 
-    node.start()
+    node.respawn()
     node.wait_until_sealed("usher unseal")
     assert (node.data / "seal.sock").stat().st_mode & 0o777 == 0o600
     assert "passphrase is wrong" in node.fails("usher unseal <<< 'the first long passphrase'")
@@ -140,7 +142,7 @@ def test_a_kms_seals_the_keys_through_outages_and_new_versions(node: Node, kms: 
     kms.permitted = {"encrypt"}
     assert "refused to decrypt (403" in node.fails("usher init --root-out root")
     kms.permitted = {"encrypt", "decrypt"}
-    node.init()
+    node.init("--root-out", "root")
     node.run("usher server")
     license_key = node.sell()
 
@@ -152,7 +154,7 @@ def test_a_kms_seals_the_keys_through_outages_and_new_versions(node: Node, kms: 
     kms.permitted = set()
     assert "permission denied" in node.fails("usher seal rotate")
     assert node.grants(license_key)
-    node.start()
+    node.respawn()
     node.wait_until_sealed("permission denied")
     kms.primary, kms.permitted = 2, {"encrypt", "decrypt"}
     until(lambda: kms.encrypted[key_input(node.stored())][0] == 2)
@@ -160,7 +162,7 @@ def test_a_kms_seals_the_keys_through_outages_and_new_versions(node: Node, kms: 
     kms.primary = 3
     node.run("usher seal rotate")
     kms.oldest_enabled = 3
-    node.start()
+    node.respawn()
     node.wait_until_ready()
     assert node.grants(license_key)
     node.kill()

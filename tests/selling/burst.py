@@ -1,6 +1,6 @@
 """Measures acquires on three nodes while a burst of Stripe's webhooks creates licenses.
 
-    PYTHONPATH=tests/upgrade unshare --net .venv/bin/python tests/selling/burst.py target/release/usher
+    tests/kit/without-network.sh .venv/bin/python -m tests.selling.burst target/release/usher
 
 The webhooks go to the leader, each on a new connection, in two ways. "in turn": eight senders each wait for an answer,
 so the server sets the pace. "at once": all are sent before the first answer is read.
@@ -19,7 +19,6 @@ import multiprocessing
 import os
 import socket
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
@@ -29,9 +28,11 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from servers import three_nodes
-from stand_in import Endpoint, Json, Stripe, sign
-from vendor import Vendor
+from usher_kit import require_isolation
+
+from .servers import three_nodes
+from .stand_in import Endpoint, Json, Stripe, sign
+from .vendor import Vendor
 
 CLIENTS, SENDERS = 2, 8
 CALM_SECONDS, PAUSE_SECONDS = 5, 0.005
@@ -144,16 +145,14 @@ def main() -> None:
     parser.add_argument("--webhooks", type=int, default=500)
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
-    if Path("/proc/net/route").read_text().splitlines()[1:]:
-        parser.error("run this with `unshare --net`")
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    require_isolation()
     stripe = Stripe()
     with (
         tempfile.TemporaryDirectory() as folder,
         three_nodes(options.usher.resolve(), Path(folder), f"stripe.api_url={stripe.url}") as nodes,
     ):
         vendor, samples = Vendor(nodes, stripe), Path(folder) / "samples"
-        leader = nodes.cluster.leader().api
+        leader = nodes.cluster.leader().url
         arguments = (leader, vendor.buy().key, samples)
         vendor.settle()
         vendor.endpoint.urls = [f"{leader}/api/v1/billing/webhook"]

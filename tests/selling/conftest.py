@@ -1,27 +1,21 @@
 import contextlib
-import os
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from usher_kit import require_isolation
 
-from receiver import Receiver
-from relay import Relay
-from servers import OneNode, ThreeNodes, one_node, three_nodes
-from stand_in import Stripe
-from vendor import Vendor
+from .receiver import Receiver
+from .relay import Relay
+from .servers import OneNode, ThreeNodes, one_node, three_nodes
+from .stand_in import Stripe
+from .vendor import Vendor
 
 
-def pytest_sessionstart() -> None:
+@pytest.fixture(scope="session", autouse=True)
+def isolated() -> None:
     """Refuses to run where a mistake could reach Stripe or send a real mail."""
-    routes = Path("/proc/net/route").read_text().splitlines()[1:]
-    if routes or "USHER" not in os.environ:
-        pytest.exit("start these tests with tests/selling/run.sh, which removes the network", 2)
-
-
-@pytest.fixture(scope="session")
-def binary() -> Path:
-    return Path(os.environ["USHER"])
+    require_isolation()
 
 
 @pytest.fixture

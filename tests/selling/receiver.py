@@ -11,9 +11,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import NamedTuple
 
 from standardwebhooks.webhooks import Webhook
+from usher_kit import until
 
-from servers import until
-from stand_in import Json
+from .stand_in import Json
 
 ALLOW_LOOPBACK = "webhooks.allowed_networks=127.0.0.1"
 

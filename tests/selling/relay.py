@@ -12,9 +12,9 @@ from email.message import EmailMessage
 
 import trustme
 from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword
+from usher_kit import until
 
-from servers import until
-from stand_in import Json
+from .stand_in import Json
 
 USERNAME, SMTP_PASSWORD = "usher", "the relay's password"
 

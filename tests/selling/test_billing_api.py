@@ -3,11 +3,11 @@
 import time
 from pathlib import Path
 
-from cluster import try_command
+from usher_kit import Client, try_command, until
 
-from servers import Client, OneNode, until
-from stand_in import DAY, Json, Stripe
-from vendor import Vendor, acquire
+from .servers import OneNode
+from .stand_in import DAY, Json, Stripe
+from .vendor import Vendor, acquire
 
 
 def test_a_change_costs_what_its_preview_said_and_is_charged_once(vendor: Vendor, stripe: Stripe) -> None:
@@ -173,7 +173,7 @@ def test_a_trial_at_stripe_converts_with_its_first_payment(vendor: Vendor, strip
 
 def test_the_command_line_connects_and_offers(binary: Path, tmp_path: Path, usher: OneNode, stripe: Stripe) -> None:
     def run(line: str, code: int = 0) -> str:
-        done = try_command(binary, *line.split(), USHER_URL=usher.url, USHER_TOKEN=usher.facts["admin_token"])
+        done = try_command(binary, *line.split(), variables={"USHER_URL": usher.url, "USHER_TOKEN": str(usher.token)})
         assert done.returncode == code, done.stderr
         return " ".join((done.stdout + done.stderr).split())
 

@@ -3,7 +3,6 @@
 import contextlib
 import http.client
 import json
-import subprocess
 import threading
 import time
 from collections.abc import Iterator
@@ -11,12 +10,12 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 from pathlib import Path
 
-from cluster import command, environment
+from usher_kit import WITHIN, Node, command, until
 
-from servers import WITHIN, OneNode, ThreeNodes, Usher, one_node, until
-from stand_in import Refused, Stripe, sign
-from stand_in.server import Request
-from vendor import Vendor, acquire
+from .servers import OneNode, ThreeNodes, Usher, one_node
+from .stand_in import Refused, Stripe, sign
+from .stand_in.server import Request
+from .vendor import Vendor, acquire
 
 
 def test_bad_webhooks_are_refused_and_counted_and_change_nothing(usher: OneNode, vendor: Vendor) -> None:
@@ -44,8 +43,8 @@ def test_bad_webhooks_are_refused_and_counted_and_change_nothing(usher: OneNode,
     with contextlib.suppress(OSError, http.client.HTTPException):
         assert endpoint.post(new.ljust(2**20 + 1))[0] == 413
     for result, count in {"forged": 8, "stale": 2, "wrong_mode": 1, "malformed": 1, "oversized": 1}.items():
-        assert f'usher_stripe_webhooks_total{{result="{result}"}} {count}\n' in usher.metrics()
-    assert f'usher_stripe_webhooks_total{{result="duplicate"}} {duplicates + 1}\n' in usher.metrics()
+        assert f'usher_stripe_webhooks_total{{result="{result}"}} {count}\n' in usher.node.metrics()
+    assert f'usher_stripe_webhooks_total{{result="duplicate"}} {duplicates + 1}\n' in usher.node.metrics()
     assert (sale.outcome(), len(vendor.stripe.requests)) == (("active", "granted"), calls)
     assert endpoint.post(new.ljust(2**20))[0] == 200
     assert sale.outcome() == ("paused", "LICENSE_SUSPENDED")
@@ -161,15 +160,10 @@ def test_a_comparison_fetches_only_what_may_differ(vendor: Vendor, stripe: Strip
 
 @contextlib.contextmanager
 def restored(binary: Path, old: OneNode, stripe: Stripe, name: str, option: str) -> Iterator[Usher]:
-    folder = old.folder
-    node = [f"--data={folder / name}", "--set=api.tls=off", f"--set=stripe.api_url={stripe.url}"]
-    node += ["--api-listen=127.0.0.1:4600", "--peer-listen=127.0.0.1:4601", "--ops-listen=127.0.0.1:0"]
-    command(binary, "backup", "restore", folder / "backups", "--key-file", folder / "recovery.key", option, *node)
-    with subprocess.Popen([str(binary), "server", *node], env=environment()) as server:
-        try:
-            yield Usher(["http://127.0.0.1:4600"], old.facts["admin_token"], folder)
-        finally:
-            server.kill()
+    with Node(binary, old.folder / name, tls=False) as node:
+        node.command("backup", "restore", "../backups", "--key-file", "../recovery.key", option)
+        node.start(f"stripe.api_url={stripe.url}")
+        yield Usher([node.url], old.facts["admin_token"], old.folder)
 
 
 def test_a_restore_recovers_later_sales_and_a_copy_calls_nothing(binary: Path, tmp_path: Path, stripe: Stripe) -> None:

@@ -6,13 +6,14 @@ from pathlib import Path
 from typing import Literal
 
 import pytest
+from usher_kit import until
 
-from notices.steps import assert_hidden
-from receiver import ALLOW_LOOPBACK, Receiver
-from relay import Relay
-from servers import Usher, one_node, until
-from stand_in import DAY, Stripe
-from vendor import Vendor, acquire, sign_up
+from .notices.steps import assert_hidden
+from .receiver import ALLOW_LOOPBACK, Receiver
+from .relay import Relay
+from .servers import Usher, one_node
+from .stand_in import DAY, Stripe
+from .vendor import Vendor, acquire, sign_up
 
 
 def mails(usher: Usher) -> list[str]:
@@ -50,7 +51,7 @@ def test_each_step_is_reported_once_and_without_secrets(
         receiver.wait("license.created")
         secrets = [sale.key, sale.key.replace("-", ""), stripe.key, vendor.endpoint.secret, portal]
         assert_hidden(usher, *secrets)
-        sent = str([receiver.requests, stripe.requests, usher.metrics(), usher.must("GET", "/billing/settings")])
+        sent = str([receiver.requests, stripe.requests, usher.node.metrics(), usher.must("GET", "/billing/settings")])
         assert not [secret for secret in secrets if secret in sent]
 
 

@@ -5,10 +5,10 @@ from typing import Literal
 
 import pytest
 
-from relay import Relay
-from servers import OneNode
-from stand_in import DAY, Stripe
-from vendor import Vendor, sign_up
+from .relay import Relay
+from .servers import OneNode
+from .stand_in import DAY, Stripe
+from .vendor import Vendor, sign_up
 
 GRACE = 15 * DAY
 
@@ -194,7 +194,7 @@ def test_a_purchase_by_invoice_works_at_once_and_must_be_paid(vendor: Vendor, st
     plan = vendor.offer("enterprise", kind="invoice", prices=[price], seats_max=1000)
     admin, order = sign_up(vendor.usher, relay, "ann@acme.example"), {"plan_id": plan, "seats": 50}
     assert vendor.admin().call("POST", "/billing/purchases", order).status == 403
-    first, repeated = (admin.call("POST", "/billing/purchases", order, "once") for _ in range(2))
+    first, repeated = (admin.call("POST", "/billing/purchases", order, idempotency_key="once") for _ in range(2))
     assert first == repeated and first.body["status"] == "complete"
     sale = vendor.complete(first.body["id"], admin)
     assert (sale.outcome(), sale.end()) == (("invoice_open", "granted"), stripe.store.now + 30 * DAY + GRACE)

@@ -12,13 +12,12 @@ from typing import Any
 from urllib.parse import urlencode
 from urllib.request import Request
 
-from cluster import DIRECTLY
+from usher_kit import DIRECTLY, until
 
-from servers import until
-from stand_in import DAY, Json, Stripe, sign
-from stand_in.api import ROUTES
-from stand_in.store import PREFIXES, public
-from test_stand_in import Account, receiver
+from .stand_in import DAY, Json, Stripe, sign
+from .stand_in.api import ROUTES
+from .stand_in.store import PREFIXES, public
+from .test_stand_in import Account, receiver
 
 HERE = Path(__file__).parent
 TSC = HERE.parents[1] / "web-ui/node_modules/.bin/tsc"

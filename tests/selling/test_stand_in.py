@@ -9,7 +9,7 @@ from threading import Thread
 import pytest
 import stripe as sdk
 
-from stand_in import DAY, HOUR, Stripe
+from .stand_in import DAY, HOUR, Stripe
 
 APRIL_1 = 1_775_001_600
 

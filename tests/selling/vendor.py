@@ -6,9 +6,11 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from relay import Relay
-from servers import PASSWORD, Answer, Client, Usher, until
-from stand_in import Json, Stripe
+from usher_kit import Answer, Client, until
+
+from .relay import Relay
+from .servers import PASSWORD, Usher
+from .stand_in import Json, Stripe
 
 
 def seconds(timestamp: str) -> float:
@@ -106,7 +108,7 @@ class Sale:
         return self.vendor.stripe.call(method, f"/v1/subscriptions/{self.subscription}{action}", parameters)
 
     def post(self, action: str, body: Json | None = None, idempotency_key: str | None = None) -> Answer:
-        return self.buyer.call("POST", f"/licenses/{self.license}/{action}", body, idempotency_key)
+        return self.buyer.call("POST", f"/licenses/{self.license}/{action}", body, idempotency_key=idempotency_key)
 
     def change(self, **change: object) -> Any:
         preview = self.buyer.must("POST", f"/licenses/{self.license}/billing/preview", change)

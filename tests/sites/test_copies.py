@@ -6,21 +6,22 @@ import time
 from pathlib import Path
 from typing import Any
 
-from conftest import World
-from networks import Cluster, until
+from usher_kit import until
+
+from .world import Installation, World
 
 
-def request(site: Cluster) -> None:
+def request(site: Installation) -> None:
     site.run("usher grant renew > request")
 
 
-def renew(vendor: Cluster, site: Cluster, options: str = "") -> None:
+def renew(vendor: Installation, site: Installation, options: str = "") -> None:
     request(site)
     vendor.run(f"usher grant issue request {options} > grant")
     site.usher("grant install grant")
 
 
-def refused(vendor: Cluster, site: Cluster, reason: str) -> Any:
+def refused(vendor: Installation, site: Installation, reason: str) -> Any:
     # Requests are dated in whole seconds, and one that is not newer than the last is only outdated.
     last = vendor.usher("grant list")["items"][0]["grant"]["request"]["at"]
     until(lambda: site.usher("grant renew")["request"]["at"] > last)

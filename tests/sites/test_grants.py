@@ -10,9 +10,9 @@ from datetime import datetime
 from pathlib import Path
 
 import pytest
+from usher_kit import REPOSITORY, until
 
-from conftest import World
-from networks import REPOSITORY, Cluster, until
+from .world import Installation, World
 
 TERMS = {
     "customer": "Acme",
@@ -31,7 +31,7 @@ def edit(file: str, old: str, new: str) -> str:
     return "edited"
 
 
-def granted_offline(world: World, name: str = "site") -> Cluster:
+def granted_offline(world: World, name: str = "site") -> Installation:
     """A site whose grant is in NAME.grant, not installed yet."""
     Path("terms.json").write_text(json.dumps(TERMS))
     site = world.site(name)
@@ -113,8 +113,8 @@ def test_an_administrator_cannot_get_more_than_the_grant(world: World) -> None:
     chain = Path("site.grant").read_text().split()[:2]
     Path("chain").write_text("\n".join(chain))
     site.refuses("key install chain", "only with its grant")
-    site.kill()
-    keys = site.home / "1/keys.json"
+    site.nodes[1].kill()
+    keys = site.nodes[1].data / "keys.json"
     keys.write_text(json.dumps(json.loads(keys.read_text()) | {"chain": chain}))
     site.start()
     assert "no certificate yet" in site.acquire(covered["license_key"])
@@ -134,7 +134,7 @@ def test_an_administrator_cannot_get_more_than_the_grant(world: World) -> None:
     ):
         site.refuses(arguments, "he grant")
     assert "Refused" not in site.run("usher customer list")
-    site.kill()
+    site.nodes[1].kill()
     site.start()
     assert site.seats(covered["license_key"], "a", "b", "c") == ["gold", "gold", "SEAT_LIMIT_REACHED"]
     assert site.seats(other["license_key"], "a") == ["LICENSE_SUSPENDED"]
@@ -177,10 +177,10 @@ def test_a_site_is_warned_then_stops_and_continues_after_a_renewal(world: World)
     for life, days in (("29d", 30), ("15d", 30), ("13d", 14), ("4d", 14), ("2d", 3)):
         assert f"within {days} days" in renew(life)
     assert "within 3 days" in site.shell("usher status").stdout
-    assert "\nusher_grant_expiry_timestamp_seconds " in site.get(f"http://{site.host()}:4602/metrics")
+    assert "\nusher_grant_expiry_timestamp_seconds " in site.metrics()
     renew("10s")
     until(lambda: "has expired" in site.usher("grant status")["warning"])
-    until(lambda: "Send the vendor a new request" in site.log())
+    until(lambda: "Send the vendor a new request" in site.nodes[1].logged())
     assert "grant expired" in site.acquire(key)
     site.refuses("grant install site.grant", "has expired")
 
@@ -198,7 +198,7 @@ def test_an_expired_license_does_not_hide_the_warning_for_the_others(world: Worl
     end = datetime.fromisoformat(site.usher("grant install grant")["grant"]["expires_at"])
     until(lambda: "A license of the grant has expired" in site.usher("grant status")["warning"])
     assert "The grant expires within 14 days" in site.usher("grant status")["warning"]
-    metrics = site.get(f"http://{site.host()}:4602/metrics")
+    metrics = site.metrics()
     assert f"\nusher_grant_expiry_timestamp_seconds {end.timestamp():.0f}" in metrics
 
 

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 
-from conftest import World
-from networks import REPOSITORY
+from usher_kit import REPOSITORY
+
+from .world import World
 
 
 def test_the_commands_of_the_manual_work(world: World) -> None:

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-import json
-import urllib.request
+from usher_kit import Cluster, Json, expect
 
-from cluster import DIRECTLY, Cluster, Facts, expect
-from refusals import PASSWORD
+from .refusals import PASSWORD
 
 ADDRESS = "new.hire@vendor.example"
 
 
-def secret(person: Facts) -> str:
+def secret(person: Json) -> str:
     return str(person["link"]).split("#")[-1]
 
 
@@ -25,25 +23,21 @@ class Moved:
         cluster.must("PATCH", f"/people/{mistyped['id']}", {"email": "ann@vendor.example"})
         team = cluster.must("POST", "/customers", {"name": "Strangers"})["id"]
         member = cluster.must("POST", "/people", {"email": ADDRESS, "name": "Eve", "role": "member", "customer": team})
-        cluster.send("POST", "/setup", {"secret": secret(member), "password": PASSWORD})
-        self._cookie = self._sign_in()
-        expect(cluster.send("GET", "/me", cookie=self._cookie)[0] == 200, "the member is signed in")
+        cluster.anonymous().must("POST", "/setup", {"secret": secret(member), "password": PASSWORD})
+        self._cookie = cluster.anonymous().retry("POST", "/logins", {"email": ADDRESS, "password": PASSWORD}).cookie
+        expect(self._status("GET", "/me", cookie=self._cookie) == 200, "the member is signed in")
         self._new_link = secret(cluster.must("PATCH", f"/people/{member['id']}", {"role": "operator"}))
         self.check()
 
-    def _sign_in(self) -> str:
-        body = json.dumps({"email": ADDRESS, "password": PASSWORD}).encode()
-        url = f"{self._cluster.leader().api}/api/v1/logins"
-        with DIRECTLY.open(urllib.request.Request(url, body, {"content-type": "application/json"})) as answer:
-            return str(answer.headers["set-cookie"]).split(";")[0]
+    def _status(self, method: str, path: str, body: Json | None = None, cookie: str | None = None) -> int:
+        return self._cluster.anonymous().retry(method, path, body, cookie=cookie).status
 
     def check(self) -> None:
-        send = self._cluster.send
-        expect(send("POST", "/setup/preview", {"secret": self._old_link})[0] == 410, "the old link has ended")
-        expect(send("GET", "/me", cookie=self._cookie)[0] == 401, "the old login has ended")
-        expect(send("POST", "/logins", {"email": ADDRESS, "password": PASSWORD})[0] == 401, "the password is gone")
+        expect(self._status("POST", "/setup/preview", {"secret": self._old_link}) == 410, "the old link has ended")
+        expect(self._status("GET", "/me", cookie=self._cookie) == 401, "the old login has ended")
+        expect(self._status("POST", "/logins", {"email": ADDRESS, "password": PASSWORD}) == 401, "the password is gone")
 
     def accept(self) -> None:
         self.check()
-        status, me = self._cluster.send("POST", "/setup", {"secret": self._new_link, "password": PASSWORD})
+        status, me = self._cluster.anonymous().retry("POST", "/setup", {"secret": self._new_link, "password": PASSWORD})
         expect(status == 200 and me["role"] == "operator", f"the new link works: {me}")

@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-import time
 import uuid
 from collections.abc import Iterator
 from typing import Any
 
-from cluster import Cluster, Facts, Failed
+from usher_kit import Answer, Cluster, Failed, Json, until
 
 PASSWORD = "a long enough password 1"
 TTL_SECONDS = 2
-EXPIRES_WITHIN = 20.0
 
 # The code that was expected, and the answer.
-Refusal = tuple[str, tuple[int, Any]]
+Refusal = tuple[str, Answer]
 
 
 class Refusals:
@@ -29,12 +27,12 @@ class Refusals:
     def provoke(self) -> int:
         """Causes every refusal; returns how many."""
         refusals = [*self._seats(), *self._states(), *self._holders(), *self._changes(), *self._people()]
-        wrong = [f"{code}: {answer}" for code, answer in refusals if (answer[1] or {}).get("code") != code]
+        wrong = [f"{code}: {answer}" for code, answer in refusals if (answer.body or {}).get("code") != code]
         if wrong:
             raise Failed("other answers than expected:\n" + "\n".join(wrong))
         return len(refusals)
 
-    def _create(self, what: str, body: Facts) -> Any:
+    def _create(self, what: str, body: Json) -> Any:
         return self._cluster.must("POST", f"/{what}", body)
 
     def _plan(self, code: str, **terms: object) -> None:
@@ -43,17 +41,17 @@ class Refusals:
     def _license(self, plan: str = "one", **terms: object) -> Any:
         return self._create("licenses", {"plan": f"{self._name}:{plan}", "customer": self._name, **terms})
 
-    def _acquire(self, license: Any, machine: str, **more: str) -> tuple[int, Any]:
+    def _acquire(self, license: Any, machine: str, **more: str) -> Answer:
         ask = {
             "license_key": license["license_key"],
             "hardware_id": f"machine-{machine}",
             "request_id": uuid.uuid4().hex,
             **more,
         }
-        return self._cluster.send("POST", "/licenses/acquire", ask)
+        return self._cluster.anonymous().retry("POST", "/licenses/acquire", ask)
 
-    def _beat(self, session: str) -> tuple[int, Any]:
-        return self._cluster.send("PUT", "/licenses/heartbeat", {"session_id": session})
+    def _beat(self, session: str) -> Answer:
+        return self._cluster.anonymous().retry("PUT", "/licenses/heartbeat", {"session_id": session})
 
     def _seats(self) -> Iterator[Refusal]:
         """Limits, and sessions that have ended."""
@@ -61,7 +59,7 @@ class Refusals:
         _, held = self._acquire(license, "one", request_id="the-first")
         yield "SEAT_LIMIT_REACHED", self._acquire(license, "two")
         yield "HOLDER_LIMIT_REACHED", self._acquire(license, "one")
-        self._cluster.send("POST", "/licenses/release", {"session_id": held["session_id"]})
+        self._cluster.anonymous().retry("POST", "/licenses/release", {"session_id": held["session_id"]})
         yield "SESSION_RELEASED", self._beat(held["session_id"])
         yield "SESSION_RELEASED", self._acquire(license, "one", request_id="the-first")
         _, held = self._acquire(license, "one")
@@ -71,9 +69,7 @@ class Refusals:
         self._plan("ghosts", seats=1, ghosts_max=0, ttl_seconds=TTL_SECONDS, heartbeat_seconds=1, offline="lenient")
         license = self._license("ghosts")
         _, held = self._acquire(license, "one")
-        deadline = time.monotonic() + EXPIRES_WITHIN
-        while self._acquire(license, "two")[1]["code"] == "SEAT_LIMIT_REACHED" and time.monotonic() < deadline:
-            time.sleep(0.2)
+        until(lambda: self._acquire(license, "two").body["code"] != "SEAT_LIMIT_REACHED", "the session expires", 20)
         yield "GHOST_LIMIT_REACHED", self._acquire(license, "two")
         yield "SESSION_EXPIRED", self._beat(held["session_id"])
 
@@ -88,7 +84,7 @@ class Refusals:
             self._cluster.must("POST", f"/licenses/{license['id']}/{verb}", {"reason": "test"})
             yield code, self._beat(held["session_id"])
             yield code, self._acquire(license, "two")
-            yield "CONFLICT", self._cluster.call("POST", f"/licenses/{license['id']}/suspend", {"reason": "again"})
+            yield "CONFLICT", self._cluster.retry("POST", f"/licenses/{license['id']}/suspend", {"reason": "again"})
 
     def _holders(self) -> Iterator[Refusal]:
         """Plans that count users."""
@@ -99,15 +95,15 @@ class Refusals:
         yield "USER_REQUIRED", self._acquire(license, "one")
         assign = f"/licenses/{license['id']}/assign"
         self._cluster.must("POST", assign, {"email": "one@example.com"})
-        yield "SEATS_ALL_ASSIGNED", self._cluster.call("POST", assign, {"email": "two@example.com"})
+        yield "SEATS_ALL_ASSIGNED", self._cluster.retry("POST", assign, {"email": "two@example.com"})
         yield (
             "NOT_FOUND",
-            self._cluster.call("POST", f"/licenses/{license['id']}/unassign", {"email": "two@example.com"}),
+            self._cluster.retry("POST", f"/licenses/{license['id']}/unassign", {"email": "two@example.com"}),
         )
 
     def _changes(self) -> Iterator[Refusal]:
         """Changes of the catalogue that are not allowed."""
-        call, name = self._cluster.call, self._name
+        call, name = self._cluster.retry, self._name
         yield "ALREADY_EXISTS", call("POST", "/products", {"code": name, "name": "Again", "key_prefix": "AGAIN"})
         yield "ALREADY_EXISTS", call("POST", "/customers", {"name": "Again", "reference": name})
         yield "CONFLICT", call("PATCH", f"/customers/{name}", {"name": "Late", "if_version": 9})
@@ -124,13 +120,14 @@ class Refusals:
 
     def _people(self) -> Iterator[Refusal]:
         """People who may not sign in."""
-        call, email = self._cluster.call, f"{self._name}@example.com"
+        call, email = self._cluster.retry, f"{self._name}@example.com"
         ann = {"email": email, "name": "Ann", "role": "operator"}
         link = self._create("people", ann)["link"]
         yield "ALREADY_EXISTS", call("POST", "/people", ann)
         set_up = {"secret": link.split("#")[-1], "password": PASSWORD}
-        status, answer = self._cluster.send("POST", "/setup", set_up)
-        if status >= 300:
-            raise Failed(f"setup: {status} {answer}")
-        yield "INVITATION_INVALID", self._cluster.send("POST", "/setup", set_up)
-        yield "SIGN_IN_REFUSED", self._cluster.send("POST", "/logins", {"email": email, "password": f"{PASSWORD}1"})
+        self._cluster.anonymous().must("POST", "/setup", set_up)
+        yield "INVITATION_INVALID", self._cluster.anonymous().retry("POST", "/setup", set_up)
+        yield (
+            "SIGN_IN_REFUSED",
+            self._cluster.anonymous().retry("POST", "/logins", {"email": email, "password": f"{PASSWORD}1"}),
+        )

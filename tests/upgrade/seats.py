@@ -2,64 +2,12 @@
 
 from __future__ import annotations
 
-import threading
-from collections.abc import Iterable
-
-from applications import Applications
-from cluster import Cluster, Failed
-from usher_client import UsherError
+from usher_kit import Cluster, Failed
+from usher_kit.applications import Applications, Passing
 
 HELD = 20
-# Applications that acquire and release all the time, and how long each waits between two seats.
+# Applications that acquire and release all the time.
 PASSING = 3
-PAUSE_SECONDS = 0.2
-
-
-class Passing:
-    """Applications that acquire and release a seat all the time. A context manager."""
-
-    def __init__(self, applications: Applications, license_key: str, names: Iterable[str]) -> None:
-        self._applications, self._license_key = applications, license_key
-        self._over = threading.Event()
-        self._acquiring = threading.Event()
-        self._acquiring.set()
-        self.errors: list[str] = []
-        # How many seats each application has had.
-        self.passed = dict.fromkeys(names, 0)
-        self._threads = [threading.Thread(target=self._pass, args=(name,)) for name in self.passed]
-
-    def __enter__(self) -> Passing:
-        for thread in self._threads:
-            thread.start()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self._over.set()
-        self._acquiring.set()
-        for thread in self._threads:
-            thread.join()
-
-    def _pass(self, name: str) -> None:
-        seat = self._applications.seat(self._license_key, name)
-        while not self._over.wait(PAUSE_SECONDS):
-            self._acquiring.wait()
-            try:
-                with seat:
-                    self.passed[name] += 1
-            except UsherError as error:
-                self.errors.append(f"{name}: {error}")
-
-    def pause(self) -> None:
-        """Acquires no more seats until `go_on`."""
-        self._acquiring.clear()
-
-    def go_on(self) -> None:
-        self._acquiring.set()
-
-    def check(self) -> None:
-        """Fails if an application saw an error."""
-        if self.errors:
-            raise Failed("applications got no seat:\n" + "\n".join(self.errors))
 
 
 class Seats:

@@ -7,8 +7,9 @@ from functools import cached_property
 from random import Random
 from typing import Any
 
-from signing import DAY, NOW, ROOT, Key
 from usher_client._trust import fingerprint_hash
+
+from .signing import DAY, NOW, ROOT, Key
 
 PRODUCT, MACHINE, SEQ_MIN = "cad", "a-machine", 1_000_000
 GRACE_MAX = 7 * DAY

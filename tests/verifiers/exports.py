@@ -8,8 +8,9 @@ from hashlib import sha256
 from random import Random
 from typing import Any
 
-from signing import NOW, ROOT, Key
 from verify_audit import BASE32, Tree, compact, heading
+
+from .signing import NOW, ROOT, Key
 
 CLUSTER = Key("cluster")
 CHAIN = [ROOT.sign("issuer", ROOT.certifies(CLUSTER, "clu_1"))]

@@ -9,9 +9,10 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any
 
-from artefacts import GRACE_MAX, PRODUCT, SEQ_MIN, Artefact
-from signing import NOW, ROOT, STRANGER
 from verify_audit import compact, decode, encode
+
+from .artefacts import GRACE_MAX, PRODUCT, SEQ_MIN, Artefact
+from .signing import NOW, ROOT, STRANGER
 
 GROUP_ORDER = 2**252 + 27742317777372353535851937790883648493
 KINDS = ["issuer", "session", "user", "grant", "request", "usage", "audit-checkpoint", "audit-page"]

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import argparse
 import json
 import subprocess
 from pathlib import Path
 
-from signing import ROOTS
+from .signing import ROOTS
 
 VALID = "valid"
 
@@ -23,16 +22,8 @@ class Rust:
         self._process.stdin.flush()
         answer = self._process.stdout.readline().decode().strip()
         if not answer:
-            raise SystemExit(f"the Rust verifier crashed on {question}")
+            raise AssertionError(f"the Rust verifier crashed on {question}")
         return answer
 
     def close(self) -> None:
         self._process.communicate()
-
-
-def arguments(description: str | None) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=description)
-    parser.add_argument("program", type=Path, help="the built example `verdicts`")
-    parser.add_argument("count", type=int, help="the number of invalid inputs")
-    parser.add_argument("--seed", type=int, default=1)
-    return parser.parse_args()

@@ -16,8 +16,9 @@ from pathlib import Path
 from random import Random
 
 import verify_audit
-from exports import checkpoint, line, page_end, records
-from signing import ROOTS
+
+from .exports import checkpoint, line, page_end, records
+from .signing import ROOTS
 
 
 def write(path: Path, count: int) -> None:

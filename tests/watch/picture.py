@@ -10,7 +10,7 @@ COLUMN, ROW, GAP = 46, 27, 6
 LINES = ["#73bf69", "#5794f2", "#ff9830", "#b877d9"]
 COLOURS = {"green": "#73bf69", "orange": "#ff9830", "red": "#f2495c", "text": "#d8d9e0", "dim": "#9a9ca8"}
 # The factor and the symbol of each multiple of a unit, the smallest first.
-UNITS = {
+UNITS: dict[str, list[tuple[float, str]]] = {
     "none": [(1, "")],
     "reqps": [(1, "/s")],
     "percentunit": [(0.01, " %")],

@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, expect, sync_playwright
+from usher_kit import WITHIN
 
-from relay import Relay
-from servers import WITHIN, OneNode
-from stand_in import Stripe
-
+from ..relay import Relay
+from ..servers import OneNode
+from ..stand_in import Stripe
 from .shop import Shop
 from .tab import DESKTOP, Tab
 

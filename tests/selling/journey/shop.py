@@ -7,11 +7,12 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from relay import Relay
-from servers import PASSWORD, Usher, until
-from stand_in import Json, Stripe
-from stand_in.pages import GOOD_CARD
+from usher_kit import until
 
+from ..relay import Relay
+from ..servers import PASSWORD, Usher
+from ..stand_in import Json, Stripe
+from ..stand_in.pages import GOOD_CARD
 from .tab import Tab
 
 BUYER = "ada@engines.example"

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from playwright.sync_api import Locator, Page, ViewportSize, expect
 
-from servers import PASSWORD
+from ..servers import PASSWORD
 
 WEB_UI = Path(__file__).parents[3] / "web-ui"
 DESKTOP = ViewportSize(width=1280, height=800)

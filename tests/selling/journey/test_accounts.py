@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from usher_kit import until
 
-from relay import Relay
-from servers import three_nodes, until
-from stand_in import Stripe
-
+from ..relay import Relay
+from ..servers import three_nodes
+from ..stand_in import Stripe
 from .balancer import balancer
 from .provider import continue_as, identity_provider
 from .shop import BUYER, Shop, application, create_account, pay
@@ -18,8 +18,7 @@ from .tab import PHONE, Tab
 @pytest.fixture
 def shop(binary: Path, tmp_path: Path, stripe: Stripe, relay: Relay) -> Iterator[Shop]:
     with three_nodes(binary, tmp_path) as nodes, balancer(nodes.urls, "/licensing") as url:
-        for node in nodes.cluster.nodes:
-            nodes.cluster.run(node, binary, f"stripe.api_url={stripe.url}", f"api.advertise={url}")
+        nodes.cluster.restart(f"stripe.api_url={stripe.url}", f"api.advertise={url}")
         until(lambda: {node["api_url"] for node in nodes.must("GET", "/cluster")["nodes"]} == {url}, "the new URL")
         opened = Shop(nodes, stripe, relay, url)
         opened.open()

@@ -4,10 +4,9 @@ from pathlib import Path
 
 from playwright.sync_api import expect
 
-from receiver import ALLOW_LOOPBACK, Receiver
-from relay import Relay
-from servers import OneNode, one_node
-
+from ..receiver import ALLOW_LOOPBACK, Receiver
+from ..relay import Relay
+from ..servers import OneNode, one_node
 from .tab import PHONE, Tab
 
 OWNER, ANN = "owner@vendor.example", "ann@acme.example"

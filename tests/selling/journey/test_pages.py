@@ -1,10 +1,9 @@
 """The other ways to buy, and the vendor's pages."""
 
 from playwright.sync_api import expect
+from usher_kit import until
 
-from servers import until
-from stand_in import DAY
-
+from ..stand_in import DAY
 from .provider import continue_as, identity_provider
 from .shop import BUYER, Shop, create_account, pay
 from .tab import PHONE, Tab

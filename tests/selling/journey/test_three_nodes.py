@@ -8,13 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from notices.steps import assert_hidden
-from receiver import ALLOW_LOOPBACK, Receiver
-from relay import Relay
-from servers import ThreeNodes, three_nodes
-from stand_in import DAY, Stripe
-from stand_in.pages import GOOD_CARD
-
+from ..notices.steps import assert_hidden
+from ..receiver import ALLOW_LOOPBACK, Receiver
+from ..relay import Relay
+from ..servers import ThreeNodes, three_nodes
+from ..stand_in import DAY, Stripe
+from ..stand_in.pages import GOOD_CARD
 from .balancer import balancer
 from .shop import Shop, application, create_account, pay
 from .tab import PHONE, Tab
@@ -33,7 +32,7 @@ def shop(nodes: ThreeNodes, stripe: Stripe, relay: Relay) -> Iterator[Shop]:
     with balancer(nodes.urls) as url:
         opened = Shop(nodes, stripe, relay, url)
         opened.open()
-        nodes.cluster.check_whole()
+        nodes.cluster.wait_until_agreed()
         yield opened
 
 

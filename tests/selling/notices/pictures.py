@@ -4,11 +4,10 @@ import base64
 import os
 
 from playwright.sync_api import sync_playwright
+from usher_kit import REPOSITORY
 
-from relay import Relay, part
-from servers import OneNode
-
-from .steps import DOCS
+from ..relay import Relay, part
+from ..servers import OneNode
 
 TO = "you@example.com"
 
@@ -26,4 +25,4 @@ def test_make_pictures(usher: OneNode, relay: Relay) -> None:
             page.set_content(part(relay.mails[nth], "html"))
             page.set_viewport_size({"width": 440, "height": page.evaluate("document.body.offsetHeight")})
             picture = tools.send("Page.captureScreenshot", {"format": "webp", "quality": 50})
-            (DOCS / "mail" / f"{template['kind']}.webp").write_bytes(base64.b64decode(picture["data"]))
+            (REPOSITORY / "docs/mail" / f"{template['kind']}.webp").write_bytes(base64.b64decode(picture["data"]))

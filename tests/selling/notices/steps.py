@@ -1,15 +1,12 @@
 """Steps that these tests share."""
 
-import re
 import subprocess
 from pathlib import Path
 
-from cluster import environment
+from usher_kit import Client, manual, try_command, until
 
-from servers import Client, Usher, until
-from stand_in import Json
-
-DOCS = Path(__file__).parents[3] / "docs"
+from ..servers import Usher
+from ..stand_in import Json
 
 
 def new_license(usher: Usher, email: str | None = None, **terms: object) -> Json:
@@ -48,12 +45,9 @@ def assert_hidden(usher: Usher, *secrets: str) -> None:
 
 
 def blocks(page: str, language: str) -> str:
-    return "".join(re.findall(rf"^```{language}\n(.*?)^```", (DOCS / page).read_text(), re.MULTILINE | re.DOTALL))
+    return "".join(f"{block.text}\n" for block in manual.blocks(f"docs/{page}", language))
 
 
 def shell(binary: Path, usher: Usher, script: str) -> subprocess.CompletedProcess[str]:
-    variables = environment() | {"USHER_URL": usher.url, "USHER_TOKEN": str(usher.token), "BINARY": str(binary)}
-    script = 'usher() { "$BINARY" "$@"; }\n' + script
-    return subprocess.run(
-        ["bash", "-ec", script], env=variables, cwd=usher.folder, capture_output=True, text=True, check=False
-    )
+    variables = {"USHER_URL": usher.url, "USHER_TOKEN": str(usher.token), "BINARY": str(binary)}
+    return try_command("bash", "-ec", 'usher() { "$BINARY" "$@"; }\n' + script, variables=variables, cwd=usher.folder)

@@ -1,15 +1,13 @@
 """A killed leader, and a copy of the cluster."""
 
-import subprocess
 import threading
 from pathlib import Path
 
-from cluster import command, environment
+from usher_kit import WITHIN, Node, command, until
 
-from receiver import ALLOW_LOOPBACK, Receiver
-from relay import Relay
-from servers import WITHIN, one_node, three_nodes, until
-
+from ..receiver import ALLOW_LOOPBACK, Receiver
+from ..relay import Relay
+from ..servers import one_node, three_nodes
 from .steps import invite, listed, shell
 
 DELIVERED = "/webhook-deliveries?state=delivered"
@@ -67,16 +65,12 @@ def test_a_copy_sends_nothing(binary: Path, tmp_path: Path, relay: Relay, receiv
         invite(usher, "queued@vendor.example")
         assert shell(binary, usher, "usher backup create").returncode == 0
     relay.on_recipient = lambda: None
-    flags = f"--data=copy --set=api.tls=off --set={ALLOW_LOOPBACK} --api-listen={usher.url.removeprefix('http://')} "
-    flags += "--peer-listen=127.0.0.9:4601 --ops-listen=127.0.0.1:0"
-    restore = shell(binary, usher, f"usher backup restore backups --key-file key --copy {flags}")
-    assert restore.returncode == 0, restore.stderr
-    with subprocess.Popen([binary, "server", *flags.split()], cwd=tmp_path, env=environment()) as copy:
-        try:
-            usher.must("POST", "/customers", {"name": "Only in the copy"})
-            listed(usher, "/webhook-deliveries", state="failed")
-            listed(usher, "/webhooks", disabled="copy")
-            listed(usher, "/mails", state="not_sent")
-            assert (relay.mails, receiver.requests) == ([], [])
-        finally:
-            copy.kill()
+    with Node(binary, tmp_path / "copy", tls=False) as copy:
+        copy.command("backup", "restore", "../backups", "--key-file", "../key", "--copy")
+        copy.start(ALLOW_LOOPBACK)
+        usher.urls = [copy.url]
+        usher.must("POST", "/customers", {"name": "Only in the copy"})
+        listed(usher, "/webhook-deliveries", state="failed")
+        listed(usher, "/webhooks", disabled="copy")
+        listed(usher, "/mails", state="not_sent")
+        assert (relay.mails, receiver.requests) == ([], [])

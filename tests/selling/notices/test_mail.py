@@ -3,10 +3,11 @@ import threading
 import time
 from pathlib import Path
 
-from relay import SMTP_PASSWORD, Relay, part
-from servers import WITHIN, OneNode
-from stand_in import Json
+from usher_kit import WITHIN
 
+from ..relay import SMTP_PASSWORD, Relay, part
+from ..servers import OneNode
+from ..stand_in import Json
 from .steps import assert_hidden, blocks, invite, listed, refused_field, shell
 
 ANN = "ann@acme.example"
@@ -18,7 +19,7 @@ def test_an_invitation_is_mailed_once_in_the_branding_and_wording_of_the_vendor(
     usher.must("PATCH", "/mail/templates/invitation", {"subject": "Grüße, {customer}", "body": "{customer}\n.\nBye"})
     customer = usher.must("POST", "/customers", {"name": "<b>{link}</b>"})["id"]
     person = {"email": "ann@bücher.example", "name": "Ann", "role": "member", "customer": customer}
-    first, again = (usher.call("POST", "/people", person, "one-key").body for _ in range(2))
+    first, again = (usher.call("POST", "/people", person, idempotency_key="one-key").body for _ in range(2))
     assert (first["mailed"], again["mailed"]) == (True, True)
 
     sent = listed(usher, "/mails", state="sent")
@@ -32,7 +33,7 @@ def test_an_invitation_is_mailed_once_in_the_branding_and_wording_of_the_vendor(
         assert expected in part(mail, "html")
     assert "<b>" not in part(mail, "html")
     assert usher.call("POST", f"/mails/{sent['id']}/resend").status == 409
-    assert 'usher_mail_attempts_total{result="sent"} 1' in usher.metrics()
+    assert 'usher_mail_attempts_total{result="sent"} 1' in usher.node.metrics()
     assert_hidden(usher, secret, SMTP_PASSWORD)
 
 

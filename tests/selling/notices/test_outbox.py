@@ -2,9 +2,10 @@ import threading
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
-from relay import Relay
-from servers import Client, OneNode, ThreeNodes, until
+from usher_kit import Client, until
 
+from ..relay import Relay
+from ..servers import OneNode, ThreeNodes
 from .steps import invite, listed
 
 

@@ -1,8 +1,8 @@
 import pytest
+from usher_kit import Answer, Client
 
-from relay import Relay
-from servers import PASSWORD, Answer, Client, OneNode
-
+from ..relay import Relay
+from ..servers import PASSWORD, OneNode
 from .steps import assert_hidden, invite
 
 ANN, NEW = "ann@acme.example", "another long password"
@@ -57,7 +57,7 @@ def test_all_get_the_same_answer_and_only_active_members_with_a_password_a_mail(
     usher.must("PATCH", "/people/disabled@acme.example", {"disabled": True})
     invite(usher, "no-password@acme.example", "member", customer="EXAMPLE-1")
     for name in ("staff", "disabled", "no-password", "unknown", "ann"):
-        assert ask(usher, f"{name}@acme.example") == (202, {})
+        assert ask(usher, f"{name}@acme.example") == Answer(202, {})
     assert 429 in [ask(usher).status for _ in range(25)]
     relay.text(ANN)
     recipients = [mail["to"] for mail in usher.must("GET", "/mails")["items"]]

@@ -1,11 +1,11 @@
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from usher_kit import Answer, Client
 
-from relay import Relay
-from servers import PASSWORD, Answer, Client, OneNode
-from stand_in import Json
-
+from ..relay import Relay
+from ..servers import PASSWORD, OneNode
+from ..stand_in import Json
 from .steps import assert_hidden, invite, refused_field
 
 ANN, EVE = "ann@acme.example", "eve@other.example"
@@ -60,7 +60,7 @@ def test_only_the_link_creates_the_account_and_only_once(usher: OneNode, relay: 
 
     with ThreadPoolExecutor() as pool:
         assert list(pool.map(lambda _: finish(Client(usher.urls), secret).status, range(2))) == [201, 201]
-    assert finish(ann, secret) == (201, {"email": ANN, "return_to": CHOICE})
+    assert finish(ann, secret) == Answer(201, {"email": ANN, "return_to": CHOICE})
     assert [finish(Client(usher.urls), link, "another long password").status for link in (secret, spare)] == [410, 410]
     assert counts(usher) == [count + 1 for count in before]
     key = ann.must("POST", "/billing/purchases", free)["key"]

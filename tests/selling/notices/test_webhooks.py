@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 from standardwebhooks import WebhookVerificationError
+from usher_kit import WITHIN, until
 
-from receiver import ALLOW_LOOPBACK, Proxy, Receiver
-from relay import tls_server
-from servers import WITHIN, OneNode, one_node, until
-from stand_in import Json
-
+from ..receiver import ALLOW_LOOPBACK, Proxy, Receiver
+from ..relay import tls_server
+from ..servers import OneNode, one_node
+from ..stand_in import Json
 from .steps import assert_hidden, blocks, listed, new_license, refused_field, shell
 
 
@@ -104,7 +104,7 @@ def test_a_failure_is_retried_and_does_not_delay_other_endpoints(node: OneNode, 
     )
     assert second.headers["webhook-timestamp"] > first.headers["webhook-timestamp"]
     assert (len(receiver.requests), node.must("GET", slow)["failing_since"]) == (3, None)
-    assert 'usher_webhook_attempts_total{result="retried"} 1' in node.metrics()
+    assert 'usher_webhook_attempts_total{result="retried"} 1' in node.node.metrics()
 
 
 def test_status_410_disables_and_missed_events_can_be_replayed(node: OneNode, receiver: Receiver) -> None:
@@ -127,7 +127,9 @@ def test_status_410_disables_and_missed_events_can_be_replayed(node: OneNode, re
 
 def test_the_old_secret_signs_only_during_the_overlap(node: OneNode, receiver: Receiver) -> None:
     path, first = create(node, receiver.url)
-    [second] = {node.call("POST", f"{path}/rotate-secret", {}, "one-key").body["secret"] for _ in range(2)}
+    [second] = {
+        node.call("POST", f"{path}/rotate-secret", {}, idempotency_key="one-key").body["secret"] for _ in range(2)
+    }
     ping(node, path)
     third = node.must("POST", f"{path}/rotate-secret", {"overlap_seconds": 0})["secret"]
     ping(node, path)

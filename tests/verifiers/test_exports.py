@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import io
 import json
+import os
 from base64 import b64decode
 from collections import Counter
-from contextlib import closing
 from hashlib import sha256
 from random import Random
 from typing import Any
 
-from exports import CHAIN, CLUSTER, checkpoint, line, pages, records, state_of
-from rust import VALID, Rust, arguments
-from signing import ROOT, ROOTS, STRANGER
 from verify_audit import Invalid, verify
 
+from .exports import CHAIN, CLUSTER, checkpoint, line, pages, records, state_of
+from .rust import VALID, Rust
+from .signing import ROOT, ROOTS, STRANGER
+
 RECORDS = 1_000
+CHANGES_IN_ALL = int(os.environ.get("CHANGES") or 200)
 CHANGES_PER_LOG = 100
 
 
@@ -139,27 +141,19 @@ def verdicts(rust: Rust, lines: list[bytes], earlier: list[Any]) -> tuple[str, s
 
 
 def check_log(rust: Rust, log: Log, count: int) -> Counter[str]:
-    if (control := verdicts(rust, log.lines, [log.earlier])) != (VALID, VALID):
-        raise SystemExit(f"an unchanged export was rejected; Rust and Python say {control}")
+    assert verdicts(rust, log.lines, [log.earlier]) == (VALID, VALID)
     found = Counter[str]()
     while sum(found.values()) < count:
         change = log.chance.choice(CHANGES)
         if (lines := change(log)) != log.lines:
             both = verdicts(rust, lines, [log.earlier] if change is signed_other_history else [])
-            if VALID in both:
-                raise SystemExit(f"{change.__name__} was not found; Rust and Python say {both}")
+            assert VALID not in both, change.__name__
             found[change.__name__] += 1
     return found
 
 
-def main() -> None:
-    given = arguments(__doc__)
-    chance, found = Random(given.seed), Counter[str]()
-    with closing(Rust(given.program)) as rust:
-        for done in range(0, given.count, CHANGES_PER_LOG):
-            found += check_log(rust, Log(chance), min(CHANGES_PER_LOG, given.count - done))
+def test_both_verifiers_find_every_change(rust: Rust, chance: Random) -> None:
+    found = Counter[str]()
+    for done in range(0, CHANGES_IN_ALL, CHANGES_PER_LOG):
+        found += check_log(rust, Log(chance), min(CHANGES_PER_LOG, CHANGES_IN_ALL - done))
     print(f"changes: {dict(found)}\nboth found all {sum(found.values())} changes")
-
-
-if __name__ == "__main__":
-    main()

@@ -6,12 +6,11 @@ import base64
 import json
 import re
 import secrets
-import time
 from pathlib import Path
 
-from cryptography.hazmat.primitives.hashes import SHA1
-from cryptography.hazmat.primitives.twofactor.totp import TOTP
-from nodes import CLOSED_PORT, Node, Nodes, expect, until
+from usher_kit import expect, until
+
+from .nodes import CLOSED_PORT, Nodes
 
 # Any piece of a secret with this many bytes counts as a leak.
 PIECE = 12
@@ -34,7 +33,6 @@ def leaks(bundle: bytes, canaries: dict[str, str]) -> set[str]:
 
 def restart(nodes: Nodes, seal_key: str) -> None:
     nodes.first.stop()
-    nodes.first.wait()
     nodes.first.run(f"usher server --set seal.key={seal_key}")
     nodes.wait_until_healthy()
 
@@ -47,14 +45,6 @@ def seal(nodes: Nodes) -> dict[str, str]:
     restart(nodes, f"file:{node.home}/seal.key")
     until(lambda: "sealed" in json.loads((node.data / "keys.json").read_bytes()), "the keys are sealed")
     return {"seal key": seal_key} | {f"keys.json {name}": key for name, key in keys.items() if name.endswith("_key")}
-
-
-def add_second_factor(node: Node, cookie: str, password: str) -> str:
-    secret = node.call("POST", "/me/totp", {"password": password}, cookie=cookie).body["secret"]
-    code = TOTP(base64.b32decode(secret), 6, SHA1(), 30).generate(time.time()).decode()
-    answer = node.call("POST", "/me/totp", {"password": password, "secret": secret, "code": code}, cookie=cookie)
-    expect(answer.body.get("enabled"), "the second factor is set", answer.body)
-    return str(secret)
 
 
 def use_services(nodes: Nodes, smtp_password: str) -> dict[str, str]:
@@ -81,7 +71,7 @@ def plant(nodes: Nodes) -> tuple[dict[str, str], dict[str, str]]:
     invited = nodes.admin("POST", "/people", {"email": person["email"], "name": "Ada", "role": "operator"})
     invitation = invited["link"].split("#")[1]
     nodes.admin("POST", "/setup", {"secret": invitation, "password": person["password"]})
-    cookie = node.call("POST", "/logins", person).headers["set-cookie"]
+    cookie = node.call("POST", "/logins", person).cookie
     provider = {"name": "GitHub", "kind": "github", "client_id": "usher", "client_secret": "whispered-in-the-dark"}
     nodes.admin("POST", "/identity-providers", provider)
     _, key = nodes.sell()
@@ -89,7 +79,7 @@ def plant(nodes: Nodes) -> tuple[dict[str, str], dict[str, str]]:
     recognisable = {
         **keys,
         **use_services(nodes, smtp_password),
-        "second factor": add_second_factor(node, cookie.split(";")[0], person["password"]),
+        "second factor": node.add_second_factor(cookie, person["password"]),
         "admin token": nodes.founded["admin_token"],
         "API token": nodes.admin("POST", "/tokens", {"name": "Billing", "scope": "admin"})["token"],
         "join token": nodes.admin("POST", "/cluster/join-tokens", {})["token"],
@@ -108,13 +98,13 @@ def plant(nodes: Nodes) -> tuple[dict[str, str], dict[str, str]]:
     return recognisable, person | others | {"SMTP password": smtp_password}
 
 
-def has_no_secrets(nodes: Nodes) -> None:
+def test_the_bundle_has_no_secrets(nodes: Nodes) -> None:
     node = nodes.first
     flags = f"{node.write_certificate(90)} {nodes.bootstrap_flags(node)}"
     recognisable, others = plant(nodes)
     canaries = recognisable | others
     # Those of all nodes, because the leader calls the services.
-    log = "".join(member.log.read_text(encoding="utf-8") for member in reversed(nodes.members))
+    log = "".join(member.logged() for member in reversed(nodes.members))
     expect(not leaks(log.encode(), canaries), "the log itself has no secrets", leaks(log.encode(), canaries))
 
     # The worst case: a bug logs secrets, and other output went to the same file.

@@ -1,33 +1,29 @@
-"""Upgrades a cluster from a release to this build, node by node, under load: `make upgrade`.
+"""A cluster is upgraded from the release RELEASED to this build, node by node, under load.
 
-    run.py RELEASED USHER [--quick]
-
-RELEASED and USHER are two `usher` binaries. With the Python SDK, twenty applications hold a seat and three acquire and
-release seats the whole time. After each step every kind of refusal is caused, and all nodes must run, vote and agree on the
-audit. No application may lose its seat or see an error.
-
-The nodes are upgraded with the leader first, and all return to the release. A node of each release joins from a snapshot of
-the other, and the two releases compare their digests. The rest is upgraded with the leader last. When the joined nodes have
-copied the history, all return to the release once more. After a last upgrade, it finishes automatically. The leader is killed
-after each step. `--quick` only joins the nodes, upgrades and finishes, and kills no leader.
+With the Python SDK, twenty applications hold a seat and three acquire and release seats the whole time. After each step
+every kind of refusal is caused, and all nodes must run, vote and agree on the audit. No application may lose its seat or
+see an error.
 """
 
 from __future__ import annotations
 
-import argparse
 import itertools
+import re
 import shutil
-import sys
-import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 
-from applications import Applications
-from cluster import OTHER_PORTS, READY_WITHIN, Cluster, Failed, Node, expect, try_command, until
-from moves import Moved
-from refusals import Refusals
-from seats import Seats
+import pytest
+from usher_kit import Cluster, Failed, Member, expect, try_command, until
+from usher_kit.applications import Applications
 
+from .moves import Moved
+from .refusals import Refusals
+from .seats import Seats
+
+# Also logs the result of each comparison of two ledgers.
+LOG_FILTER = "info,raft::compare_ledgers=debug"
 SHORT_LOG = ("raft.snapshot_entries=100", "raft.log_entries_kept=10")
 SHORT_WAIT = "upgrade.wait_seconds=1"
 
@@ -42,34 +38,35 @@ class Upgrade:
         self._received: dict[str, int] = {}
         self._began = time.monotonic()
 
-    def run_on_all(self, usher: Path, label: str, leader_first: bool) -> None:
+    def run_on_all(self, usher: Path, leader_first: bool) -> None:
         """Replaces the binary of each node."""
         leader = self._cluster.leader()
         others = [node for node in self._cluster.nodes if node is not leader]
         for node in [leader, *others] if leader_first else [*others, leader]:
             if node.usher != usher:
-                self._cluster.run(node, usher, *self.settings(node, usher))
-                self.check(f"{node.name} runs {label}")
+                node.restart(*self.settings(node, usher), usher=usher)
+                self.check(f"{node.name} runs {'this build' if usher == self._usher else 'the release'}")
                 self.kill_leader()
 
-    def settings(self, node: Node, usher: Path) -> tuple[str, ...]:
+    def settings(self, node: Member, usher: Path) -> tuple[str, ...]:
         """Upgraded nodes want to finish at once, except for the first node."""
         if usher != self._usher:
             return ()
         return (SHORT_WAIT, "upgrade.finish=manual") if node is self._cluster.nodes[0] else (SHORT_WAIT,)
 
-    def join_from_snapshot(self, node: Node, usher: Path, source: Node) -> None:
+    def join_from_snapshot(self, node: Member, usher: Path, source: Member) -> None:
         """Replaces a node by an empty one, which gets a snapshot that `source` has written."""
         cluster = self._cluster
-        cluster.run(source, source.usher, *source.settings, *SHORT_LOG)
+        source.restart(*source.settings, *SHORT_LOG)
         received = self._received.get(source.name, 0)
         while cluster.seen_by(source).get("snapshot", 0) <= received:
             cluster.must("POST", "/customers", {"name": "Fills the log"})
         cluster.let_lead(source)
         node.stop()
         shutil.rmtree(node.data)
-        cluster.join(node, usher, source, "--replace", node.id)
-        node.start(usher, *self.settings(node, usher))
+        node.usher = usher
+        cluster.join(node, source, "--replace", node.id)
+        node.start(*self.settings(node, usher))
         # With the default settings, the node has far too few entries to write a snapshot itself.
         self._received[node.name] = cluster.seen_by(node)["snapshot"]
         expect(self._received[node.name] > received and cluster.leader() is source, f"{source.name} sent its snapshot")
@@ -81,13 +78,13 @@ class Upgrade:
         if self._kills:
             leader = self._cluster.leader()
             leader.kill()
-            leader.start(leader.usher, *leader.settings)
+            leader.start(*leader.settings)
             self.check(f"{leader.name} was killed while it led")
 
     def check(self, step: str) -> None:
         refused = Refusals(self._cluster, next(self._rounds)).provoke()
         self._seats.passing.pause()
-        audit = self._cluster.check_whole()
+        audit = self._cluster.wait_until_agreed()
         self._seats.passing.go_on()
         self._seats.check()
         self.report(f"{step}: {refused} refusals, {audit['size']} audit records on each node")
@@ -95,29 +92,29 @@ class Upgrade:
     def report(self, line: str) -> None:
         print(f"{time.monotonic() - self._began:5.0f} s  {line}", flush=True)
 
-    def compare_digests(self, upgraded: Node) -> None:
+    def compare_digests(self, upgraded: Member) -> None:
         """Waits until the only upgraded node has compared everything so far with both others. Nodes do so every 10 s."""
         cluster = self._cluster
         applied = cluster.seen_by(cluster.leader())["applied"]
         others = [node for node in cluster.nodes if node.usher != self._usher]
         expect(len(others) == 2 and upgraded not in others, "two nodes run the release")
-        until(lambda: min(map(upgraded.equal_up_to, others)) >= applied, "equal digests", READY_WITHIN)
-        self.check(f"both releases have equal digests at entry {min(map(upgraded.equal_up_to, others))}")
+        until(lambda: min(equal_up_to(upgraded, other) for other in others) >= applied, "equal digests")
+        self.check(f"both releases have equal digests at entry {applied}")
 
-    def audit_missing(self, node: Node) -> int | None:
+    def audit_missing(self, node: Member) -> int | None:
         """The number of audit records that an upgraded node lacks."""
         members = self._cluster.seen_by(node).get("nodes", [])
         return next((member["audit_missing"] for member in members if member["id"] == node.id), None)
 
-    def return_with_copied_history(self, released: Path, label: str) -> None:
+    def return_with_copied_history(self, released: Path) -> None:
         """Lets the release open directories whose history was filled in after a snapshot, and read all of it."""
         cluster = self._cluster
-        until(lambda: all(self.audit_missing(node) == 0 for node in cluster.nodes), "the history", READY_WITHIN)
+        until(lambda: all(self.audit_missing(node) == 0 for node in cluster.nodes), "the history")
         for node in cluster.nodes:
             fetched = "fetched audit records" in node.logged()
             expect(fetched == (node.name in self._received), f"{node.name} copied history only if it joined")
         history = [record["leaf"] for record in cluster.audit_of(cluster.nodes[0])]
-        self.run_on_all(released, label, leader_first=True)
+        self.run_on_all(released, leader_first=True)
         for node in cluster.nodes:
             leaves = [record["leaf"] for record in cluster.audit_of(node)]
             expect(leaves[: len(history)] == history, f"the release reads the whole history on {node.name}")
@@ -130,10 +127,10 @@ class Upgrade:
         held = cluster.must("GET", "/cluster/upgrade")
         expect(held["held_by"] == [node.name] and held["finishes_at"] is None, f"the upgrade is held back: {held}")
         target, restarted = held["target_version"], time.monotonic()
-        cluster.run(node, usher, "upgrade.wait_seconds=2")
-        until(lambda: cluster.must("GET", "/cluster/upgrade")["finished"], "the upgrade to finish", READY_WITHIN)
+        node.restart("upgrade.wait_seconds=2", usher=usher)
+        until(lambda: cluster.must("GET", "/cluster/upgrade")["finished"], "the upgrade finishes")
         expect(time.monotonic() - restarted >= 2, "the leader waits for the node that started last")
-        until(lambda: cluster.seen_by(node).get("cluster_version") == target, f"{node.name} to follow", READY_WITHIN)
+        until(lambda: cluster.seen_by(node).get("cluster_version") == target, f"{node.name} follows")
         node.stop()
         before = files(node.data)
         refused = try_command(released, "server", "--config", node.config)
@@ -143,7 +140,7 @@ class Upgrade:
         changed = sorted(name for name in before | after if before.get(name) != after.get(name))
         if changed:
             raise Failed(f"the release changed data of a newer format: {', '.join(changed)}")
-        node.start(usher)
+        node.start()
         self.check("the upgrade was finished automatically, and the release refuses the data")
 
 
@@ -153,52 +150,53 @@ def files(folder: Path) -> dict[str, bytes]:
     return {str(path.relative_to(folder)): path.read_bytes() for path in found}
 
 
-def upgrade(released: Path, usher: Path, quick: bool) -> None:
-    old, new = (try_command(binary, "--version").stdout.strip() for binary in (released, usher))
-    with (
-        tempfile.TemporaryDirectory(prefix="usher-upgrade-") as folder,
-        Cluster(released, Path(folder) / "cluster", OTHER_PORTS) as cluster,
-        Applications(cluster) as applications,
-        Seats(cluster, applications) as seats,
-    ):
-        steps = Upgrade(cluster, seats, usher, kills=not quick)
-        if not quick:
-            steps.check(f"three nodes run {old}")
-            steps.run_on_all(usher, new, leader_first=True)
-            steps.run_on_all(released, old, leader_first=False)
-        first, second, third = cluster.nodes
-        steps.join_from_snapshot(second, usher, source=first)
-        steps.join_from_snapshot(third, released, source=second)
-        if not quick:
-            steps.compare_digests(second)
-        cluster.let_lead(first)
-        steps.run_on_all(usher, new, leader_first=False)
-        moved = Moved(cluster)
-        steps.report(
-            "a corrected address and a move end the old link, login and password before the upgrade is finished"
-        )
-        if not quick:
-            steps.return_with_copied_history(released, old)
-            moved.check()
-            steps.run_on_all(usher, new, leader_first=False)
-        steps.finish(usher, released)
-        moved.accept()
-        print(f"no seat was lost; {sum(seats.passing.passed.values())} seats were acquired and released")
+def equal_up_to(node: Member, other: Member) -> int:
+    """The last entry at which a node found the same digest on another. The release does not log this."""
+    return max(map(int, re.findall(rf"two ledgers are equal node={other.id} index=(\d+)", node.logged())), default=0)
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("released", type=Path)
-    parser.add_argument("usher", type=Path)
-    parser.add_argument("--quick", action="store_true", help="upgrade once, with the leader last")
-    arguments = parser.parse_args()
-    try:
-        upgrade(arguments.released.resolve(), arguments.usher.resolve(), arguments.quick)
-    except Failed as failed:
-        print(f"upgrade: {failed}", file=sys.stderr)
-        return 1
-    return 0
+@pytest.fixture
+def cluster(released: Path, tmp_path: Path) -> Iterator[Cluster]:
+    with Cluster(released, tmp_path / "cluster") as started:
+        for node in started.nodes:
+            node.set(log=LOG_FILTER)
+        yield started
+        print(*(node.log_tail() for node in started.nodes), sep="\n")
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.fixture
+def seats(cluster: Cluster) -> Iterator[Seats]:
+    with Applications(cluster) as applications, Seats(cluster, applications) as started:
+        yield started
+        print(f"{sum(started.passing.passed.values())} seats were acquired and released")
+
+
+def test_one_way_no_seat_is_lost(binary: Path, released: Path, cluster: Cluster, seats: Seats) -> None:
+    steps, (first, second, third) = Upgrade(cluster, seats, binary, kills=False), cluster.nodes
+    steps.join_from_snapshot(second, binary, source=first)
+    steps.join_from_snapshot(third, released, source=second)
+    cluster.let_lead(first)
+    steps.run_on_all(binary, leader_first=False)
+    moved = Moved(cluster)
+    steps.finish(binary, released)
+    moved.accept()
+
+
+def test_back_and_forth_with_killed_leaders_no_seat_is_lost(
+    binary: Path, released: Path, cluster: Cluster, seats: Seats
+) -> None:
+    steps, (first, second, third) = Upgrade(cluster, seats, binary, kills=True), cluster.nodes
+    steps.check("three nodes run the release")
+    steps.run_on_all(binary, leader_first=True)
+    steps.run_on_all(released, leader_first=False)
+    steps.join_from_snapshot(second, binary, source=first)
+    steps.join_from_snapshot(third, released, source=second)
+    steps.compare_digests(second)
+    cluster.let_lead(first)
+    steps.run_on_all(binary, leader_first=False)
+    moved = Moved(cluster)
+    steps.return_with_copied_history(released)
+    moved.check()
+    steps.run_on_all(binary, leader_first=False)
+    steps.finish(binary, released)
+    moved.accept()

@@ -5,25 +5,32 @@ from __future__ import annotations
 import json
 import re
 import shutil
-import time
 from collections.abc import Callable
 from datetime import datetime, timezone
 
-from blocks import Block
-from dev import check_says, fill
-from machine import Failed, Machine
+from usher_kit import Failed, Machine, expect, expect_in, until
+from usher_kit.manual import Block, fill
 
-HEALTHY_WITHIN = 30.0
+# Shorter versions of long measurements.
+SHORTER = {
+    "--clients 1,64,1000 --duration 10s": "--clients 1,8 --duration 1s --warmup 100ms",
+    "--rate 500,1000,2000 --clients 256": "--rate 50,100 --clients 8 --duration 1s --warmup 100ms",
+    "--sessions 100000 --interval 300s": "--sessions 50 --interval 2s --clients 8",
+    "--kills 20": "--kills 1 --clients 8",
+    "--duration 30s": "--duration 1s --warmup 100ms",
+    "--count 100000": "--count 50",
+    "--sessions 100000 --per-call 1000": "--sessions 50 --per-call 10 --duration 1s",
+}
 
 
-class Cluster:
+class Operations:
     """The machines usher-1, usher-2 and usher-3, and the values that later examples need from earlier ones."""
 
     def __init__(self, machine: Callable[[str], Machine]) -> None:
         self._machines = {name: machine(name) for name in ("usher-1", "usher-2", "usher-3")}
         self._first = self._machines["usher-1"]
         self._stands_for = {
-            **{f"{name}.example": machine.address for name, machine in self._machines.items()},
+            **{f"{name}.example": machine.host for name, machine in self._machines.items()},
             "/var/lib/usher": str(self._first.data),
             # The day that `usher cluster clock confirm` confirms.
             "2027-03-01": datetime.now(timezone.utc).date().isoformat(),
@@ -36,7 +43,7 @@ class Cluster:
         """The first machine's configuration file; the others have their own name and addresses in it."""
         for name, machine in self._machines.items():
             own = re.sub(r"\busher-1\b", name, block.text)
-            machine.config_file.write_text(fill(own, self._stands_for), encoding="utf-8")
+            machine.config.write_text(fill(own, self._stands_for), encoding="utf-8")
             machine.run("usher config validate")
 
     def found(self, block: Block) -> None:
@@ -56,7 +63,7 @@ class Cluster:
     def python(self, block: Block) -> None:
         """A program that acquires a seat."""
         (self._first.home / "program.py").write_text(self._real(block), encoding="utf-8")
-        check_says(self._first.run("python program.py"), "'gpu': True", "'projects': 20")
+        expect_in(self._first.run("python program.py"), "'gpu': True", "'projects': 20")
 
     def join(self, block: Block) -> None:
         """`usher join` and `usher server` on each further machine, each with its own token."""
@@ -66,7 +73,9 @@ class Cluster:
     def replace(self, block: Block) -> None:
         """The third machine loses its disk and joins as a new node."""
         nodes = json.loads(self._first.run("usher status -o json"))["cluster"]["nodes"]
-        self._machines["usher-3"].break_down()
+        self._machines["usher-3"].kill()
+        for file in self._machines["usher-3"].data.iterdir():
+            file.unlink()
         lost = next(node["id"] for node in nodes if node["name"] == "usher-3")
         self._stands_for["--replace 3"] = f"--replace {lost}"
         self._join("usher-3", block)
@@ -74,28 +83,21 @@ class Cluster:
 
     def status(self, block: Block) -> None:
         """Waits until the cluster is healthy: a node that has just joined catches up first."""
-        deadline = time.monotonic() + HEALTHY_WITHIN
-        while True:
-            try:
-                return check_says(self._first.run(block.text), "healthy")
-            except Failed:
-                if time.monotonic() > deadline:
-                    raise
-                time.sleep(0.1)
+        until(lambda: self._first.json("usher status").get("state") == "healthy", "a healthy cluster", 30)
+        expect_in(self._first.run(block.text), "healthy")
 
-    def measure(self, block: Block, shorter: dict[str, str]) -> None:
+    def measure(self, block: Block) -> None:
         """Runs a measurement with a large license and for a shorter time."""
-        if not any(words in block.text for words in shorter):
-            raise Failed(block.text, "(nothing is known that makes this measurement shorter)")
+        expect(any(words in block.text for words in SHORTER), "SHORTER has a short version of it", block.text)
         if "CODITECT-…" in block.text:
             large = "usher license create --plan coditect:pro --customer EXAMPLE-1 --seats 1000"
             self._remember("CODITECT-…", r"CODITECT-[\w-]+", self._first.run(large))
-        self._first.run(fill(block.text, {**self._stands_for, **shorter}))
+        self._first.run(fill(block.text, {**self._stands_for, **SHORTER}))
 
-    def fail_over(self, block: Block, shorter: dict[str, str]) -> None:
+    def fail_over(self, block: Block) -> None:
         """Runs a measurement on a demo, which must also be stopped if that fails."""
         try:
-            self.measure(block, shorter)
+            self.measure(block)
         except Failed:
             self._first.run("usher demo --stop --data demo || true")
             raise
@@ -107,7 +109,7 @@ class Cluster:
     def _remember(self, shown: str, pattern: str, out: str) -> None:
         found = re.search(pattern, out)
         if found is None:
-            raise Failed(f"looking for {shown}", out)
+            raise Failed(f"the output has no value for {shown}:\n{out}")
         self._stands_for[shown] = found[0]
 
 
@@ -117,4 +119,4 @@ def recover(machine: Machine, block: Block) -> None:
     if not keys.exists():
         machine.run("usher init")
     cluster = json.loads(keys.read_bytes())["cluster"]
-    check_says(machine.run(block.text.replace("recover\n", f"recover --confirm {cluster}\n")).lower(), "epoch 1")
+    expect_in(machine.run(block.text.replace("recover\n", f"recover --confirm {cluster}\n")).lower(), "epoch 1")

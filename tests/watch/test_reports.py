@@ -7,16 +7,19 @@ import shutil
 import subprocess
 from functools import partial
 
-from nodes import ROOT, Nodes, expect, until
+import pytest
+from usher_kit import REPOSITORY, expect, until
+
+from .nodes import Nodes
 
 METRIC = r"\b(?:usher|process)_[a-z_]+"
 
 
 def text(file: str) -> str:
-    return (ROOT / file).read_text(encoding="utf-8")
+    return (REPOSITORY / file).read_text(encoding="utf-8")
 
 
-def one_request_id_on_all_nodes(nodes: Nodes) -> None:
+def test_a_request_has_one_id_on_all_nodes(nodes: Nodes) -> None:
     _, key = nodes.sell()
     _, follower, other = nodes.wait_until_healthy()
     seat, retry = (node.acquire(key, request_id="acquire-0001") for node in (follower, other))
@@ -25,33 +28,38 @@ def one_request_id_on_all_nodes(nodes: Nodes) -> None:
     expect(granted == retry.headers["x-request-id"] != refused, "only a retry has the same id")
     for method, command in (("PUT", "heartbeat"), ("POST", "release")):
         answer = other.call(method, f"/licenses/{command}", {"session_id": seat.body["session_id"]})
-        (answered,) = other.logged(message="answered", request_id=answer.headers["x-request-id"])
+        (answered,) = other.records(message="answered", request_id=answer.headers["x-request-id"])
         for node in nodes.members:
-            until(partial(node.logged, command=command, seq=answered["seq"]), f"{node.name} logs the {command}")
+            until(partial(node.records, command=command, seq=answered["seq"]), f"{node.name} logs the {command}")
     for node in nodes.members:
-        expect(node.logged(request_id=granted, rejected=False), f"{node.name} logs the grant")
-        expect(node.logged(request_id=refused, rejected=True), f"{node.name} logs the refusal")
+        expect(node.records(request_id=granted, rejected=False), f"{node.name} logs the grant")
+        expect(node.records(request_id=refused, rejected=True), f"{node.name} logs the refusal")
 
 
-def success_metrics_add_up_all_nodes(nodes: Nodes) -> None:
+def test_success_metrics_add_up_all_nodes(nodes: Nodes) -> None:
     _, key = nodes.sell()
     before = nodes.admin("GET", "/cluster/service-levels")["acquires"]
-    expect([node.acquire(key, node.host).status for node in nodes.members] == [200, 409, 409], "two are refused")
+    expect([node.acquire(key, node.hostname).status for node in nodes.members] == [200, 409, 409], "two are refused")
     after = nodes.admin("GET", "/cluster/service-levels")["acquires"]
     expect((after["count"], after["failed"]) == (before["count"] + 3, before["failed"]), "three calls count", after)
     until(lambda: nodes.admin("GET", "/cluster/service-levels")["silence_max_seconds"], "a silent session is seen")
 
 
-def promtool_accepts_the_metrics(nodes: Nodes) -> None:
+def promtool(*arguments: object, given: str = "") -> None:
     if not shutil.which("promtool"):
-        print("no promtool here: skipped")
-        return
-    metrics = nodes.wait_until_healthy()[0].metrics()
-    checked = subprocess.run(["promtool", "check", "metrics"], input=metrics, text=True, capture_output=True)
-    expect(checked.returncode == 0, "promtool finds nothing", checked.stdout + checked.stderr)
+        pytest.skip("promtool is not installed")
+    subprocess.run(["promtool", *map(str, arguments)], input=given, text=True, check=True)
 
 
-def the_manual_is_complete(nodes: Nodes) -> None:
+def test_alerts_fire_on_their_series() -> None:
+    promtool("test", "rules", REPOSITORY / "tests/watch/alerts.test.yml")
+
+
+def test_promtool_accepts_the_metrics(nodes: Nodes) -> None:
+    promtool("check", "metrics", given=nodes.wait_until_healthy()[0].metrics())
+
+
+def test_the_manual_is_complete(nodes: Nodes) -> None:
     manual, rules = text("docs/monitoring.md"), text("packaging/monitoring/alerts.yml")
     served = set(re.findall(r"^# TYPE (\w+) ", nodes.wait_until_healthy()[0].metrics(), re.MULTILINE))
     described = set(re.findall(METRIC, manual))

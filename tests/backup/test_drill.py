@@ -1,7 +1,5 @@
 """The disaster drill: `make drill`.
 
-    PYTHONPATH=tests/upgrade drill.py USHER
-
 Three nodes make backups on a schedule while applications hold seats, and others acquire and release them. All nodes are
 killed and their data is deleted. By its settings, a new node restores the last backup in the folder, and two more join.
 Everything in the backup must work, and no application that holds a seat may have to stop.
@@ -10,18 +8,13 @@ Everything in the backup must work, and no application that holds a seat may hav
 from __future__ import annotations
 
 import datetime
-import json
 import shutil
-import sys
-import tempfile
 import time
-import urllib.request
 from pathlib import Path
 
-from applications import Applications
-from cluster import DIRECTLY, OTHER_PORTS, READY_WITHIN, Cluster, Facts, Failed, command, expect, try_command, until
-from seats import Passing
 from usher_client import Seat, State
+from usher_kit import Cluster, Json, command, expect, try_command, until
+from usher_kit.applications import Applications, Passing
 
 PERSON = {"email": "ada@vendor.example", "password": "a sentence that is long"}
 FIRST_SEAT_WITHIN = 300
@@ -34,7 +27,7 @@ def now() -> str:
 def wait_for_seats(passing: Passing) -> None:
     """Waits until each of these applications has released a seat and acquired another."""
     before = dict(passing.passed)
-    until(lambda: all(passing.passed[name] > count + 1 for name, count in before.items()), "new seats", READY_WITHIN)
+    until(lambda: all(passing.passed[name] > count + 1 for name, count in before.items()), "new seats")
 
 
 class Drill:
@@ -65,19 +58,17 @@ class Drill:
     def lose_and_restore(self, license_key: str, passing: Passing) -> None:
         cluster, applications = self._cluster, self._applications
         token = cluster.must("POST", "/tokens", {"name": "Billing", "scope": "admin"})["token"]
-        link = cluster.must("POST", "/people", {"email": PERSON["email"], "name": "Ada", "role": "operator"})["link"]
-        cluster.must("POST", "/setup", {"secret": link.split("#")[1], "password": PERSON["password"]})
+        cluster.invite(PERSON["email"], PERSON["password"], role="operator")
         cookie = self.sign_in()
         wait_for_seats(passing)
         self.wait_for_backup()
         self.restore_too_early()
 
         # The next backup is an hour away, so that the next two applications are unknown after the restore.
-        for node in cluster.nodes:
-            cluster.run(node, self._usher, *self._settings, "backup.interval_seconds=3600")
+        cluster.restart(*self._settings, "backup.interval_seconds=3600")
         listed = command(self._usher, "backup", "list", self._destination)["items"]
         backup = command(self._usher, "backup", "inspect", next(item["location"] for item in listed if item["good"]))
-        until(lambda: len(self.audit()) >= backup["audit_records"], "the records of the backup", READY_WITHIN)
+        until(lambda: len(self.audit()) >= backup["audit_records"], "the records of the backup")
         audit = self.audit()[: backup["audit_records"]]
         applications.start(license_key, "started-later")
         self._bought_later = applications.start(self.sell(), "bought-later", nodes=1)
@@ -85,7 +76,7 @@ class Drill:
         for node in cluster.nodes:
             node.kill()
             shutil.rmtree(node.data)
-        until(lambda: applications.are(State.GRACE), "the applications to run offline", READY_WITHIN)
+        until(lambda: applications.are(State.GRACE), "the applications run offline")
 
         self.restore(license_key)
         expect(backup["location"] in cluster.nodes[0].logged().split("A restore returns")[1], "the last backup is used")
@@ -94,13 +85,15 @@ class Drill:
         passing.errors.clear()
         wait_for_seats(passing)
         passing.pause()
-        cluster.check_whole()
+        cluster.wait_until_agreed()
         passing.check()
         applications.check()
         expect(self._bought_later.state is State.GRACE, "a license that the backup lacks keeps its grace")
-        expect(cluster.send("GET", "/licenses", authorization=f"Bearer {token}")[0] == 200, "the API token works")
+        expect(cluster.retry("GET", "/licenses", authorization=f"Bearer {token}").status == 200, "the API token works")
         for login in (cookie, self.sign_in()):
-            expect(cluster.send("GET", "/me", cookie=login)[0] == 200, "the login and the password work")
+            expect(
+                cluster.anonymous().retry("GET", "/me", cookie=login).status == 200, "the login and the password work"
+            )
         expect(self.audit()[: len(audit)] == audit, "the audit records are the same")
         self.wait_for_backup()
         verified = command(self._usher, "backup", "verify", self._destination, "--key-file", self._key_file)
@@ -114,28 +107,31 @@ class Drill:
         """A follower makes a backup on request, and the nodes that make none are named."""
         cluster = self._cluster
         first, *others = cluster.nodes
-        cluster.run(first, self._usher, *self._settings)
+        first.restart(*self._settings)
         cluster.let_lead(others[0])
-        made = command(self._usher, "backup", "create", "--url", first.api, "--token", cluster.token)
+        made = command(self._usher, "backup", "create", "--url", first.url, "--token", cluster.token)
         command(self._usher, "backup", "verify", made["location"], "--key-file", self._key_file)
-        status = try_command(self._usher, "status", "--url", others[1].api, "--token", cluster.token).stdout
+        status = try_command(self._usher, "status", "--url", others[1].url, "--token", cluster.token).stdout
         named = [node for node in cluster.nodes if f"({node.name}) makes no backups" in status]
         expect(named == others and made["location"] in status, f"status names the backup and two nodes:\n{status}")
         for node in others:
-            cluster.run(node, self._usher, *self._settings)
+            node.restart(*self._settings)
 
     def restore_too_early(self) -> None:
         data = self._cluster.folder / "too-early"
         words = ("backup", "restore", self._destination, "--key-file", self._key_file, "--now", now(), "--data", data)
         refused = try_command(self._usher, *words).stderr
-        expect(all(node.peer in refused for node in self._cluster.nodes), f"running nodes prevent a restore: {refused}")
+        expect(
+            all(node.addresses.peer in refused for node in self._cluster.nodes),
+            f"running nodes prevent a restore: {refused}",
+        )
 
     def restore(self, license_key: str) -> None:
         first, *others = self._cluster.nodes
         restore = {"from": self._destination, "key_file": self._key_file, "node": first.name, "now": now()}
         settings = [*self._settings, *(f"restore.{name}={value}" for name, value in restore.items())]
         begun = time.monotonic()
-        first.start(self._usher, *settings)
+        first.start(*settings)
         # Offline applications try again up to a minute later.
         self._applications.clock.skipped = 60
         self._applications.start(license_key, "first-after")
@@ -145,12 +141,12 @@ class Drill:
         # The settings are still there, but must not restore again.
         customer = self._cluster.must("POST", "/customers", {"name": "After the restore"})
         self.wait_for_applications()
-        self._cluster.run(first, self._usher, *settings)
+        first.restart(*settings)
         self._cluster.must("GET", f"/customers/{customer['id']}")
         first.id = self._cluster.seen_by(first)["node"]
         for node in others:
-            self._cluster.join(node, self._usher, first)
-            node.start(self._usher, *settings)
+            self._cluster.join(node, first)
+            node.start(*settings)
 
     def wait_for_applications(self) -> None:
         def is_back(seat: Seat) -> bool:
@@ -158,43 +154,26 @@ class Drill:
                 return seat.reason is not None and seat.reason.code == "RECENTLY_RESTORED"
             return seat.state is State.ACTIVE
 
-        until(lambda: all(map(is_back, self._applications.seats)), "the applications to reconnect", READY_WITHIN)
+        until(lambda: all(map(is_back, self._applications.seats)), "the applications reconnect")
 
     def sell(self) -> str:
         sold = self._cluster.must("POST", "/licenses", {"plan": "coditect:drill", "customer": "EXAMPLE-1"})
         return str(sold["license_key"])
 
     def sign_in(self) -> str:
-        headers = {"content-type": "application/json", "sec-fetch-site": "same-origin"}
-        url = f"{self._cluster.nodes[0].api}/api/v1/logins"
-        with DIRECTLY.open(urllib.request.Request(url, json.dumps(PERSON).encode(), headers), timeout=30) as answer:
-            return "; ".join(line.split(";")[0] for line in answer.headers.get_all("set-cookie"))
+        return self._cluster.anonymous().retry("POST", "/logins", PERSON).cookie
 
-    def audit(self) -> list[Facts]:
+    def audit(self) -> list[Json]:
         return self._cluster.audit_of(self._cluster.nodes[0])
 
-    def backups(self) -> Facts:
+    def backups(self) -> Json:
         return dict(self._cluster.must("GET", "/cluster/backups"))
 
     def wait_for_backup(self) -> None:
         at = self._cluster.seen_by(self._cluster.leader())["at"]
-        until(lambda: (self.backups()["last_good"] or {}).get("at", "") > at, "a scheduled backup", READY_WITHIN)
+        until(lambda: (self.backups()["last_good"] or {}).get("at", "") > at, "a scheduled backup")
 
 
-def main() -> None:
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    usher = Path(sys.argv[1]).resolve()
-    try:
-        with (
-            tempfile.TemporaryDirectory(prefix="usher-drill-") as folder,
-            Cluster(usher, Path(folder) / "cluster", OTHER_PORTS) as cluster,
-            Applications(cluster) as applications,
-        ):
-            Drill(usher, Path(folder), cluster, applications).run()
-    except Failed as failed:
-        sys.exit(f"drill: {failed}")
-
-
-if __name__ == "__main__":
-    main()
+def test_a_lost_cluster_is_restored_and_no_application_stops(binary: Path, tmp_path: Path) -> None:
+    with Cluster(binary, tmp_path / "cluster") as cluster, Applications(cluster) as applications:
+        Drill(binary, tmp_path, cluster, applications).run()

@@ -5,21 +5,23 @@ Both must reject each invalid input for the same reason, and accept each control
 
 from __future__ import annotations
 
+import os
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import closing
 from random import Random
 
-from artefacts import MACHINE, PRODUCT, SEQ_MIN, Artefact, bundle
-from forgeries import FORGERIES, Target
-from grant import verify_grant
-from rust import VALID, Rust, arguments
-from signing import NOW, ROOTS
 from usher_client import SignatureInvalid
 from usher_client._trust import fingerprint_hash, parse_roots, verify
 from verify_audit import compact
 
+from .artefacts import MACHINE, PRODUCT, SEQ_MIN, Artefact, bundle
+from .forgeries import FORGERIES, Target
+from .grant import verify_grant
+from .rust import VALID, Rust
+from .signing import NOW, ROOTS
+
 PINNED = parse_roots(compact(ROOTS))
+INPUTS = int(os.environ.get("INPUTS") or 5_000)
 FORGERIES_PER_BUNDLE = 50
 CONTROL = "control"
 
@@ -69,24 +71,18 @@ def by_rust(rust: Rust, kind: str, texts: tuple[str, ...], now: int) -> str:
     return rust.verdict({"token": {"token": texts[-1], "chain": texts[:-1], **expected}})
 
 
-def main() -> None:
-    given = arguments(__doc__)
-    chance, ways, reasons = Random(given.seed), Counter[str](), Counter[str]()
+def test_both_verifiers_reject_each_forgery_for_the_same_reason(rust: Rust, chance: Random) -> None:
+    ways, reasons = Counter[str](), Counter[str]()
     own = bundle("grant", chance)
-    with closing(Rust(given.program)) as rust:
-        while sum(ways.values()) - ways[CONTROL] < given.count:
-            kind = chance.choice(["session", "grant"])
-            own, other = bundle(kind, chance), own
-            for way, texts, now in inputs(own, other, chance):
-                first, second = by_rust(rust, kind, texts, now), by_python(kind, texts, now)
-                if first != second or (first == VALID) != (way == CONTROL):
-                    raise SystemExit(f"{way} of a {kind} at {now}: Rust says {first}, Python {second}\n{texts}")
-                ways[way] += 1
-                reasons[first] += 1
+    while sum(ways.values()) - ways[CONTROL] < INPUTS:
+        kind = chance.choice(["session", "grant"])
+        own, other = bundle(kind, chance), own
+        for way, texts, now in inputs(own, other, chance):
+            verdict, case = by_rust(rust, kind, texts, now), f"{way} of a {kind} at {now}: {texts}"
+            assert verdict == by_python(kind, texts, now), case
+            assert (verdict == VALID) == (way == CONTROL), case
+            ways[way] += 1
+            reasons[verdict] += 1
     controls = reasons.pop(VALID)
     print(f"inputs: {dict(ways)}\nreasons: {dict(reasons)}")
     print(f"both rejected {sum(reasons.values())} inputs for the same reasons, and accepted {controls} controls")
-
-
-if __name__ == "__main__":
-    main()

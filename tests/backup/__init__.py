@@ -1,0 +1,1 @@
+"""Backups: the disaster drill (`make drill`), and cloud storage (`make buckets`)."""

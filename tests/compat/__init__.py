@@ -1,0 +1,1 @@
+"""Programs and data of every release work with this build: `make compat`."""

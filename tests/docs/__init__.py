@@ -1,0 +1,1 @@
+"""The examples, commands and links of the documentation: `make docs`."""

@@ -1,0 +1,167 @@
+"""How each block of the documentation is run."""
+
+from __future__ import annotations
+
+import fnmatch
+import re
+from collections.abc import Callable
+from functools import cached_property, partial
+from pathlib import Path
+
+from usher_kit import REPOSITORY, Machine
+from usher_kit.manual import Block, fill
+
+from .api import Api
+from .backup import Backup
+from .dev import Dev, introduce, on_new_cluster
+from .operations import Operations, recover
+
+
+class Reader:
+    """The machines on which a reader tries the examples. Each is set up when a block first needs it."""
+
+    def __init__(self, usher: Path, folder: Path) -> None:
+        self._usher, self._folder = usher, folder
+        self.machines: list[Machine] = []
+
+    def machine(self, name: str) -> Machine:
+        self.machines.append(Machine(self._usher, self._folder / name))
+        return self.machines[-1]
+
+    @cached_property
+    def dev(self) -> Dev:
+        return Dev(self.machine("dev"))
+
+    @cached_property
+    def lender(self) -> Dev:
+        return Dev(self.machine("lender"))
+
+    @cached_property
+    def api(self) -> Api:
+        return Api(self.dev)
+
+    @cached_property
+    def operations(self) -> Operations:
+        return Operations(self.machine)
+
+    @cached_property
+    def backup(self) -> Backup:
+        return Backup(self.machine)
+
+    @cached_property
+    def survivor(self) -> Machine:
+        return self.machine("survivor")
+
+    def in_repository(self, block: Block) -> None:
+        """Runs a short version of a benchmark in the root folder of the repository."""
+        small = f"USHER={self._usher} CLIENTS=1 RATES=50 DURATION=1s WARMUP=100ms KILLS=1 SESSIONS=50 ROUNDS=5"
+        shorter = {
+            "make bench OUT=facts/bench.json": f"{small} OUT={self._folder}/bench.json bash bench/measure.sh",
+            "bench/verify.py": "bench/verify.py --rounds 5",
+        }
+        self.dev.machine.run(fill(block.text, shorter), REPOSITORY)
+
+    def with_scripts(self, block: Block) -> None:
+        """Runs a script of the bundle."""
+        self.dev.machine.run(fill(block.text, {"scripts": f"{REPOSITORY}/packaging/scripts"}))
+
+
+class Elsewhere(str):
+    """The reason why this suite does not run a block."""
+
+
+Action = Callable[[Reader], Callable[[Block], object]]
+
+# The page, the language and the beginning of a block. The first rule that matches applies.
+RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
+    ("README.md", "sh", "make demo", Elsewhere("`make e2e` takes the same walk")),
+    ("README.md", "sh", "make test", Elsewhere("it runs this check")),
+    ("CONTRIBUTING.md", "sh", "make test", Elsewhere("it runs this check")),
+    ("README.md", "sh", "cargo run", lambda reader: partial(introduce, reader.machine("newcomer"))),
+    ("README.md", "sh", "sudo apt install", Elsewhere("`make install-test` runs it")),
+    ("docs/install.md", "sh", "cargo install", Elsewhere("`make cargo-install-test` runs it")),
+    ("docs/install.md", "sh", "", Elsewhere("`make install-test` runs it")),
+    ("docs/install.md", "python", "", Elsewhere("`make install-test` runs it")),
+    ("*README.md", "sh", "python3 -m venv my-app", Elsewhere("`make` installs the SDK into .venv like this")),
+    (
+        "*README.md",
+        "python",
+        "import usher_client",
+        lambda reader: reader.dev.python_says("it runs with {'gpu': True}"),
+    ),
+    ("docs/operations.md", "toml", "[node]", lambda reader: reader.operations.config),
+    ("docs/operations.md", "sh", "usher init", lambda reader: reader.operations.found),
+    ("docs/operations.md", "sh", "usher join*--replace", lambda reader: reader.operations.replace),
+    ("docs/operations.md", "sh", "usher join", lambda reader: reader.operations.join),
+    ("docs/operations.md", "sh", "usher status", lambda reader: reader.operations.status),
+    ("docs/operations.md", "sh", "usher product create", lambda reader: reader.operations.license),
+    ("docs/operations.md", "sh", "", lambda reader: reader.operations.type),
+    ("docs/operations.md", "python", "", lambda reader: reader.operations.python),
+    ("docs/recovery.md", "sh", "", lambda reader: partial(recover, reader.survivor)),
+    ("docs/runbook.md", "sh", "", Elsewhere("`make watch` causes the symptom and runs it")),
+    ("docs/monitoring.md", "sh", "", Elsewhere("`make watch` runs it")),
+    ("docs/monitoring.md", "yaml", "", Elsewhere("`make prometheus` runs it")),
+    ("docs/mail.md", "sh", "", Elsewhere("`make selling` runs it")),
+    ("docs/webhooks.md", "sh", "", Elsewhere("`make selling` runs it")),
+    ("docs/webhooks.md", "python", "", Elsewhere("`make selling` runs it")),
+    ("docs/proxy.md", "nginx", "", Elsewhere("`NGINX=nginx make browser CLAIM=base_path` runs it")),
+    ("docs/measuring.md", "sh", "make bench", lambda reader: reader.in_repository),
+    ("docs/measuring.md", "sh", ".venv/bin/python", lambda reader: reader.in_repository),
+    ("docs/measuring.md", "sh", "usher demo", lambda reader: reader.operations.fail_over),
+    ("docs/measuring.md", "sh", "", lambda reader: reader.operations.measure),
+    ("docs/backup.md", "sh", "usher backup key", lambda reader: reader.backup.key),
+    ("docs/backup.md", "toml", "[backup]", lambda reader: reader.backup.config),
+    ("docs/backup.md", "sh", "usher backup restore*--now", lambda reader: reader.backup.restore),
+    ("docs/backup.md", "sh", "", lambda reader: reader.backup.type),
+    ("docs/backup.md", "ini", "", Elsewhere("`make buckets` uses it")),
+    ("docs/sealing.md", "sh", "sudo", Elsewhere("`make install-test` runs it")),
+    ("docs/sealing.md", "sh", "", Elsewhere("`make sealing` runs it")),
+    ("docs/air-gap.md", "sh", "", Elsewhere("`make install-test` runs it")),
+    ("docs/borrowing.md", "sh", "", lambda reader: reader.lender.type),
+    ("docs/audit.md", "sh", "python", lambda reader: reader.with_scripts),
+    ("docs/sites.md", "sh", "", Elsewhere("`make sites` runs it")),
+    ("docs/kubernetes.md", "sh", "", Elsewhere("`make pods-test` runs it")),
+    ("docs/kubernetes.md", "yaml", "", Elsewhere("`make chart` renders it")),
+    ("docs/gke.md", "hcl", "", Elsewhere("`make chart` validates it")),
+    ("docs/gke.md", "sh", "usher key", Elsewhere("`make pods-test` runs the same commands")),
+    ("docs/gke.md", "sh", "", Elsewhere("it needs a Google Cloud project")),
+    ("docs/api.md", "sh", "create()", lambda reader: partial(on_new_cluster, reader.machine("new"))),
+    ("docs/api.md", "json", '{\n  "type"', lambda reader: reader.api.problem),
+    ("docs/api.md", "json", "", lambda reader: reader.api.call),
+    ("docs/analytics.md", "json", "", lambda reader: reader.api.figure),
+    ("docs/tokens.md", "json", '{"keys"', lambda reader: reader.api.root),
+    ("docs/tokens.md", "json", "", lambda reader: reader.api.token),
+    ("docs/license-your-app.md", "python", "", Elsewhere("`make coditect` runs it")),
+    (
+        "sdk/python/README.md",
+        "sh",
+        "python3 -m venv .venv",
+        Elsewhere("`make python`, `check`, `coverage`, `bench` do it"),
+    ),
+    (
+        "sdk/python/README.md",
+        "python",
+        "async with",
+        lambda reader: reader.dev.python_says("it serves with {'projects': 20}"),
+    ),
+    (
+        "sdk/python/README.md",
+        "python",
+        "def on_state",
+        lambda reader: reader.dev.python_says("IDLE → ACTIVE", "ACTIVE → IDLE"),
+    ),
+    ("sdk/python/README.md", "python", "try:", lambda reader: reader.dev.python_refused),
+    ("sdk/python/README.md", "python", "from usher_client import State", lambda reader: reader.dev.pytest),
+    ("*", "sh", "", lambda reader: reader.dev.type),
+    ("*", "python", "", lambda reader: reader.dev.python),
+    ("*", "toml", "", lambda reader: reader.dev.config),
+    ("*", "", "", Elsewhere("a picture")),
+]
+
+
+def rule_of(block: Block) -> Action | Elsewhere | None:
+    for file, language, begins, action in RULES:
+        pattern = re.compile(".*".join(map(re.escape, begins.split("*"))))
+        if fnmatch.fnmatch(block.file, file) and block.language == language and pattern.match(block.text):
+            return action
+    return None

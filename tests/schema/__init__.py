@@ -1,0 +1,1 @@
+"""Requests that are generated from the OpenAPI document: `make schema`."""

@@ -1,0 +1,1 @@
+"""Sealed keys on real nodes, with a stand-in for Cloud KMS: `make sealing`."""

@@ -1,0 +1,1 @@
+"""Buying, billing, mail and webhooks with a stand-in for Stripe: `make selling`."""

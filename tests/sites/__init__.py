@@ -1,0 +1,1 @@
+"""A vendor and its sites in separate networks: `make sites`."""

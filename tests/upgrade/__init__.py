@@ -1,0 +1,1 @@
+"""Upgrades from each release to this build, and back: `make upgrade`."""

@@ -1,0 +1,1 @@
+"""The Rust and the Python verifiers agree on invalid inputs: `make verifiers`."""

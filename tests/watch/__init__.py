@@ -1,0 +1,1 @@
+"""Alerts, logs, `usher doctor`, the support bundle and the runbook: `make watch`."""

@@ -1,0 +1,64 @@
+"""On a node, `usher doctor` finds each deliberate fault and nothing else. test_runbook.py has those of the cluster."""
+
+from __future__ import annotations
+
+import json
+import os
+from functools import partial
+
+import pytest
+from usher_kit import expect, until
+
+from .findings import WITHOUT_BACKUP_SETTINGS, finds
+from .nodes import Node, Nodes
+
+
+def has_no_problems(node: Node) -> bool:
+    return not node.problems()
+
+
+def test_doctor_asks_the_server_about_backups(nodes: Nodes) -> None:
+    leader = nodes.wait_until_healthy()[0]
+    leader.run("usher backup create")
+    problems = leader.problems(WITHOUT_BACKUP_SETTINGS)
+    expect("backup" not in problems, "the server's backups are found", problems)
+    # Overdue at the server's interval, but not at the default one.
+    (leader.home / "later").write_bytes(bytes(2_000))
+    checks = leader.json(f"TEST_CLOCK_FILE=later {WITHOUT_BACKUP_SETTINGS}")["checks"]
+    (backup,) = (found for found in checks if found["check"] == "backup")
+    expect(backup["result"] == "warn" and " old" in backup["detail"], "the server's interval counts", backup)
+    with nodes.backups_denied():
+        leader.run("! usher backup create")
+        finds(leader, "fail backup", "fail", WITHOUT_BACKUP_SETTINGS)
+    leader.run("usher backup create")
+
+
+def test_faults_of_a_node_are_found(nodes: Nodes) -> None:
+    for node in nodes.members:
+        until(partial(has_no_problems, node), f"no finding on {node.name}")
+    node, keys = nodes.first, nodes.first.data / "keys.json"
+    print(node.run("usher doctor"))
+    finds(node, "fail peers", "not answer as a node", "usher doctor --peer usher-2.example:4600")
+    finds(nodes.spare, "fail ports", "4602", f"usher doctor --ops-listen {node.host}:4602")
+    finds(node, "warn permissions", "root key", f"cp {nodes.root_key} data; usher doctor")
+    (node.data / "vendor-root.key.json").unlink()
+    keys.chmod(0o644)
+    finds(node, "fail permissions", "chmod 600")
+    keys.chmod(0o600)
+
+    whole = keys.read_text(encoding="utf-8")
+    other = node.json("usher key root create --out other-root")["root_file"]
+    keys.write_text(json.dumps(json.loads(whole) | {"roots": json.loads((node.home / other).read_bytes())}))
+    finds(node, "fail chain", "not valid")
+    keys.write_text(whole, encoding="utf-8")
+
+
+def test_a_data_directory_of_another_user_is_found(nodes: Nodes) -> None:
+    node = nodes.first
+    until(partial(has_no_problems, node), f"no finding on {node.name}")
+    try:
+        os.chown(node.data, 1000, -1)
+    except OSError:
+        pytest.skip("without root, the namespace has only one user")
+    finds(node, "fail permissions", "does not belong")
+    os.chown(node.data, 0, -1)
