@@ -1,4 +1,4 @@
-"""Licensed applications in separate processes, and a connection to the cluster that can be cut."""
+"""Licensed applications in separate processes."""
 
 from __future__ import annotations
 
@@ -6,14 +6,12 @@ import json
 import os
 import queue
 import signal
-import socket
 import subprocess
 import sys
 import threading
 import time
 from pathlib import Path
 from typing import Any, Optional
-from urllib.parse import urlsplit
 
 HERE = Path(__file__).parent
 # The SDK releases a seat within five seconds.
@@ -95,56 +93,3 @@ class App:
         """End it without warning."""
         self._process.kill()
         self._process.wait()
-
-
-class Cable:
-    """A TCP proxy in front of one node. While it is cut, it closes every connection and accepts no new ones."""
-
-    def __init__(self, url: str) -> None:
-        target = urlsplit(url)
-        self._target = (target.hostname or "127.0.0.1", target.port or 80)
-        self._listener = socket.create_server(("127.0.0.1", 0))
-        self._open: set[socket.socket] = set()
-        self._cut = False
-        self._guard = threading.Lock()
-        self.url = f"http://127.0.0.1:{self._listener.getsockname()[1]}"
-        threading.Thread(target=self._accept, daemon=True).start()
-
-    def cut(self) -> None:
-        with self._guard:
-            self._cut = True
-            for end in self._open:
-                end.close()
-            self._open.clear()
-
-    def mend(self) -> None:
-        with self._guard:
-            self._cut = False
-
-    def _accept(self) -> None:
-        while True:
-            client, _ = self._listener.accept()
-            try:
-                server = socket.create_connection(self._target)
-            except OSError:
-                client.close()
-                continue
-            with self._guard:
-                if self._cut:
-                    client.close()
-                    server.close()
-                    continue
-                self._open |= {client, server}
-            for source, sink in ((client, server), (server, client)):
-                threading.Thread(target=self._copy, args=(source, sink), daemon=True).start()
-
-    def _copy(self, source: socket.socket, sink: socket.socket) -> None:
-        try:
-            while data := source.recv(65536):
-                sink.sendall(data)
-        except OSError:
-            pass
-        for end in (source, sink):
-            end.close()
-        with self._guard:
-            self._open -= {source, sink}

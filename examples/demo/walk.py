@@ -19,8 +19,9 @@ from pathlib import Path
 from typing import Callable
 
 import usher_client
-from apps import App, Cable
-from cluster import Catalogue, Cluster, kill
+from apps import App
+from catalogue import Catalogue
+from usher_kit import Cable, Cluster
 
 CLIENTS = 50
 LAPTOP, DESKTOP = "laptop-of-ada", "desktop-of-ada"
@@ -81,7 +82,7 @@ class Walk:
     def _takes_seat(self, device: str, key: str) -> bool:
         """Whether an application gets a seat, which it releases immediately."""
         with self._app(device, key) as app:
-            return app.wait("held", "refused")["event"] == "held"
+            return bool(app.wait("held", "refused")["event"] == "held")
 
     def offline(self) -> None:
         """the network connection is lost (token life 5 s, offline grace 60 s)"""
@@ -125,7 +126,7 @@ class Walk:
                 root=self._cluster.root_file,
                 hardware_id=f"workstation-{number:02}",
                 state_dir=str(self._states / "fifty"),
-                on_lost=lambda change, number=number: lost.append(f"workstation-{number:02}"),
+                on_lost=lambda change: lost.append(str(change.reason)),
             )
             for number in range(CLIENTS)
         ]
@@ -134,12 +135,14 @@ class Walk:
         sessions = [seat.session for seat in seats]
         gaps = Gaps(seats)
         time.sleep(2)
-        leader, _ = self._cluster.wait_for_leader()
-        kill(leader["pid"])
-        _, took = self._cluster.wait_for_leader(other_than=leader["pid"])
+        leader = self._cluster.leader()
+        begun = time.monotonic()
+        leader.kill()
+        self._cluster.leader()
+        took = time.monotonic() - begun
         time.sleep(5)
         longest = gaps.stop()
-        tell(f"leader {leader['api']} killed; another node leads after {took:.2f} s")
+        tell(f"leader {leader.url} killed; another node leads after {took:.2f} s")
         rows = [longest[start : start + 10] for start in range(0, CLIENTS, 10)]
         tell("longest time between two answered heartbeats of each client, in seconds (normally 1.0):")
         for row in rows:
@@ -186,9 +189,9 @@ def check(good: bool, otherwise: str) -> None:
 
 def walk(usher: str, data: Path) -> None:
     print("Starting three nodes on loopback, with their data on disk …", flush=True)
-    with Cluster(usher, data / "cluster", data / "logs") as cluster:
+    with Cluster(Path(usher).absolute(), data / "cluster") as cluster:
         for node in cluster.nodes:
-            tell(f"{node['api']}  (process {node['pid']})")
+            tell(f"{node.url}  (process {node.pid})")
         steps = Walk(cluster, data / "apps")
         scenarios: list[Callable[[], None]] = [
             steps.happy_path,

@@ -14,8 +14,10 @@ from xml.sax.saxutils import escape
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
+from usher_kit import Cable
+
 from stand_ins import Call, Reply, StandIn
-from tests.nodes import Cable, nodes
+from tests.nodes import nodes
 from tests.terminal import Terminal
 
 WIDTH, HEIGHT, MARGIN, COLUMNS = 7.8, 18, 16, 110

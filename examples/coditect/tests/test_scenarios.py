@@ -14,10 +14,11 @@ from pathlib import Path
 
 import pytest
 from usher_client.testing import eventually
+from usher_kit import Cable
 
 from stand_ins import Reply, StandIn
 
-from .nodes import Cable, Nodes, Person, nodes
+from .nodes import Nodes, Person, nodes
 from .terminal import Terminal
 
 pytestmark = [

@@ -110,8 +110,9 @@ def stub(tmp_path: Path, starts: str) -> str:
 
 def cluster_of(server: FakeUsher, log: Path) -> str:
     """Return the output of `usher demo --detach` for a cluster without admin calls."""
-    node = f'{{"name": "node-1", "api": "{server.url}", "pid": 1, "log_file": "{log}"}}'
-    return f"""echo '{{"nodes": [{node}], "root_file": "x", "admin_token": "x"}}'"""
+    addresses = dict.fromkeys(("api", "peer", "ops"), server.url)
+    node = {"node_id": 1, "pid": 1, "log_file": str(log), **addresses}
+    return f"echo '{json.dumps({'nodes': [node], 'root_file': 'x', 'admin_token': 'x'})}'"
 
 
 @pytest.mark.parametrize(
@@ -126,7 +127,8 @@ def cluster_of(server: FakeUsher, log: Path) -> str:
 def test_a_failing_demo_reports_it_and_stops_the_cluster(
     tmp_path: Path, realtime: FakeUsher, starts: str, says: str
 ) -> None:
-    log = tmp_path / "node-1.txt"
+    log = tmp_path / "node-1" / "usher.log"
+    log.parent.mkdir()
     log.write_text("what the node said")
     done = walk(tmp_path, stub(tmp_path, cluster_of(realtime, log) if starts == "the cluster" else starts))
     assert done.returncode == 1
