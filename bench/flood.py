@@ -1,6 +1,6 @@
 """Floods three nodes with one customer's keys, and measures what the nodes store and what another customer notices.
 
-    PYTHONPATH=tests/upgrade python3 bench/flood.py USHER [--seconds N] [--quick] [--out FILE]
+    .venv/bin/python bench/flood.py USHER [--seconds N] [--out FILE]
 
 Each node may allocate 400 MB. The phases are: no load; invalid requests at full speed, which only take processor time;
 acquires with a revoked key; acquires and releases with a valid key. The last two take `--seconds` each.
@@ -14,11 +14,9 @@ import itertools
 import json
 import multiprocessing
 import re
-import resource
 import selectors
 import socket
 import sys
-import tempfile
 import time
 import urllib.parse
 from collections import Counter
@@ -28,7 +26,7 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 from typing import Any
 
-from cluster import Cluster, Failed, Node, ask, expect
+from usher_kit import Cluster, Failed, Node, cluster_on_disk, expect
 
 CAP_BYTES = 400_000_000
 CONNECTIONS = 64
@@ -37,8 +35,6 @@ SEATS = 100
 HOURS_SAVED = 4
 # The other customer starts this many sessions in a second, and is refused and reads a figure once.
 ROUNDS_PER_SECOND = 10
-# Budgets that a debug build exhausts within seconds.
-QUICK_SETTINGS = ("limits.refusals_per_hour=50", "limits.sessions_per_hour_max=100")
 LIMITED_WITHIN = 120
 # A figure is refused for a period with more records.
 FIGURE_RECORDS_MAX = 500_000
@@ -101,7 +97,7 @@ def flooding(cluster: Cluster, key: str | None, results: dict[str, int]) -> Iter
         yield
         return
     ours, theirs = multiprocessing.Pipe()
-    process = multiprocessing.Process(target=flood, args=([node.api for node in cluster.nodes], key, theirs))
+    process = multiprocessing.Process(target=flood, args=(cluster.urls, key, theirs))
     process.start()
     try:
         yield
@@ -110,10 +106,6 @@ def flooding(cluster: Cluster, key: str | None, results: dict[str, int]) -> Iter
     finally:
         process.kill()
         process.join()
-
-
-def as_admin(cluster: Cluster) -> dict[str, str]:
-    return {"authorization": f"Bearer {cluster.token}"}
 
 
 def sell(cluster: Cluster, name: str, seats: int) -> tuple[str, str]:
@@ -127,20 +119,21 @@ class Neighbour:
     """Another customer, whose calls must all work."""
 
     def __init__(self, cluster: Cluster) -> None:
-        self._cluster = cluster
+        self._clients = [(node.client(timeout=5), node.client(cluster.token, timeout=5)) for node in cluster.nodes]
         self._rounds = itertools.count()
         _, self._key = sell(cluster, "Neighbour", 1_000)
         self.full, self._full_key = sell(cluster, "Neighbour with one seat", 1)
-        cluster.send("POST", "/licenses/acquire", {"license_key": self._full_key, "hardware_id": "the-only-seat"})
+        cluster.anonymous().must(
+            "POST", "/licenses/acquire", {"license_key": self._full_key, "hardware_id": "the-only-seat"}
+        )
 
     def round(self, phase: Phase) -> None:
         number = next(self._rounds)
-        node = self._cluster.nodes[number % 3]
+        application, admin = self._clients[number % 3]
 
         def call(name: str, status: int, path: str, body: dict[str, str] | None = None) -> Any:
-            headers = {} if body else as_admin(self._cluster)
             begun = time.monotonic()
-            answered, answer = ask(node.api, "POST" if body else "GET", path, body, headers)
+            answered, answer = application.call("POST", path, body) if body else admin.call("GET", path)
             phase.ms.setdefault(name, []).append((time.monotonic() - begun) * 1_000)
             expect(answered == status, f"the other customer's {name} works: {answered} {answer}")
             return answer
@@ -175,7 +168,7 @@ class Phase:
 
 
 def memory_mib(node: Node) -> float:
-    return int(Path(f"/proc/{node.pid}/statm").read_text().split()[1]) * resource.getpagesize() / MIB
+    return node.memory() / MIB
 
 
 def disk_mib(node: Node) -> float:
@@ -217,12 +210,8 @@ def check(phase: Phase, results: set[str], records_per_hour: int) -> None:
     expect(phase.records <= bound, f"{phase.records} audit records are within the budgets' {bound:.0f}")
 
 
-def run(cluster: Cluster, usher: Path, seconds: float, settings: tuple[str, ...]) -> list[Phase]:
-    # The nodes inherit the limit.
-    resource.setrlimit(resource.RLIMIT_DATA, (CAP_BYTES, CAP_BYTES))
-    for node in cluster.nodes:
-        cluster.run(node, usher, *settings)
-    cluster.check_whole()
+def run_phases(cluster: Cluster, seconds: float) -> list[Phase]:
+    cluster.wait_until_agreed()
     cluster.must("POST", "/products", {"code": "flood", "name": "Flood", "key_prefix": "FLOOD"})
     plan = {"product": "flood", "code": "flood", "name": "Flood", "seats": 1, "ttl_seconds": 86_400}
     cluster.must("POST", "/plans", plan)
@@ -242,14 +231,25 @@ def run(cluster: Cluster, usher: Path, seconds: float, settings: tuple[str, ...]
     expect(stored <= limits["sessions_stored_max"], f"{stored} sessions fit into the room")
     # The figures of the flooded license keep its records in memory, unless there are too many to be read.
     for node in cluster.nodes:
-        status, answer = ask(node.api, "GET", f"/licenses/{valid}/analytics/peaks", None, as_admin(cluster), 60)
-        expect(
-            status == (200 if churn.records <= FIGURE_RECORDS_MAX else 400),
-            f"the flooded license's figures are answered: {status} {answer}",
-        )
+        status, answer = node.client(cluster.token, timeout=60).call("GET", f"/licenses/{valid}/analytics/peaks")
+        expected = 200 if churn.records <= FIGURE_RECORDS_MAX else 400
+        expect(status == expected, f"the flooded license's figures are answered: {status} {answer}")
     churn.memory_mib.append(max(map(memory_mib, cluster.nodes)))
-    cluster.check_whole()
+    cluster.wait_until_agreed()
     return [calm, busy, refusals, churn]
+
+
+def run(usher: Path, seconds: float, *settings: str) -> list[Phase]:
+    with cluster_on_disk(usher) as cluster:
+        for node in cluster.nodes:
+            node.wrapper = ["prlimit", f"--data={CAP_BYTES}"]
+        cluster.restart(*settings)
+        try:
+            return run_phases(cluster, seconds)
+        finally:
+            # A call may be the first to notice, and its error does not say why the node stopped.
+            for node in cluster.nodes:
+                node.check_runs()
 
 
 def report(phases: list[Phase]) -> None:
@@ -274,18 +274,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("usher", type=Path)
     parser.add_argument("--seconds", type=float, default=600, help="the duration of each flood")
-    parser.add_argument("--quick", action="store_true", help="use small budgets, which a short flood exhausts")
     parser.add_argument("--out", type=Path, help="write all measurements to this file as JSON")
     options = parser.parse_args()
-    usher = options.usher.resolve()
-    # Not in /tmp, which may be in memory.
-    with tempfile.TemporaryDirectory(dir="/var/tmp") as folder, Cluster(usher, Path(folder) / "demo") as cluster:
-        try:
-            phases = run(cluster, usher, options.seconds, QUICK_SETTINGS if options.quick else ())
-        finally:
-            # A call may be the first to notice, and its error does not say why the node stopped.
-            for node in cluster.nodes:
-                expect(node.runs(), f"{node.name} runs:\n{node.last_words()}")
+    phases = run(options.usher, options.seconds)
     report(phases)
     if options.out:
         options.out.write_text(json.dumps([asdict(phase) for phase in phases]) + "\n")

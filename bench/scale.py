@@ -1,6 +1,6 @@
 """Measures how fast a large cluster with a long history answers requests for lists and figures.
 
-    python3 bench/scale.py USHER [--lists] [--sessions N] [--licenses N] [--days N] [--rounds N] [--keep DIR]
+    .venv/bin/python bench/scale.py USHER [--lists] [--sessions N] [--licenses N] [--days N] [--rounds N] [--keep DIR]
         [--out FILE]
 
 `usher demo --scale` creates the cluster. The script requests every list as the console does, and every figure of the
@@ -15,24 +15,21 @@ them.
 from __future__ import annotations
 
 import argparse
+import contextlib
 import datetime
 import http.client
 import json
 import math
-import os
 import random
-import shutil
-import subprocess
 import sys
-import tempfile
 import time
 import urllib.parse
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any, Optional
 
 from asks import figures, lists, query, stamp
-from peers.processes import clean_environment
+from usher_kit import Cluster, cluster_on_disk
 
 LIST_P95_MS = 200
 
@@ -41,7 +38,7 @@ LONG_LISTS = {"licenses": 100_000, "days": 1, "rounds": 20}
 
 
 class Api:
-    """Calls to one node over a persistent connection."""
+    """Calls to one node over a persistent connection, so that connecting is not measured."""
 
     def __init__(self, url: str, token: str) -> None:
         self.host = urllib.parse.urlsplit(url).netloc
@@ -198,16 +195,26 @@ def table(told: dict[str, Any]) -> str:
     return head + "\n".join(rows)
 
 
-def made(usher: Path, folder: Path, arguments: argparse.Namespace) -> dict[str, Any]:
+@contextlib.contextmanager
+def large_cluster(arguments: argparse.Namespace) -> Iterator[dict[str, Any]]:
     """The cluster with its history, as described by `usher demo`, and what the requests need."""
     sizes = {name: getattr(arguments, name) for name in ("licenses", "sessions", "days")}
-    command = [usher, "demo", "--detach", "--data", folder, "-o", "json", "--scale"]
-    command += [str(part) for name, size in sizes.items() for part in (f"--{name}", size)]
-    begun = time.monotonic()
-    run = subprocess.run(command, check=False, env=clean_environment(), stdout=subprocess.PIPE)
-    if run.returncode != 0:
-        sys.exit(run.returncode)
-    return {**json.loads(run.stdout), **sizes, "made_in_seconds": time.monotonic() - begun}
+    options, begun = ["--scale", *(f"--{name}={size}" for name, size in sizes.items())], time.monotonic()
+
+    def described(cluster: Cluster) -> dict[str, Any]:
+        return {**cluster.facts, **sizes, "made_in_seconds": time.monotonic() - begun}
+
+    if arguments.keep is None:
+        with cluster_on_disk(arguments.usher, *options) as cluster:
+            yield described(cluster)
+        return
+    record = arguments.keep.with_name(f"{arguments.keep.name}.json")
+    if not record.exists():
+        about = described(Cluster(arguments.usher.resolve(), arguments.keep, *options))
+        # The file contains the admin token.
+        record.touch(mode=0o600)
+        record.write_text(json.dumps(about))
+    yield json.loads(record.read_text())
 
 
 def main() -> None:
@@ -225,23 +232,8 @@ def main() -> None:
     if parser.parse_args().lists:
         parser.set_defaults(**LONG_LISTS)
     arguments = parser.parse_args()
-    usher = arguments.usher.resolve()
-    # Not in /tmp, which may be in memory: the nodes must write to a disk.
-    folder = arguments.keep or Path(tempfile.mkdtemp(dir=os.environ.get("TMPDIR", "/var/tmp")))
-    record = folder.with_name(f"{folder.name}.json")
-    try:
-        if not record.exists():
-            cluster = made(usher, folder, arguments)
-            # The file contains the admin token.
-            record.touch(mode=0o600)
-            record.write_text(json.dumps(cluster))
-        told = measure(json.loads(record.read_text()), arguments.rounds, with_figures=not arguments.lists)
-    finally:
-        if arguments.keep is None:
-            command = [usher, "demo", "--stop", "--data", folder]
-            subprocess.run(command, check=False, env=clean_environment(), capture_output=True)
-            shutil.rmtree(folder, ignore_errors=True)
-            record.unlink(missing_ok=True)
+    with large_cluster(arguments) as about:
+        told = measure(about, arguments.rounds, with_figures=not arguments.lists)
     print(table(told))
     if arguments.out:
         arguments.out.write_text(json.dumps(told, indent=2) + "\n")
