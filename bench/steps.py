@@ -1,6 +1,6 @@
 """Counts the steps of a seat call on three nodes, and names the functions that take them.
 
-    python3 bench/steps.py USHER [--clients N] [--mix MIX] [--seconds N] [--top N]
+    .venv/bin/python bench/steps.py USHER [--clients N] [--mix MIX] [--seconds N] [--top N]
 
 USHER must have symbols. Needs root and `perf`. Each kind of step is counted in a separate run, because counting slows
 the nodes down.
@@ -17,11 +17,12 @@ import re
 import shutil
 import subprocess
 import sys
-import tempfile
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+
+from usher_kit import Cluster, cluster_on_disk
 
 # Steps are attributed to the callers of these functions.
 GENERAL = re.compile(
@@ -80,17 +81,11 @@ class Nodes:
         return written
 
 
-@contextlib.contextmanager
-def started(asked: argparse.Namespace, folder: Path) -> Iterator[Nodes]:
-    demo = [asked.usher, "demo", "--data", folder / "demo"]
-    facts = json.loads(output(*demo, "--detach", "-o", "json"))
-    try:
-        os.environ["USHER_LICENSE_KEY"] = facts["bulk_license_key"]
-        load = [str(asked.usher), "bench", "--url", ",".join(node["api"] for node in facts["nodes"]), "-o", "json"]
-        load += [f"--clients={asked.clients}", f"--mix={asked.mix}", f"--duration={asked.seconds}s", "--warmup=0s"]
-        yield Nodes([node["pid"] for node in facts["nodes"]], load)
-    finally:
-        output(*demo, "--stop")
+def with_load(cluster: Cluster, asked: argparse.Namespace) -> Nodes:
+    os.environ["USHER_LICENSE_KEY"] = cluster.facts["bulk_license_key"]
+    load = [str(asked.usher), "bench", "--url", ",".join(cluster.urls), "-o", "json"]
+    load += [f"--clients={asked.clients}", f"--mix={asked.mix}", f"--duration={asked.seconds}s", "--warmup=0s"]
+    return Nodes([node.pid for node in cluster.nodes], load)
 
 
 def functions(usher: Path, pattern: str) -> list[int]:
@@ -169,12 +164,13 @@ def main() -> None:
     asked = parser.parse_args()
     if os.geteuid() != 0 or shutil.which("perf") is None:
         sys.exit("run this as root, with perf installed: `apt install linux-perf` on Debian")
-    with tempfile.TemporaryDirectory(dir="/var/tmp") as folder, started(asked, Path(folder)) as nodes:
+    with cluster_on_disk(asked.usher) as cluster:
+        nodes = with_load(cluster, asked)
         print(f"For each call, on three nodes together, with {asked.clients} clients:")
         before, calls = nodes.written(), nodes.calls()
         show("bytes written to sockets and files", nodes.written() - before, calls, asked.top)
         for step in STEPS:
-            show(step.name, *count(step, nodes, asked.usher, Path(folder) / "perf.data"), asked.top)
+            show(step.name, *count(step, nodes, asked.usher, cluster.folder.with_name("perf.data")), asked.top)
 
 
 if __name__ == "__main__":

@@ -15,8 +15,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from needs import Needs
-from processes import Failed, free_ports, running, until
+from processes import running, wait_until_ready
 from settings import PEERS, Settings
+from usher_kit import Failed, reserve_ports
 
 SEATS = 1_000_000
 
@@ -53,7 +54,8 @@ def classic(settings: Settings, needs: Needs, data: Path, license_key: str) -> I
         # A port for each worker, like pods behind a load balancer. With a shared port, one worker would get most of the
         # connections.
         workers, urls = [], []
-        for port in free_ports(settings.workers):
+        for _ in range(settings.workers):
+            port = reserve_ports()[0]
             log = data / f"uvicorn-{port}.log"
             command = [
                 *(needs.python, "-m", "uvicorn", "classic.app:app", "--host", "127.0.0.1", "--port", str(port)),
@@ -63,7 +65,7 @@ def classic(settings: Settings, needs: Needs, data: Path, license_key: str) -> I
             worker = parts.enter_context(running(command, log, cwd=PEERS, environment=environment))
             workers.append(worker)
             urls.append(f"http://127.0.0.1:{port}")
-            until(lambda: answers(urls[-1]), "uvicorn", worker, log)
+            wait_until_ready(lambda: answers(urls[-1]), "uvicorn", worker, log)
         yield [redis.pid, postgres.pid, *(worker.pid for worker in workers)], urls
         _check_records(_psql(needs, sockets, "usher_classic", COUNTS))
 
@@ -104,7 +106,7 @@ def _redis(settings: Settings, needs: Needs, data: Path) -> Iterator[tuple[subpr
         *("--appendonly", "yes", "--appendfsync", settings.redis_fsync, "--save", ""),
     ]
     with running(command, log) as process:
-        until(socket.exists, "redis-server", process, log)
+        wait_until_ready(socket.exists, "redis-server", process, log)
         yield process, socket
 
 
@@ -125,7 +127,7 @@ def _postgres(needs: Needs, data: Path) -> Iterator[tuple[subprocess.Popen[bytes
     command = [needs.postgres_bin / "postgres", "-D", database, "-k", home, *given]
     # SIGINT is its fast shutdown: it closes connections instead of waiting for them.
     with running(command, log, cwd=home, user=user, ends_by=signal.SIGINT) as process:
-        until(lambda: _accepts(needs, home), "postgres", process, log)
+        wait_until_ready(lambda: _accepts(needs, home), "postgres", process, log)
         _psql(needs, home, "postgres", "CREATE DATABASE usher_classic;")
         yield process, home
 

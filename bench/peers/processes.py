@@ -5,20 +5,15 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
-import socket
 import subprocess
-import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Optional
 
-READY_WITHIN = 30.0
+import usher_kit
+
 END_WITHIN = 15.0
 TICKS = os.sysconf("SC_CLK_TCK")
-
-
-class Failed(Exception):
-    """A system that could not be measured, and why."""
 
 
 @contextlib.contextmanager
@@ -60,30 +55,19 @@ def running(
 
 def clean_environment() -> dict[str, str]:
     """This environment without settings for usher."""
-    kept = {name: value for name, value in os.environ.items() if not name.startswith("USHER_")}
-    return {**kept, "LC_ALL": "C"}
+    return {**usher_kit.environment(), "LC_ALL": "C"}
 
 
-def until(ready: Callable[[], bool], what: str, process: subprocess.Popen[bytes], log: Path) -> None:
+def wait_until_ready(ready: Callable[[], bool], what: str, process: subprocess.Popen[bytes], log: Path) -> None:
     """Wait until `ready` returns true; `OSError` means not yet."""
-    end = time.monotonic() + READY_WITHIN
-    while time.monotonic() < end and process.poll() is None:
+
+    def is_ready() -> bool:
+        usher_kit.expect(process.poll() is None, f"{what} runs", log.read_text(errors="replace")[-2000:])
         with contextlib.suppress(OSError):
-            if ready():
-                return
-        time.sleep(0.02)
-    said = log.read_text(encoding="utf-8", errors="replace")[-2000:]
-    state = "is not ready" if process.poll() is None else f"ended with {process.returncode}"
-    raise Failed(f"{what} {state}:\n{said}")
+            return ready()
+        return False
 
-
-def free_ports(count: int) -> list[int]:
-    """Free ports on loopback."""
-    with contextlib.ExitStack() as held:
-        sockets = [held.enter_context(socket.socket()) for _ in range(count)]
-        for one in sockets:
-            one.bind(("127.0.0.1", 0))
-        return [one.getsockname()[1] for one in sockets]
+    usher_kit.until(is_ready, f"{what} is ready")
 
 
 def cpu_seconds(roots: Sequence[int]) -> float:

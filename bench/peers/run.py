@@ -1,6 +1,6 @@
 """Compares usher with etcd, with a server of the classic design and with a floor: the same load, in the same run.
 
-`python bench/peers/run.py`; the settings come from the environment, README.md beside this file says which.
+`.venv/bin/python bench/peers/run.py`; the settings come from the environment, README.md beside this file says which.
 """
 
 from __future__ import annotations
@@ -17,10 +17,11 @@ from pathlib import Path
 from typing import Any
 
 from needs import Needs, prepare
-from processes import Failed, clean_environment, cpu_seconds
+from processes import clean_environment, cpu_seconds
 from report import WHAT, machine, summary, table, versions
 from settings import Settings, seconds
 from systems import start
+from usher_kit import Failed
 
 # The longest time that a load needs to connect and to stop.
 LOAD_EXTRA_SECONDS = 60.0

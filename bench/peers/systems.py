@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import json
 import secrets
-import subprocess
 import urllib.request
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -14,8 +13,9 @@ from pathlib import Path
 
 from classic_server import answers, classic
 from needs import Needs
-from processes import Failed, clean_environment, free_ports, running, until
+from processes import running, wait_until_ready
 from settings import Settings
+from usher_kit import Cluster, reserve_ports
 
 
 @dataclass(frozen=True)
@@ -46,32 +46,17 @@ def _amount(settings: Settings) -> list[str]:
 @contextlib.contextmanager
 def _usher(settings: Settings, needs: Needs, data: Path, *, spread: bool = False) -> Iterator[System]:
     """Three nodes, as `usher demo` starts them."""
-    demo = [needs.usher, "demo", "--data", data / "demo"]
-    try:
-        started = subprocess.run(
-            [*demo, "--detach", "-o", "json"],
-            check=False,
-            env=clean_environment(),
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-        )
-        if started.returncode != 0:
-            raise Failed(f"`usher demo` ended with {started.returncode}: {started.stderr}")
-        facts = json.loads(started.stdout)
+    with Cluster(needs.usher, data / "cluster") as cluster:
+        load = _bench(settings, needs, cluster.urls) + (["--spread"] if spread else [])
         yield System(
-            [node["pid"] for node in facts["nodes"]],
-            _bench(settings, needs, [node["api"] for node in facts["nodes"]]) + (["--spread"] if spread else []),
-            {"USHER_LICENSE_KEY": facts["bulk_license_key"]},
+            [node.pid for node in cluster.nodes], load, {"USHER_LICENSE_KEY": cluster.facts["bulk_license_key"]}
         )
-    finally:
-        subprocess.run([*demo, "--stop"], check=False, env=clean_environment(), capture_output=True)
 
 
 @contextlib.contextmanager
 def _etcd(settings: Settings, needs: Needs, data: Path, *, spread: bool = False) -> Iterator[System]:
     """Three nodes with etcd's default settings."""
-    ports = free_ports(6)
+    ports = reserve_ports()[:6]
     clients = [f"127.0.0.1:{port}" for port in ports[:3]]
     peers = [f"http://127.0.0.1:{port}" for port in ports[3:]]
     members = ",".join(f"node{at}={peer}" for at, peer in enumerate(peers))
@@ -87,7 +72,7 @@ def _etcd(settings: Settings, needs: Needs, data: Path, *, spread: bool = False)
             ]
             started.append((nodes.enter_context(running(command, log)), client, log))
         for process, client, log in started:
-            until(lambda client=client: _healthy(client), f"etcd at {client}", process, log)
+            wait_until_ready(lambda client=client: _healthy(client), f"etcd at {client}", process, log)
         used = [client for client in clients if spread or _leads(client)]
         load = [needs.etcd_driver, "--endpoints", ",".join(used), *_amount(settings)]
         yield System([process.pid for process, _, _ in started], load)
@@ -115,8 +100,8 @@ def _classic(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
 @contextlib.contextmanager
 def _floor(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
     """One process that stores nothing."""
-    listen, log = f"127.0.0.1:{free_ports(1)[0]}", data / "floor.log"
+    listen, log = f"127.0.0.1:{reserve_ports()[0]}", data / "floor.log"
     with running([needs.floor, "--listen", listen], log) as process:
         url = f"http://{listen}"
-        until(lambda: answers(url), "the floor", process, log)
+        wait_until_ready(lambda: answers(url), "the floor", process, log)
         yield System([process.pid], _bench(settings, needs, [url]), {"USHER_LICENSE_KEY": "FLOOR-00000"})

@@ -1,8 +1,7 @@
 """Queries every panel of the dashboard and fires alerts by their causes, in a real Prometheus: `make prometheus`.
 
-    PYTHONPATH=tests/docs prometheus.py USHER PICTURE.svg
-
-The configuration is that of docs/monitoring.md. Only the intervals and the rules' waiting times are shorter.
+The configuration is that of docs/monitoring.md. Only the intervals and the rules' waiting times are shorter. The dashboard
+is drawn into the file OUT.
 """
 
 from __future__ import annotations
@@ -10,20 +9,21 @@ from __future__ import annotations
 import contextlib
 import json
 import math
+import os
 import random
 import re
 import subprocess
-import sys
 import time
 import urllib.parse
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from blocks import read
-from machine import DIRECTLY
-from nodes import ROOT, Node, Nodes, expect, isolated, until
-from picture import Series, draw
+from usher_kit import REPOSITORY, expect, fetch, until
+from usher_kit.manual import blocks
+
+from .nodes import Node, Nodes
+from .picture import Series, draw
 
 ADDRESS = "127.0.0.1:9090"
 TTL_SECONDS = 6
@@ -33,8 +33,10 @@ UNSTEADY = {"UsherDiskFilling", "UsherDiskSlow", "UsherSeatCallsSlow", "UsherMan
 
 
 def ask(path: str, **query: object) -> Any:
-    with DIRECTLY.open(f"http://{ADDRESS}/api/v1/{path}?{urllib.parse.urlencode(query)}", timeout=20) as answer:
-        return json.load(answer)["data"]
+    answer = fetch(f"http://{ADDRESS}/api/v1/{path}?{urllib.parse.urlencode(query)}")
+    if answer.status != 200:
+        raise ConnectionError(answer)
+    return answer.body["data"]
 
 
 def firing() -> set[str]:
@@ -49,9 +51,9 @@ def scrapes_all() -> bool:
 
 @contextlib.contextmanager
 def prometheus(folder: Path) -> Iterator[None]:
-    (block,) = (block for block in read(ROOT, ROOT / "docs/monitoring.md")[0] if block.language == "yaml")
+    (block,) = blocks("docs/monitoring.md", "yaml")
     (folder / "prometheus.yml").write_text("global: {evaluation_interval: 1s}\n" + block.text.replace("15s", "2s"))
-    rules = (ROOT / "packaging/monitoring/alerts.yml").read_text(encoding="utf-8")
+    rules = (REPOSITORY / "packaging/monitoring/alerts.yml").read_text(encoding="utf-8")
     (folder / "alerts.yml").write_text(re.sub(r"for: \w+", "for: 3s", rules))
     flags = ["--config.file=prometheus.yml", "--storage.tsdb.path=series", f"--web.listen-address={ADDRESS}"]
     with subprocess.Popen(["prometheus", *flags, "--log.level=error"], cwd=folder) as server:
@@ -113,7 +115,7 @@ def dashboard(nodes: Nodes, key: str, picture: Path) -> None:
     follower.run("usher server")
     use_seats(nodes, key, 25)
     end = time.time()
-    panels = json.loads((ROOT / "packaging/monitoring/dashboard.json").read_bytes())["panels"]
+    panels = json.loads((REPOSITORY / "packaging/monitoring/dashboard.json").read_bytes())["panels"]
     answered = [(panel, query(panel, start, end)) for panel in panels]
     picture.write_text(draw(answered, end - start), encoding="utf-8")
     acquires, heartbeats, cleanup, latency = (series[0].points[0][1] for _, series in answered[1:5])
@@ -153,7 +155,9 @@ def alerts(nodes: Nodes, key: str) -> None:
     third.kill()
     for _ in range(6):
         with contextlib.suppress(TimeoutError):
-            leader.call("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "impatient"}, wait=1.5)
+            leader.client(timeout=1.5).call(
+                "POST", "/licenses/acquire", {"license_key": key, "hardware_id": "impatient"}
+            )
     fires("two nodes killed", "UsherNoQuorum", "UsherAcquiresFail")
     second.run("usher server")
     until(lambda: "UsherNoQuorum" not in firing(), "the quorum is back")
@@ -164,16 +168,10 @@ def alerts(nodes: Nodes, key: str) -> None:
     expect(not broken, "every rule can be evaluated", broken)
 
 
-def main() -> None:
-    with isolated(Path(sys.argv[1])) as nodes:
-        nodes.form()
-        terms = {"seats": 20, "ttl_seconds": TTL_SECONDS, "heartbeat_seconds": 1}
-        nodes.admin("POST", "/plans", {"product": "coditect", "code": "short", "name": "Short", **terms})
-        _, key = nodes.sell("short")
-        with prometheus(nodes.spare.home):
-            dashboard(nodes, key, Path(sys.argv[2]))
-            alerts(nodes, key)
-
-
-if __name__ == "__main__":
-    main()
+def test_panels_have_data_and_alerts_fire(nodes: Nodes) -> None:
+    terms = {"seats": 20, "ttl_seconds": TTL_SECONDS, "heartbeat_seconds": 1}
+    nodes.admin("POST", "/plans", {"product": "coditect", "code": "short", "name": "Short", **terms})
+    _, key = nodes.sell("short")
+    with prometheus(nodes.spare.home):
+        dashboard(nodes, key, Path(os.environ["OUT"]))
+        alerts(nodes, key)

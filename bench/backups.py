@@ -1,6 +1,6 @@
 """Measures a backup of a large cluster: time, size, memory, and the p99 of acquires in the meantime.
 
-    python3 bench/backup.py USHER [--sessions N] [--licenses N] [--days N] [--rate N] [--out FILE]
+    .venv/bin/python bench/backups.py USHER [--sessions N] [--licenses N] [--days N] [--rate N] [--out FILE]
 
 The leader of three nodes writes to a directory on the same disk. Acquires and releases arrive at a fixed rate, measured in
 runs of a few seconds before, during and after the backup. The ratio compares the medians of the runs' p99. Then the nodes
@@ -12,7 +12,6 @@ from __future__ import annotations
 import argparse
 import datetime
 import json
-import re
 import statistics
 import sys
 import time
@@ -20,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from many import Demo, demo
+from usher_kit import Cluster, cluster_on_disk, until
 
 RUN_SECONDS = 3
 CALM_RUNS = 4
@@ -32,41 +31,27 @@ def tell(text: str) -> None:
     print(f"{time.monotonic() - BEGUN:4.0f} s  {text}", file=sys.stderr, flush=True)
 
 
-def memory(pid: int, name: str) -> int:
-    return 1024 * int(re.findall(rf"{name}:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0])
-
-
-def turn_on_backups(nodes: Demo) -> None:
+def turn_on_backups(nodes: Cluster) -> None:
     """Makes the first node a leader with backup settings. Its scheduled backup is done before the measurement."""
-    key = nodes.run("backup", "key", "--out", nodes.folder / "recovery.key")["recovery_key"]
-    with Path(nodes.nodes[0]["config_file"]).open("a") as config:
-        config.write(f'\n[backup]\nrecovery_key = "{key}"\ndestination = "{nodes.folder / "backups"}"\n')
-    nodes.kill(0)
-    nodes.start(0)
-    lead(nodes)
-    nodes.until(lambda: nodes.ask(0, "/cluster/backups")["last_good"], "the first backup", time.monotonic())
+    key = nodes.command("backup", "key", "--out", nodes.folder / "recovery.key")["recovery_key"]
+    first = nodes.nodes[0]
+    first.set(backup__recovery_key=key, backup__destination=nodes.folder / "backups")
+    first.restart()
+    nodes.let_lead(first)
+    until(lambda: nodes.must("GET", "/cluster/backups")["last_good"], "the first backup", 120)
 
 
-def lead(nodes: Demo) -> None:
-    first = nodes.nodes[0]["node_id"]
-    if nodes.ask(0, "/cluster")["leader"] != first:
-        nodes.run("cluster", "transfer", first)
-
-
-def sell(nodes: Demo, seats: int) -> str:
+def sell(nodes: Cluster, seats: int) -> str:
     """A license whose sessions outlast the measurement without heartbeats."""
-    return str(
-        nodes.run("license", "create", "--plan", "atlas:team", "--customer", "EXAMPLE-1", "--seats", seats)[
-            "license_key"
-        ]
-    )
+    sold = nodes.must("POST", "/licenses", {"plan": "atlas:team", "customer": "EXAMPLE-1", "seats": seats})
+    return str(sold["license_key"])
 
 
-def back_up(nodes: Demo, rate: int) -> dict[str, Any]:
-    key, pid, term, errors = sell(nodes, 1_000), nodes.nodes[0]["pid"], nodes.term(), []
+def back_up(nodes: Cluster, rate: int) -> dict[str, Any]:
+    key, leader, term, errors = sell(nodes, 1_000), nodes.nodes[0], nodes.must("GET", "/cluster")["term"], []
 
     def p99() -> float:
-        run = nodes.run(
+        run = nodes.command(
             *("bench", "--license-key", key, "--rate", rate, "--clients", 64, "--mix", "acquire", "--spread"),
             *("--warmup", "200ms", "--duration", f"{RUN_SECONDS}s"),
         )["runs"][0]
@@ -75,10 +60,10 @@ def back_up(nodes: Demo, rate: int) -> dict[str, Any]:
 
     def create() -> dict[str, Any]:
         # Resets the peak of the resident memory.
-        Path(f"/proc/{pid}/clear_refs").write_text("5")
-        before, begun = memory(pid, "VmRSS"), time.monotonic()
-        made = nodes.run("backup", "create", "--url", nodes.nodes[0]["api"])
-        resident = {"before": before, "peak": memory(pid, "VmHWM")}
+        Path(f"/proc/{leader.pid}/clear_refs").write_text("5")
+        before, begun = leader.memory(), time.monotonic()
+        made = nodes.command("backup", "create", "--url", leader.url)
+        resident = {"before": before, "peak": leader.memory("VmHWM")}
         return {"seconds": time.monotonic() - begun, "bytes": made["bytes"], "resident_bytes": resident}
 
     # The first run lets the nodes finish writing the sessions.
@@ -94,24 +79,22 @@ def back_up(nodes: Demo, rate: int) -> dict[str, Any]:
         "acquire_p99_ms": {"calm": calm, "during": during},
         "ratio": statistics.median(during) / statistics.median(calm),
         "errors": errors,
-        "elections": nodes.term() - term,
+        "elections": nodes.must("GET", "/cluster")["term"] - term,
     }
 
 
-def restore(nodes: Demo) -> dict[str, Any]:
-    key, config = nodes.told["license_key"], Path(nodes.nodes[0]["config_file"])
-    for node in range(3):
-        nodes.kill(node)
-    (config.parent / "data").rename(config.parent / "lost")
+def restore(nodes: Cluster) -> dict[str, Any]:
+    key, first = nodes.facts["license_key"], nodes.nodes[0]
+    for node in nodes.nodes:
+        node.kill()
+    first.data.rename(first.home / "lost")
     now, begun = datetime.datetime.now(datetime.timezone.utc).isoformat(), time.monotonic()
-    restored = nodes.run(
-        "backup", "restore", "--config", config, "--key-file", nodes.folder / "recovery.key", "--now", now
-    )
-    nodes.start(0)
-    nodes.run("bench", "sessions", "--url", nodes.nodes[0]["api"], "--license-key", key, "--count", 1, "--clients", 1)
+    restored = first.command("backup", "restore", "--key-file", nodes.folder / "recovery.key", "--now", now)
+    first.start()
+    nodes.command("bench", "sessions", "--url", first.url, "--license-key", key, "--count", 1, "--clients", 1)
     return {
         "first_seat_seconds": time.monotonic() - begun,
-        "sessions": nodes.live_sessions(0),
+        "sessions": nodes.nodes[0].live_sessions(),
         "audit_records": restored["backup"]["audit_records"],
     }
 
@@ -127,14 +110,14 @@ def main() -> None:
     arguments = parser.parse_args()
     tell(f"creating {arguments.days} days of history")
     scale = ("--scale", "--sessions", 0, "--licenses", arguments.licenses, "--days", arguments.days)
-    with demo(arguments.usher, *scale) as nodes:
+    with cluster_on_disk(arguments.usher, *scale) as nodes:
         turn_on_backups(nodes)
         tell(f"acquiring {arguments.sessions} sessions")
         key = sell(nodes, arguments.sessions)
-        nodes.run("bench", "sessions", "--license-key", key, "--count", arguments.sessions, "--clients", 512)
-        lead(nodes)
+        nodes.command("bench", "sessions", "--license-key", key, "--count", arguments.sessions, "--clients", 512)
+        nodes.let_lead(nodes.nodes[0])
         tell("measuring without a backup")
-        figures = {"sessions": nodes.live_sessions(0), "days": arguments.days, **back_up(nodes, arguments.rate)}
+        figures = {"sessions": nodes.nodes[0].live_sessions(), "days": arguments.days, **back_up(nodes, arguments.rate)}
         tell(f"restoring; so far: {json.dumps(figures)}")
         figures["restore"] = restore(nodes)
     text = json.dumps(figures, indent=2)
