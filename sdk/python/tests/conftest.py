@@ -6,12 +6,13 @@ import os
 import signal
 import subprocess
 import sys
-from typing import Dict, Iterator, List, Mapping, Optional, Union
+from typing import Any, Dict, Iterator, List, Mapping, Optional, Union
 
 import pytest
 from hypothesis import HealthCheck, settings
 
 from usher_client import AsyncSeat, Seat, State
+from usher_client._http import Response, Transport
 from usher_client.testing import FakeUsher, ManualClock, eventually
 from usher_client.testing.fixtures import fake_usher
 
@@ -56,6 +57,22 @@ def server(clock: ManualClock) -> Iterator[FakeUsher]:
     """A server with two seats and the test's clock."""
     with FakeUsher(clock=clock, seats=2, entitlements={"gpu": True, "projects": 20, "edition": "studio"}) as fake:
         yield fake
+
+
+@pytest.fixture
+def timeouts(monkeypatch: pytest.MonkeyPatch) -> List[float]:
+    """The timeout of each call that a client makes. Tests compare these, and do not measure how long a call takes."""
+    recorded: List[float] = []
+    call = Transport.call
+
+    def recording(
+        self: Transport, index: int, method: str, path: str, body: Any, timeout: float, *more: Any
+    ) -> Response:
+        recorded.append(timeout)
+        return call(self, index, method, path, body, timeout, *more)
+
+    monkeypatch.setattr(Transport, "call", recording)
+    return recorded
 
 
 def calls(fake: FakeUsher) -> List[str]:

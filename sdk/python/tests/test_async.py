@@ -131,10 +131,7 @@ def test_callbacks_run_on_the_loop_and_may_be_coroutines(
         async with server.aseat(on_state=on_state, on_lost=on_lost) as seat:
             server.refuse("LICENSE_REVOKED", times=1)
             clock.advance(300)
-            for _ in range(500):
-                if len(told) == 2 and "in the application" in caplog.text:
-                    break
-                await asyncio.sleep(0.01)
+            await asyncio.to_thread(eventually, lambda: len(told) == 2 and "in the application" in caplog.text)
             assert [change.state for change in told] == [State.ACTIVE, State.LOST]
             assert set(loops) == {asyncio.get_running_loop()}
             assert seat.state is State.LOST

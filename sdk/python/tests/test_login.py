@@ -7,7 +7,6 @@ import os
 import subprocess
 import sys
 import threading
-import time
 import urllib.error
 import urllib.request
 from base64 import urlsafe_b64encode
@@ -217,12 +216,12 @@ def test_a_function_that_fails_offline_does_not_cost_the_grace() -> None:
 
 
 def test_a_function_that_returns_no_token_is_named(server: FakeUsher) -> None:
-    wrong: Dict[str, Any] = {"returned int": lambda: 5, "coroutine function": _coroutine}
+    answers = [5, 6]
+    wrong: Dict[str, Any] = {"returned int": answers.pop, "coroutine function": _coroutine}
     for says, function in wrong.items():
-        begun = time.monotonic()
         with pytest.raises(ConfigurationError, match=says):
             server.seat(jwt_token=function).acquire()
-        assert time.monotonic() - begun < 10
+    assert answers == [5], "the function is not called again"
     assert calls(server) == []
 
 

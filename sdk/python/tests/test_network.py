@@ -6,7 +6,6 @@ import contextlib
 import socket
 import ssl
 import threading
-import time
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -38,15 +37,16 @@ def test_an_unreachable_server_is_skipped(clock: ManualClock) -> None:
         assert {request.node for request in server.requests} == {1}
 
 
-def test_a_server_that_does_not_answer_is_skipped_quickly(clock: ManualClock, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_server_that_does_not_answer_is_skipped_quickly(
+    clock: ManualClock, monkeypatch: pytest.MonkeyPatch, timeouts: List[float]
+) -> None:
     monkeypatch.setattr("usher_client._protocol.PASS_OVER_SECONDS", 0.3)
     with FakeUsher(clock=clock) as server, socket.create_server(("127.0.0.1", 0)) as frozen:
         # The machine accepts connections, but the server does not answer.
         url = [f"http://127.0.0.1:{frozen.getsockname()[1]}", server.url]
-        begun = time.monotonic()
         with server.seat(url=url) as seat:
             assert seat.state is State.ACTIVE
-        assert time.monotonic() - begun < 3.0
+            assert timeouts == [0.3, 10.0]
 
 
 def test_a_failover_does_not_change_the_state(clock: ManualClock) -> None:

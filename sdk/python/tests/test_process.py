@@ -6,13 +6,13 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 from pathlib import Path
 from typing import Any, Iterator, List
 
 import pytest
 
-from tests.conftest import Program, calls, eventually
-from usher_client import _exit
+from tests.conftest import DEADLINE_SECONDS, Program, calls, eventually
 from usher_client.testing import FakeUsher
 
 HOLD = """
@@ -147,31 +147,43 @@ def test_without_locks_two_processes_do_not_take_each_others_sessions(realtime: 
 
 
 def test_a_server_that_does_not_answer_delays_the_exit_by_two_seconds_at_most(realtime: FakeUsher) -> None:
-    # Registered before the SDK's exit hook, so it runs after it and prints how long that took.
-    timed = "import atexit, time; atexit.register(lambda: print(time.monotonic() - begun))" + HOLD
-    program = Program(timed + "sys.stdin.readline(); begun = time.monotonic()", realtime.environment)
+    prints_its_waits = """
+from usher_client._engine import Engine
+wait = Engine.wait_released
+Engine.wait_released = lambda engine, seconds: print(seconds) or wait(engine, seconds)
+# The time that is left does not depend on the speed of the machine.
+import types, usher_client._exit
+usher_client._exit.time = types.SimpleNamespace(monotonic=lambda: 0.0)
+"""
+    program = Program(prints_its_waits + HOLD + "sys.stdin.readline()", realtime.environment)
     program.wait_ready()
-    realtime.latency_seconds = 120
-    took = float(program.end()[1])
-    # The limit is two seconds; the rest is for a busy machine.
-    assert 1.9 < took < 10
-    assert _exit.EXIT_SECONDS == 2.0
+    realtime.latency_seconds = 2 * DEADLINE_SECONDS
+    assert program.end()[:2] == (0, "2.0\n")
+    assert realtime.seats_in_use == 1
 
 
-def test_many_seats_share_the_two_seconds(realtime: FakeUsher) -> None:
+def test_many_seats_are_released_at_the_same_time(monkeypatch: pytest.MonkeyPatch) -> None:
     source = """
-import usher_client, signal, time
+import usher_client, usher_client._exit, time
+usher_client._exit.EXIT_SECONDS = 30.0
 seats = [usher_client.seat(hardware_id=f"machine-{n}").acquire() for n in range(5)]
 print("ready")
 """
-    program = Program(source + WAIT, realtime.environment)
-    program.wait_ready()
-    assert realtime.seats_in_use == 5
-    realtime.latency_seconds = 0.5
-    program.signal(signal.SIGINT)
-    program.end()
-    # Released one after the other, they would need more time than there is.
-    assert realtime.seats_in_use == 0
+    all_five, respond = threading.Barrier(5, timeout=DEADLINE_SECONDS), FakeUsher._respond
+
+    def release_when_all_have_asked(fake: FakeUsher, request: Any) -> Any:
+        if request.path.endswith("release"):
+            all_five.wait()
+        return respond(fake, request)
+
+    monkeypatch.setattr(FakeUsher, "_respond", release_when_all_have_asked)
+    with FakeUsher(seats=5) as server:
+        program = Program(source + WAIT, server.environment)
+        program.wait_ready()
+        assert server.seats_in_use == 5
+        program.signal(signal.SIGINT)
+        program.end()
+        assert server.seats_in_use == 0
 
 
 FORK = (

@@ -5,7 +5,6 @@ from __future__ import annotations
 import logging
 import pickle
 import threading
-import time
 from datetime import timedelta
 from typing import Any, Callable, Dict, List, Type
 
@@ -325,7 +324,7 @@ def test_a_failing_callback_does_not_affect_the_seat(
 
 def test_a_slow_callback_does_not_stop_the_heartbeat(server: FakeUsher, clock: ManualClock) -> None:
     stuck = threading.Event()
-    with server.seat(on_state=lambda change: stuck.wait(10)) as seat:
+    with server.seat(on_state=lambda change: stuck.wait(2 * DEADLINE_SECONDS)) as seat:
         clock.advance(300)
         eventually(lambda: calls(server).count("heartbeat") == 1)
         assert seat.state is State.ACTIVE
@@ -512,23 +511,27 @@ def test_an_unverified_seat_is_released_and_free_for_others(clock: ManualClock) 
             assert seat.state is State.ACTIVE
 
 
-def test_releasing_an_unverified_seat_is_tried_briefly(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_releasing_an_unverified_seat_is_tried_briefly(
+    server: FakeUsher, monkeypatch: pytest.MonkeyPatch, timeouts: List[float]
+) -> None:
     monkeypatch.setattr("usher_client._protocol.GIVE_BACK_SECONDS", 0.2)
     server.refuse("NO_LEADER", "release")
     with pytest.raises(usher_client.SignatureInvalid):
         server.seat(product="other").acquire()
-    server.allow()
 
-    def hang(fake: FakeUsher, body: Any) -> Any:
-        fake.latency_seconds = 1.0
-        return acquire(fake, body)
+    def hang(fake: FakeUsher, request: Any) -> Any:
+        if request.path.endswith("release"):
+            raised.wait(DEADLINE_SECONDS)
+        return respond(fake, request)
 
-    acquire = FakeUsher._acquire
-    monkeypatch.setattr(FakeUsher, "_acquire", hang)
-    begun = time.monotonic()
-    with pytest.raises(usher_client.SignatureInvalid):
-        server.seat(product="other").acquire()
-    assert time.monotonic() - begun < 0.9
+    raised, respond = threading.Event(), FakeUsher._respond
+    monkeypatch.setattr(FakeUsher, "_respond", hang)
+    with FakeUsher() as hanging:
+        with pytest.raises(usher_client.SignatureInvalid):
+            hanging.seat(product="other").acquire()
+        assert hanging.seats_in_use == 1, "the client has not waited for the answer"
+        raised.set()
+    assert timeouts == [10.0, 0.2] * 2, "each acquire is followed by one short release"
 
 
 def test_an_unverified_heartbeat_answer_does_not_release_the_seat(server: FakeUsher, clock: ManualClock) -> None:
