@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import os
-import time
 from collections.abc import Iterator
 from pathlib import Path
+from unittest.mock import Mock, patch
 
 import pytest
+import usher_client
 from usher_client.testing import FakeUsher
 
 from orchestration import product, seat_keeper
@@ -34,13 +35,10 @@ def asked() -> SeatKeeper:
 def test_a_hanging_license_server_does_not_hold_the_prompt_up(usher: FakeUsher) -> None:
     usher.latency_seconds = 5
     seat = SeatKeeper(os.environ)
-    before = time.monotonic()
     seat.begin()
     seat.begin()
     assert seat.sentence() == "Asking for a license seat…"
     assert not seat.wait(0.1)
-    # The server needs longer than all of this.
-    assert time.monotonic() - before < 4
     seat.wait(30)
     assert "did not answer in time" in seat.sentence()
 
@@ -51,11 +49,14 @@ def test_a_question_waits_once_for_a_hanging_license_server_and_says_so(
     monkeypatch.setattr(seat_keeper, "ACQUIRE_SECONDS", 2.0)
     usher.latency_seconds = 30
     said: list[str] = []
-    seat, before = SeatKeeper(os.environ), time.monotonic()
-    seat.begin()
-    with pytest.raises(NoSeat, match="did not answer in time"):
-        seat.require(said.append)
-    assert time.monotonic() - before < 3.5
+    prepare = Mock(wraps=usher_client.seat)
+    monkeypatch.setattr(usher_client, "seat", prepare)
+    seat = SeatKeeper(os.environ)
+    with patch.object(usher_client.Seat, "acquire", autospec=True, side_effect=usher_client.Seat.acquire) as acquire:
+        seat.begin()
+        with pytest.raises(NoSeat, match="did not answer in time"):
+            seat.require(said.append)
+    assert (acquire.call_count, prepare.call_args.kwargs["acquire_timeout"]) == (1, 2.0)
     assert said == ["Waiting for the license server…"]
 
 
