@@ -22,11 +22,11 @@ interpreter() {
     done
 }
 
-passed=() failed=() missing=()
+passed=() failed=()
 for version in "${versions[@]}"; do
     python=$(interpreter "$version")
     if [ -z "$python" ]; then
-        missing+=("$version")
+        echo "SKIPPED: the SDK on Python $version: it is not installed"
         continue
     fi
     environment=$PWD/.venv/versions/$version
@@ -40,5 +40,5 @@ for version in "${versions[@]}"; do
     fi
 done
 
-echo "passed: ${passed[*]:-none}; failed: ${failed[*]:-none}; not installed: ${missing[*]:-none}"
+echo "passed: ${passed[*]:-none}; failed: ${failed[*]:-none}"
 [ ${#failed[@]} -eq 0 ] && [ ${#passed[@]} -gt 0 ]

@@ -92,3 +92,33 @@ export class IdentityProvider {
     return (await answer.json()).id_token;
   }
 }
+
+/** A provider that accepts sign-ins from every node of the server. */
+export async function startProvider(server, after) {
+  const provider = await IdentityProvider.start(server.nodes.map(({ api }) => `${api}/api/v1/sign-in/callback`));
+  after(() => provider.stop());
+  return provider;
+}
+
+/** A provider that is already configured, as Example ID. */
+export async function startKnown(server, after) {
+  const provider = await startProvider(server, after);
+  await server.call('POST', '/identity-providers', {
+    name: 'Example ID',
+    kind: 'oidc',
+    issuer: provider.issuer,
+    client_id: 'usher',
+    client_secret: 'secret-of-usher',
+    accept_on_acquire: true,
+    audience: 'studio',
+  });
+  return provider;
+}
+
+export async function logIn(page, address, user, by = 'Example ID') {
+  if (page.url() !== address) await page.goto(address);
+  await page.getByRole('link', { name: `Continue with ${by}` }).click();
+  await page.getByPlaceholder('Enter any login').fill(user);
+  await page.getByPlaceholder('and password').fill('any');
+  await page.getByRole('button', { name: 'Sign-in' }).click();
+}

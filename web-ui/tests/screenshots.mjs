@@ -1,12 +1,13 @@
-// Screenshots of every page, light and dark, desktop and phone: node tests/screenshots.mjs USHER DIRECTORY [SCENES,PAGES]
+// Screenshots of every page, light and dark, desktop and phone: node tests/screenshots.mjs DIRECTORY [SCENES,PAGES]
 import { mkdirSync } from 'node:fs';
-import { Demo } from './demo.mjs';
-import { launch, open, settled, signIn, signInByPassword, stands, violations } from './page.mjs';
+import { chromium } from '@playwright/test';
+import { LAUNCH_OPTIONS, open, settled, signIn, signInByPassword, stands, violations } from './page.mjs';
 import dialogs from './pictures/dialogs.mjs';
 import providers from './pictures/providers.mjs';
 import signedOut from './pictures/signed-out.mjs';
 import { states, withoutQuorum } from './pictures/states.mjs';
 import usage from './pictures/usage.mjs';
+import { startCluster } from './servers.mjs';
 
 const SCREENS = { desktop: { width: 1280, height: 800 }, phone: { width: 390, height: 800 } };
 const HEIGHT_MAX = 2000;
@@ -62,11 +63,12 @@ const SAID_TO_TOKENS = {
   'state-refusals-none': '/refusals?reason=license_revoked',
 };
 
-const [usher, directory, names] = process.argv.slice(2);
+const [directory, names] = process.argv.slice(2);
 const only = names?.split(',');
 mkdirSync(directory, { recursive: true });
-const demo = new Demo(usher);
-const browser = await launch();
+const undo = [];
+const demo = await startCluster((step) => undo.unshift(step));
+const browser = await chromium.launch(LAUNCH_OPTIONS);
 const wrong = [];
 
 /** The viewport height that shows the whole page. A dialog uses at most 90% of it. */
@@ -152,7 +154,7 @@ try {
   }
 } finally {
   await browser.close();
-  demo.stop();
+  for (const step of undo) await step();
 }
 for (const line of new Set(wrong)) console.error(line);
 process.exit(wrong.length > 0 ? 1 : 0);

@@ -1,43 +1,43 @@
-// Runs last, because it kills a node.
+// The console while a node fails.
+
 import assert from 'node:assert/strict';
+import { test } from '../fixtures.mjs';
 import { clean, signIn } from '../page.mjs';
 
-export default {
-  async the_console_keeps_working_when_the_leader_dies({ page, demo, another }) {
-    // The page comes from a follower; the leader is killed.
-    const { leader } = await demo.call('GET', '/cluster');
-    const dying = demo.nodes.find(({ node_id }) => node_id === leader);
-    const other = demo.nodes.find(({ node_id }) => node_id !== leader);
-    await signIn(page, other.api, demo.token, '/customers');
-    await page.getByRole('heading', { name: 'Customers' }).waitFor();
-    const stranded = await another();
-    await signIn(stranded, dying.api, demo.token, '/products');
-    await stranded.getByText('Healthy').waitFor();
-    process.kill(dying.pid, 'SIGKILL');
-    await page.getByRole('button', { name: 'New customer' }).click();
-    await page.getByRole('dialog').getByLabel('Name').fill('After the fall');
-    await page.getByRole('button', { name: 'Create customer' }).click();
-    await page.getByRole('heading', { name: 'After the fall' }).waitFor();
-    await page.getByRole('link', { name: 'Live seats' }).click();
-    await page.getByText('Live', { exact: true }).waitFor();
-    await page.getByRole('link', { name: 'Cluster' }).click();
-    await page
-      .getByRole('row', { name: new RegExp(`\\(${leader}\\)`) })
-      .getByText('does not respond')
-      .waitFor();
-    await page
-      .getByRole('main')
-      .getByText(/is down/)
-      .waitFor();
-    await clean(page);
-    // Phones show it on the first screen of every page.
-    await page.setViewportSize({ width: 390, height: 800 });
-    await page.goto(`${other.api}/`);
-    const warning = page.getByRole('alert').filter({ hasText: 'Seats still work. If another node fails, they stop.' });
-    await warning.getByRole('link', { name: 'Show nodes' }).waitFor();
-    assert.ok((await warning.boundingBox()).y < 200);
-    await clean(page);
-    // A page of the dead node offers the others.
-    await stranded.locator(`a[href="${other.api}/products"]`).waitFor();
-  },
-};
+test('the_console_keeps_working_when_the_leader_dies', async ({ page, cluster, another }) => {
+  // The page comes from a follower; the leader is killed.
+  const { leader } = await cluster.call('GET', '/cluster');
+  const dying = cluster.nodes.find(({ node_id }) => node_id === leader);
+  const other = cluster.nodes.find(({ node_id }) => node_id !== leader);
+  await signIn(page, other.api, cluster.token, '/customers');
+  await page.getByRole('heading', { name: 'Customers' }).waitFor();
+  const stranded = await another();
+  await signIn(stranded, dying.api, cluster.token, '/products');
+  await stranded.getByText('Healthy').waitFor();
+  process.kill(dying.pid, 'SIGKILL');
+  await page.getByRole('button', { name: 'New customer' }).click();
+  await page.getByRole('dialog').getByLabel('Name').fill('After the fall');
+  await page.getByRole('button', { name: 'Create customer' }).click();
+  await page.getByRole('heading', { name: 'After the fall' }).waitFor();
+  await page.getByRole('link', { name: 'Live seats' }).click();
+  await page.getByText('Live', { exact: true }).waitFor();
+  await page.getByRole('link', { name: 'Cluster' }).click();
+  await page
+    .getByRole('row', { name: new RegExp(`\\(${leader}\\)`) })
+    .getByText('does not respond')
+    .waitFor();
+  await page
+    .getByRole('main')
+    .getByText(/is down/)
+    .waitFor();
+  await clean(page);
+  // Phones show it on the first screen of every page.
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.goto(`${other.api}/`);
+  const warning = page.getByRole('alert').filter({ hasText: 'Seats still work. If another node fails, they stop.' });
+  await warning.getByRole('link', { name: 'Show nodes' }).waitFor();
+  assert.ok((await warning.boundingBox()).y < 200);
+  await clean(page);
+  // A page of the dead node offers the others.
+  await stranded.locator(`a[href="${other.api}/products"]`).waitFor();
+});

@@ -1,18 +1,20 @@
 // A vendor and a site exchange files through their consoles. PICTURES names a folder for screenshots.
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { test } from '../fixtures.mjs';
 import { clean, pick, settled, signIn } from '../page.mjs';
+import { temporaryDirectory, USHER } from '../servers.mjs';
 
 /** A cluster of one node on a separate loopback address. */
 class Single {
-  constructor({ usher, dir }, name, after) {
+  constructor(dir, name, after) {
     const host = `127.${randomInt(1, 60)}.${randomInt(250)}.1`;
-    this.usher = resolve(usher);
     this.url = `http://${host}:4600`;
     this.env = {
       USHER_URL: this.url,
@@ -28,11 +30,11 @@ class Single {
 
   run(line) {
     const words = ['-o', 'json', ...line.split(' ')];
-    return JSON.parse(execFileSync(this.usher, words, { ...this.options, encoding: 'utf8', stdio: 'pipe' }) || 'null');
+    return JSON.parse(execFileSync(USHER, words, { ...this.options, encoding: 'utf8', stdio: 'pipe' }) || 'null');
   }
 
   async start() {
-    this.server = spawn(this.usher, ['server'], { ...this.options, stdio: 'ignore' });
+    this.server = spawn(USHER, ['server'], { ...this.options, stdio: 'ignore' });
     this.ended = once(this.server, 'exit');
     const headers = { authorization: `Bearer ${this.env.USHER_TOKEN}` };
     const deadline = Date.now() + 60_000;
@@ -48,14 +50,15 @@ class Single {
   }
 }
 
-async function clusters(demo, after) {
-  const [vendor, site] = ['vendor', 'site'].map((name) => new Single(demo, name, after));
+async function clusters(after) {
+  const dir = temporaryDirectory(after);
+  const [vendor, site] = ['vendor', 'site'].map((name) => new Single(dir, name, after));
   vendor.env.USHER_TOKEN = vendor.run('init').admin_token;
   vendor.run('key certify --root-key vendor/vendor-root.key.json --data vendor --sites --out vendor/certificate');
   vendor.run('key install vendor/certificate');
   site.env.USHER_TOKEN = site.run('init --root vendor/vendor-root.json').admin_token;
   site.env.USHER_BACKUP__RECOVERY_KEY = site.run('backup key --out site.key').recovery_key;
-  site.env.USHER_BACKUP__DESTINATION = join(demo.dir, 'site-backups');
+  site.env.USHER_BACKUP__DESTINATION = join(dir, 'site-backups');
   await Promise.all([vendor.start(), site.start()]);
   vendor.run('product create cad --name CAD');
   vendor.run('plan create cad pro --name Pro --seats 10 --overage-max 2');
@@ -91,85 +94,87 @@ async function shows(page, text, picture) {
   if (process.env.PICTURES) await page.screenshot({ path: join(process.env.PICTURES, `${picture}.png`) });
 }
 
-export default {
-  async a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_after_a_restore(test) {
-    const { vendor, site } = await clusters(test.demo, test.after);
-    const [atSite, atVendor] = [test.page, await test.another()];
-    await signIn(atSite, site.url, site.env.USHER_TOKEN, '/sites');
-    await signIn(atVendor, vendor.url, vendor.env.USHER_TOKEN, '/sites');
-    const request = await saved(atSite, 'Request grant');
+test('a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_after_a_restore', async ({
+  page: atSite,
+  another,
+  after,
+}) => {
+  const { vendor, site } = await clusters(after);
+  const atVendor = await another();
+  await signIn(atSite, site.url, site.env.USHER_TOKEN, '/sites');
+  await signIn(atVendor, vendor.url, vendor.env.USHER_TOKEN, '/sites');
+  const request = await saved(atSite, 'Request grant');
 
-    await click(atVendor, 'Issue grant');
-    await choose(atVendor, request);
-    await atVendor.getByText("Confirm the site's id").waitFor();
-    await atVendor.getByLabel('The site may fetch renewals').check();
-    await pick(atVendor, 'Licenses', /Acme/);
-    await atVendor.getByRole('heading', { name: 'Issue a grant' }).click();
-    await shows(atVendor, 'cannot be revoked', 'issue');
-    const grant = await saved(atVendor, 'Issue and save');
+  await click(atVendor, 'Issue grant');
+  await choose(atVendor, request);
+  await atVendor.getByText("Confirm the site's id").waitFor();
+  await atVendor.getByLabel('The site may fetch renewals').check();
+  await pick(atVendor, 'Licenses', /Acme/);
+  await atVendor.getByRole('heading', { name: 'Issue a grant' }).click();
+  await shows(atVendor, 'cannot be revoked', 'issue');
+  const grant = await saved(atVendor, 'Issue and save');
 
-    await click(atSite, 'Install grant');
-    const dialog = atSite.getByRole('dialog');
-    const install = dialog.getByRole('button', { name: 'Install', exact: true });
-    await choose(atSite, request);
-    await dialog.getByText('This is not a grant file').waitFor();
-    assert.ok(await install.isDisabled());
-    await choose(atSite, grant);
-    await dialog.getByRole('row', { name: /CAD Pro 10 2/ }).waitFor();
-    await shows(atSite, 'Granted to', 'install');
-    assert.equal(site.run('grant status').grant, null);
-    await install.click();
-    await dialog.waitFor({ state: 'detached' });
-    await click(atSite, 'Install grant');
-    await choose(atSite, grant);
-    await dialog.getByText('serial 1 is installed').waitFor();
-    assert.ok(await install.isDisabled());
-    await click(atSite, 'Cancel');
+  await click(atSite, 'Install grant');
+  const dialog = atSite.getByRole('dialog');
+  const install = dialog.getByRole('button', { name: 'Install', exact: true });
+  await choose(atSite, request);
+  await dialog.getByText('This is not a grant file').waitFor();
+  assert.ok(await install.isDisabled());
+  await choose(atSite, grant);
+  await dialog.getByRole('row', { name: /CAD Pro 10 2/ }).waitFor();
+  await shows(atSite, 'Granted to', 'install');
+  assert.equal(site.run('grant status').grant, null);
+  await install.click();
+  await dialog.waitFor({ state: 'detached' });
+  await click(atSite, 'Install grant');
+  await choose(atSite, grant);
+  await dialog.getByText('serial 1 is installed').waitFor();
+  assert.ok(await install.isDisabled());
+  await click(atSite, 'Cancel');
 
-    await click(atSite, 'New pool');
-    await dialog.getByLabel('Name').fill('Engineering');
-    await dialog.getByLabel('Seats').fill('13');
-    await click(atSite, 'Create pool');
-    await dialog.getByText('this pool can have at most 12').waitFor();
-    await dialog.getByLabel('Seats').fill('6');
-    await click(atSite, 'Create pool');
-    await click(atSite, 'I have saved it');
-    await shows(atSite, '0 of 6', 'site');
+  await click(atSite, 'New pool');
+  await dialog.getByLabel('Name').fill('Engineering');
+  await dialog.getByLabel('Seats').fill('13');
+  await click(atSite, 'Create pool');
+  await dialog.getByText('this pool can have at most 12').waitFor();
+  await dialog.getByLabel('Seats').fill('6');
+  await click(atSite, 'Create pool');
+  await click(atSite, 'I have saved it');
+  await shows(atSite, '0 of 6', 'site');
 
-    await click(atSite, 'Usage report');
-    await dialog.getByLabel('First day').fill('2020-01-01');
-    await dialog.getByText('at most 366 days').waitFor();
-    await dialog.getByLabel('Last day').fill('2020-01-31');
-    await shows(atSite, 'Seats over', 'usage');
-    const usage = await saved(atSite, 'Save file');
-    await click(atVendor, 'Import usage');
-    await choose(atVendor, usage);
-    await click(atVendor, 'Import');
-    await click(atVendor, 'Done');
-    const [{ usage: imported, self_renewal }] = vendor.run('grant list').items;
-    assert.deepEqual([imported.from, imported.to], ['2020-01-01T00:00:00.000Z', '2020-01-31T23:59:59.000Z']);
-    assert.equal(self_renewal, true);
+  await click(atSite, 'Usage report');
+  await dialog.getByLabel('First day').fill('2020-01-01');
+  await dialog.getByText('at most 366 days').waitFor();
+  await dialog.getByLabel('Last day').fill('2020-01-31');
+  await shows(atSite, 'Seats over', 'usage');
+  const usage = await saved(atSite, 'Save file');
+  await click(atVendor, 'Import usage');
+  await choose(atVendor, usage);
+  await click(atVendor, 'Import');
+  await click(atVendor, 'Done');
+  const [{ usage: imported, self_renewal }] = vendor.run('grant list').items;
+  assert.deepEqual([imported.from, imported.to], ['2020-01-01T00:00:00.000Z', '2020-01-31T23:59:59.000Z']);
+  assert.equal(self_renewal, true);
 
-    await restore(site);
-    await atSite.goto(`${site.url}/products`);
-    await atSite.getByText('The grant expires within 14 days').waitFor();
-    await atSite.getByRole('link', { name: 'Sites' }).click();
-    await click(atVendor, 'Issue grant');
-    const renewal = await saved(atSite, 'Request renewal');
-    await choose(atVendor, renewal);
-    await shows(atVendor, 'The site was restored', 'restored');
-    assert.ok(await atVendor.getByLabel('The site may fetch renewals').isChecked());
-    await click(atVendor, 'Issue and save');
-    await atVendor.getByRole('dialog').getByText('Ask the customer').waitFor();
-    await click(atVendor, 'Cancel');
-    await shows(atVendor, 'A renewal for Acme was refused', 'vendor');
-    assert.equal(site.run(`grant install ${await saved(atVendor, 'Allow and renew')}`).grant.serial, 2);
-    await atVendor.getByText('A renewal for Acme was refused').waitFor({ state: 'detached' });
-    const evidence = await saved(atVendor, /refused as restored/);
-    assert.equal(readFileSync(evidence, 'utf8').trim(), readFileSync(renewal, 'utf8').trim());
+  await restore(site);
+  await atSite.goto(`${site.url}/products`);
+  await atSite.getByText('The grant expires within 14 days').waitFor();
+  await atSite.getByRole('link', { name: 'Sites' }).click();
+  await click(atVendor, 'Issue grant');
+  const renewal = await saved(atSite, 'Request renewal');
+  await choose(atVendor, renewal);
+  await shows(atVendor, 'The site was restored', 'restored');
+  assert.ok(await atVendor.getByLabel('The site may fetch renewals').isChecked());
+  await click(atVendor, 'Issue and save');
+  await atVendor.getByRole('dialog').getByText('Ask the customer').waitFor();
+  await click(atVendor, 'Cancel');
+  await shows(atVendor, 'A renewal for Acme was refused', 'vendor');
+  assert.equal(site.run(`grant install ${await saved(atVendor, 'Allow and renew')}`).grant.serial, 2);
+  await atVendor.getByText('A renewal for Acme was refused').waitFor({ state: 'detached' });
+  const evidence = await saved(atVendor, /refused as restored/);
+  assert.equal(readFileSync(evidence, 'utf8').trim(), readFileSync(renewal, 'utf8').trim());
 
-    await click(atVendor, 'Remove');
-    await click(atVendor.getByRole('dialog'), 'Remove');
-    await atVendor.getByText('No sites yet').waitFor();
-  },
-};
+  await click(atVendor, 'Remove');
+  await click(atVendor.getByRole('dialog'), 'Remove');
+  await atVendor.getByText('No sites yet').waitFor();
+});

@@ -1,25 +1,27 @@
 // The console of a node whose upgrade is not finished.
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { createServer, get } from 'node:http';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
+import { test } from '../fixtures.mjs';
 import { clean, signIn } from '../page.mjs';
+import { temporaryDirectory, USHER } from '../servers.mjs';
 
 const RELEASED_DATA = resolve(import.meta.dirname, '../../../tests/compat/data-53e2513.tgz');
 
 /** Starts a server with backups on the data of the previous release. */
-async function upgraded({ demo, after }) {
-  const cwd = mkdtempSync(join(demo.dir, 'upgraded-'));
-  const usher = resolve(demo.usher);
+async function upgraded(after) {
+  const cwd = temporaryDirectory(after);
   execFileSync('tar', ['-xzf', RELEASED_DATA], { cwd });
-  const { recovery_key } = JSON.parse(execFileSync(usher, ['backup', 'key', '--out', 'key', '-o', 'json'], { cwd }));
+  const { recovery_key } = JSON.parse(execFileSync(USHER, ['backup', 'key', '--out', 'key', '-o', 'json'], { cwd }));
   const line = `server --dev --data data --api-listen 127.0.0.1:0 --ops-listen 127.0.0.1:0 -o json
     --set backup.destination=backups --set backup.recovery_key=${recovery_key}`;
-  const server = spawn(usher, line.split(/\s+/), { cwd, stdio: ['ignore', 'pipe', 'ignore'] });
+  const server = spawn(USHER, line.split(/\s+/), { cwd, stdio: ['ignore', 'pipe', 'ignore'] });
   after(() => server.kill() && once(server, 'exit'));
   let text = '';
   for await (const part of createInterface({ input: server.stdout })) {
@@ -42,7 +44,7 @@ async function backedUp({ url, admin_token }, requests) {
 }
 
 /** A balancer in front of `url`. Two of three requests for each file go to `other`, a node that does not have it. */
-async function balancer({ after }, url, other) {
+async function balancer(after, url, other) {
   const counts = new Map();
   const server = createServer((request, response) => {
     const [path] = request.url.split('?');
@@ -58,37 +60,33 @@ async function balancer({ after }, url, other) {
   return { url: `http://127.0.0.1:${server.address().port}`, counts };
 }
 
-export default {
-  async an_owner_makes_a_backup_and_finishes_an_upgrade(test) {
-    const { page, demo } = test;
-    const node = await upgraded(test);
-    // The page and its files come from a node of the previous release; upgraded nodes send the browser back.
-    const { url, counts } = await balancer(test, demo.url, node.url);
-    await page.goto(url);
-    await page.getByRole('heading', { name: 'Sign in' }).waitFor();
-    assert.equal(counts.get('/'), 1);
+test('an_owner_makes_a_backup_and_finishes_an_upgrade', async ({ page, server, after }) => {
+  const node = await upgraded(after);
+  // The page and its files come from a node of the previous release; upgraded nodes send the browser back.
+  const { url, counts } = await balancer(after, server.url, node.url);
+  await page.goto(url);
+  await page.getByRole('heading', { name: 'Sign in' }).waitFor();
+  assert.equal(counts.get('/'), 1);
 
-    await signIn(page, node.url, node.admin_token, '/cluster');
-    await page.getByText(/It is finished automatically on/).waitFor();
-    await page.getByText('Last good backup').waitFor();
-    await backedUp(node, 0);
-    const before = readdirSync(node.backups);
-    await page.getByRole('button', { name: 'Back up now' }).click();
-    await page.getByText('The backup has started.').waitFor();
-    await clean(page);
-    await page.getByRole('button', { name: 'Finish now' }).click();
-    await page.getByRole('button', { name: 'Finish upgrade' }).click();
-    await page.getByText('Upgrade in progress').waitFor({ state: 'detached' });
-    await backedUp(node, 1);
-    assert.ok(readdirSync(node.backups).length > before.length);
-  },
+  await signIn(page, node.url, node.admin_token, '/cluster');
+  await page.getByText(/It is finished automatically on/).waitFor();
+  await page.getByText('Last good backup').waitFor();
+  await backedUp(node, 0);
+  const before = readdirSync(node.backups);
+  await page.getByRole('button', { name: 'Back up now' }).click();
+  await page.getByText('The backup has started.').waitFor();
+  await clean(page);
+  await page.getByRole('button', { name: 'Finish now' }).click();
+  await page.getByRole('button', { name: 'Finish upgrade' }).click();
+  await page.getByText('Upgrade in progress').waitFor({ state: 'detached' });
+  await backedUp(node, 1);
+  assert.ok(readdirSync(node.backups).length > before.length);
+});
 
-  async the_console_loads_during_an_upgrade_although_most_nodes_lack_its_files(test) {
-    const { page, demo } = test;
-    // The browser reports each file that it did not get.
-    page.removeAllListeners('console');
-    const { url } = await balancer(test, demo.url, demo.url);
-    await signIn(page, url, demo.token, '/cluster');
-    await page.getByText('No backups are made.').waitFor();
-  },
-};
+test('the_console_loads_during_an_upgrade_although_most_nodes_lack_its_files', async ({ page, server, after }) => {
+  // The browser reports each file that it did not get.
+  page.removeAllListeners('console');
+  const { url } = await balancer(after, server.url, server.url);
+  await signIn(page, url, server.token, '/cluster');
+  await page.getByText('No backups are made.').waitFor();
+});

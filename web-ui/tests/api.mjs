@@ -1,32 +1,15 @@
-// A cluster of three nodes, and calls to fill it with data.
-import { execFileSync, spawn } from 'node:child_process';
-import { randomInt, randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+// Calls that fill a running server with data.
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
-export class Demo {
-  constructor(usher) {
-    this.usher = usher;
-    this.dir = mkdtempSync(join(tmpdir(), 'usher-console-'));
-    // Below the ports that the system gives to outgoing connections.
-    const options = ['--detach', '-o', 'json', '--data', this.dir, '--base-port', String(randomInt(200, 320) * 100)];
-    const said = JSON.parse(
-      execFileSync(usher, ['demo', ...options], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }),
-    );
-    this.token = said.admin_token;
-    this.setUpLink = said.setup_link;
-    this.root = said.root_file;
-    this.nodes = said.nodes;
-    this.url = said.nodes[0].api;
-    this.sessions = [];
-  }
+export class Api {
+  sessions = [];
 
-  stop() {
-    clearInterval(this.beating);
-    execFileSync(this.usher, ['demo', '--stop', '--data', this.dir], { stdio: 'ignore' });
-    rmSync(this.dir, { recursive: true, force: true });
+  /** `server` has `url`, `token`, `setUpLink`, `root`, `dir` and `nodes`. */
+  constructor(server) {
+    Object.assign(this, server);
   }
 
   /** A call that must succeed, or fail with the code `refusal`. */
@@ -53,10 +36,10 @@ export class Demo {
     return said;
   }
 
-  /** Sends heartbeats for all seats until the demo stops. */
+  /** Sends heartbeats for all seats until the process ends. */
   keep() {
     const beat = () => this.call('PUT', '/licenses/heartbeats', { session_ids: this.sessions }).catch(() => {});
-    this.beating = setInterval(beat, 60_000);
+    setInterval(beat, 60_000).unref();
   }
 
   /** A Python application that holds a seat until it is lost, or prints why it got none. */

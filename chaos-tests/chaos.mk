@@ -1,0 +1,64 @@
+# The simulation, the fault tests with real processes, and the fuzzers. The Makefile includes this file.
+
+CHAOS := $(TARGET)/debug/chaos
+# The binary of `build` for the profile `dev`; only other profiles need a separate build.
+SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,cargo run --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
+
+# A mount namespace that another test creates would get a copy of a test disk's mount, and keep it from being unmounted.
+OWN_MOUNTS = $$(unshare --mount true 2> /dev/null && echo unshare --mount)
+STORM = $(OWN_MOUNTS) $(CHAOS) --usher $(USHER) storm --label "$$(git describe --always --dirty)" \
+	$(if $(SEED),--seed $(SEED)) $(if $(RESULTS),--results $(abspath $(RESULTS)))
+
+SEEDS ?= 12
+# Build profile of the simulation: `dev` compiles faster, `simulation` runs twice as fast.
+PROFILE ?= dev
+JOBS ?= $(shell nproc)
+RESULTS ?=
+FROM ?= 1
+# Packages for fault injection. Without them, the storm prints what it skips.
+CHAOS_PACKAGES := iptables strace libfaketime iproute2 nftables e2fsprogs util-linux
+# Rounds of the process tests in `make test`; `make chaos` runs more.
+RUSH_ROUNDS ?= 6
+KILL_ROUNDS ?= 3
+POWER_ROUNDS ?= 4
+# The shortest time in which every kind of fault occurs once.
+STORM_MINUTES ?= 0.1
+# The file into which `make planted` writes its results.
+TABLE ?= chaos-tests/README.md
+
+sim: build ## Run seeds of the deterministic simulation: SEEDS=n FROM=seed JOBS=n PROFILE=simulation RESULTS=file
+	$(SIMULATE) twice $(FROM) 2
+	$(SIMULATE) many $(FROM) $(SEEDS) --jobs $(JOBS) \
+		$(if $(RESULTS),--results $(abspath $(RESULTS)) --label $(shell git describe --always --dirty))
+
+disasters: build ## Run seeds with a recovery, a cloned node or a reverted disk: SEEDS=n FROM=seed JOBS=n
+	$(SIMULATE) --disasters twice $(FROM) 1
+	$(SIMULATE) --disasters many $(FROM) $(SEEDS) --jobs $(JOBS)
+
+bootstraps: build ## Run seeds in which three empty nodes are started, wiped and separated: SEEDS=n FROM=seed JOBS=n
+	$(SIMULATE) --bootstrap many $(FROM) $(SEEDS) --jobs $(JOBS)
+
+planted: $(VENV)/.installed ## Plant deliberate bugs and count the seeds until each is found (one hour)
+	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --jobs $(JOBS) $(if $(TABLE),--table $(TABLE))
+
+processes: build chaos-tools $(VENV)/.installed ## Run short fault tests on real processes
+	$(PYTHON) -m pytest --quiet -p no:cacheprovider chaos-tests/test_applications.py
+	$(CHAOS) --usher $(USHER) rush --rounds $(RUSH_ROUNDS)
+	$(CHAOS) --usher $(USHER) kill-all --rounds $(KILL_ROUNDS)
+	$(OWN_MOUNTS) $(CHAOS) --usher $(USHER) power-cut --rounds $(POWER_ROUNDS)
+	$(CHAOS) --usher $(USHER) clock-ahead
+	$(STORM) $(if $(SEED),,--seed 41) --minutes $(STORM_MINUTES)
+
+chaos: chaos-tools ## Run long fault tests: simulation (SEEDS=n), then processes and a storm (MINUTES=n SEED=n)
+	$(MAKE) --no-print-directory sim PROFILE=simulation SEEDS=$(if $(filter 12,$(SEEDS)),200,$(SEEDS))
+	$(MAKE) --no-print-directory processes RUSH_ROUNDS=50 KILL_ROUNDS=20 POWER_ROUNDS=20 STORM_MINUTES=$(or $(MINUTES),10)
+
+storm: build chaos-tools $(VENV)/.installed ## Inject every kind of fault into real servers: MINUTES=n SEED=n RESULTS=file
+	$(STORM) --minutes $(or $(MINUTES),10)
+
+chaos-tools:
+	@if $(CAN_INSTALL) && ! dpkg -s $(CHAOS_PACKAGES) > /dev/null 2>&1; then $(APT_INSTALL) $(CHAOS_PACKAGES) > /dev/null; fi
+
+# `TARGET` is a fuzz target only when given on the command line; otherwise it is cargo's target folder.
+fuzz: ## Fuzz the parsers of outside input: MINUTES=n in total, JOBS=n in parallel, TARGET=name for one
+	python3 chaos-tests/fuzz/run.py --minutes $(or $(MINUTES),10) --jobs $(JOBS) $(if $(filter command,$(firstword $(origin TARGET))),--target $(TARGET))
