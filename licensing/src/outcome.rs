@@ -27,9 +27,9 @@ pub enum Outcome {
     /// The command succeeded and returns nothing.
     Done,
     /// The seat of this session.
-    Granted(Box<Grant>),
+    Granted(Box<Lease>),
     /// One result per session of a heartbeat, in order.
-    Beats(Vec<Result<Box<Grant>, Rejection>>),
+    Beats(Vec<Result<Box<Lease>, Rejection>>),
     /// The session has ended.
     Released {
         /// Whether this command ended it.
@@ -49,9 +49,9 @@ pub enum Outcome {
     Rejected(Rejection),
 }
 
-/// The data for the response to a client and for its token.
+/// What a session may use, and until when: the data for the response to a client and for its token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Grant {
+pub struct Lease {
     /// The session's number in the ledger.
     pub session: SessionNo,
     /// The hash of its secret id.

@@ -13,13 +13,13 @@ use licensing::id::{FingerprintHash, HolderKey, SessionHash, SessionNo};
 use licensing::invariant::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::loan::Borrow;
-use licensing::outcome::{Grant, Outcome};
+use licensing::outcome::{Lease, Outcome};
 use licensing::time::{At, Span};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use random::cluster::raise;
-use random::licenses::{LOANS, grant};
+use random::licenses::{LOANS, lease};
 use random::{
     Caller, Event, START, Vouched, apply_checked, commands, config, event, lending_catalogue, license_id, proposal,
     terms,
@@ -36,7 +36,7 @@ struct World {
     ledger: Ledger,
     caller: Caller,
     /// The tokens of loans that were neither returned nor written off.
-    tokens: BTreeMap<SessionNo, Box<Grant>>,
+    tokens: BTreeMap<SessionNo, Box<Lease>>,
     /// The commands that were refused because a seat was borrowed.
     refused: BTreeSet<&'static str>,
 }
@@ -67,8 +67,8 @@ impl World {
         if let Command::EndLoan { session, .. } = &proposal.command {
             self.tokens.remove(session);
         }
-        if let (Command::Borrow(_), Outcome::Granted(grant)) = (&proposal.command, &applied.outcome) {
-            self.tokens.insert(grant.session, grant.clone());
+        if let (Command::Borrow(_), Outcome::Granted(lease)) = (&proposal.command, &applied.outcome) {
+            self.tokens.insert(lease.session, lease.clone());
         } else if format!("{:?}", applied.outcome).contains("the seat is borrowed") {
             self.refused.insert(proposal.command.name());
         }
@@ -132,7 +132,7 @@ fn a_smaller_grant_ends_other_sessions_before_loans() {
     let mut world = World::after(([with(2), with(2)], vec![online]));
     world.apply(START, &proposal(Actor::System, Command::Borrow(Box::new(borrow))));
     assert_eq!(world.ledger.seats_in_use(license_id(0)), 2);
-    let smaller = grant(1, [(0, with(1))], START.after(Span::from_secs(1_000)));
+    let smaller = lease(1, [(0, with(1))], START.after(Span::from_secs(1_000)));
     world.apply(START, &proposal(Actor::System, smaller));
     assert_eq!(world.ledger.seats_in_use(license_id(0)), 1);
 }

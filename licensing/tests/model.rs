@@ -145,7 +145,7 @@ impl World {
                 "previewed refusal"
             }
             (Preview::Heartbeat(session), _) => {
-                assert!(matches!(outcome, Outcome::Granted(grant) if grant.session == *session));
+                assert!(matches!(outcome, Outcome::Granted(lease) if lease.session == *session));
                 "previewed heartbeat"
             }
         };
@@ -156,7 +156,7 @@ impl World {
     fn note(&mut self, outcome: &Outcome) {
         let answer = match outcome {
             Outcome::Rejected(rejection) => rejection.code(),
-            Outcome::Granted(grant) if grant.session.get() == self.ledger.seq().get() => "granted",
+            Outcome::Granted(lease) if lease.session.get() == self.ledger.seq().get() => "granted",
             Outcome::Granted(_) => "granted before",
             Outcome::Released { by_this: true } => "released",
             Outcome::Released { by_this: false } => "released before",

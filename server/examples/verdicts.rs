@@ -8,7 +8,7 @@ use std::io::{self, BufRead, Read, Write};
 use anyhow::Context;
 use serde::Deserialize;
 use trust::{Expectations, FingerprintHash, RootSet, Seq, UnixSeconds};
-use usher_reports::audit_export::{self, Checkpoint};
+use usher_reports::audit_export::{self, SignedTreeHead};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -27,7 +27,7 @@ enum Input {
     },
     Export {
         bytes: usize,
-        earlier: Vec<Checkpoint>,
+        earlier: Vec<SignedTreeHead>,
     },
 }
 

@@ -4,7 +4,7 @@ use licensing::audit::AuditRecord;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 use trust::{AuditHash, AuditPage};
-use usher_reports::audit_export::{Checkpoint, Fault, Invalid, Page, verify};
+use usher_reports::audit_export::{SignedTreeHead, Fault, Invalid, Page, verify};
 
 use crate::support::{TestServer, text};
 
@@ -14,7 +14,7 @@ async fn not_even_the_clusters_key_can_show_a_record_with_another_text() {
     let suspend = format!("/licenses/{}/suspend", server.sell(json!({"seats": 1})).await.license);
     server.post(&suspend, json!({"reason": "unpaid"})).await.expect(200);
     let checkpoint = server.post("/audit/checkpoints", json!({})).await.expect(200);
-    let checkpoint: Checkpoint = serde_json::from_value(checkpoint).unwrap();
+    let checkpoint: SignedTreeHead = serde_json::from_value(checkpoint).unwrap();
     let page = server
         .get(&format!("/audit/export?start=0&size={}", checkpoint.size))
         .await;

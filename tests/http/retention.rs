@@ -10,7 +10,7 @@ use futures::StreamExt;
 use licensing::merkle::TreeHash;
 use raft::seams::Clock;
 use serde_json::{Value, json};
-use usher_reports::audit_export::{Checkpoint, verify};
+use usher_reports::audit_export::{SignedTreeHead, verify};
 
 use crate::support::{Answer, MovableClock, Options, Sold, TestServer, leap, text, until};
 
@@ -49,7 +49,7 @@ impl World {
         Answer::of(self.server.request("PUT", "/retention").json(&body)).await
     }
 
-    async fn checkpoint(&self) -> Checkpoint {
+    async fn checkpoint(&self) -> SignedTreeHead {
         serde_json::from_value(self.server.post("/audit/checkpoints", json!({})).await.expect(200)).unwrap()
     }
 

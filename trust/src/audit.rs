@@ -16,9 +16,9 @@ use crate::verify_error::{Artefact, VerifyError};
 const NUMBER: &str = "a whole number of 64 bits";
 const HASH: &str = "a hash in hexadecimal";
 
-/// The state of the audit tree at one time.
+/// The state of the audit tree at one time: the content of an audit checkpoint.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct AuditCheckpoint {
+pub struct TreeHead {
     /// `iat`: the time of its last record.
     #[serde(rename = "iat")]
     pub issued_at: UnixSeconds,
@@ -28,15 +28,15 @@ pub struct AuditCheckpoint {
     pub root: AuditHash,
 }
 
-impl AuditCheckpoint {
+impl TreeHead {
     /// Signs it with the cluster's key.
     pub fn sign(&self, key: &SigningKey) -> String {
-        signed(Typ::AuditCheckpoint, self, key)
+        signed(Typ::TreeHead, self, key)
     }
 
     /// Verifies a checkpoint with the cluster's verified certificate.
     pub fn verify(text: &str, certificate: &IssuerClaims) -> Result<Self, VerifyError> {
-        verified(text, Artefact::AuditCheckpoint, certificate, |claims| {
+        verified(text, Artefact::TreeHead, certificate, |claims| {
             Ok(Self {
                 issued_at: UnixSeconds::new(claims.require("iat", UnixSeconds::EXPECTED, Json::whole)?),
                 size: claims.require("size", NUMBER, Json::whole)?,

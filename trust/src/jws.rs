@@ -28,7 +28,7 @@ pub(crate) enum Typ {
     Request,
     Grant,
     Usage,
-    AuditCheckpoint,
+    TreeHead,
     AuditPage,
 }
 
@@ -41,7 +41,7 @@ impl Typ {
             Self::Request => "usher-request+jwt",
             Self::Grant => "usher-grant+jwt",
             Self::Usage => "usher-usage+jwt",
-            Self::AuditCheckpoint => "usher-audit-checkpoint+jwt",
+            Self::TreeHead => "usher-audit-checkpoint+jwt",
             Self::AuditPage => "usher-audit-page+jwt",
         }
     }
@@ -49,7 +49,7 @@ impl Typ {
     pub(crate) const fn bytes_max(self) -> usize {
         match self {
             Self::Issuer => ARTEFACT_BYTES_MAX,
-            Self::Session | Self::User | Self::AuditCheckpoint | Self::AuditPage => SESSION_TOKEN_BYTES_MAX,
+            Self::Session | Self::User | Self::TreeHead | Self::AuditPage => SESSION_TOKEN_BYTES_MAX,
             Self::Request | Self::Grant => 32 * 1024,
             Self::Usage => 1_000_000,
         }

@@ -27,7 +27,7 @@ pub enum Artefact {
     /// A site's usage report.
     Usage,
     /// A checkpoint of the audit log.
-    AuditCheckpoint,
+    TreeHead,
     /// A page of an export of the audit log.
     AuditPage,
 }
@@ -41,7 +41,7 @@ impl Artefact {
             Self::Request => Typ::Request,
             Self::Grant => Typ::Grant,
             Self::Usage => Typ::Usage,
-            Self::AuditCheckpoint => Typ::AuditCheckpoint,
+            Self::TreeHead => Typ::TreeHead,
             Self::AuditPage => Typ::AuditPage,
         }
     }
@@ -56,7 +56,7 @@ impl fmt::Display for Artefact {
             Self::Request => f.write_str("the request"),
             Self::Grant => f.write_str("the grant"),
             Self::Usage => f.write_str("the usage report"),
-            Self::AuditCheckpoint => f.write_str("the checkpoint"),
+            Self::TreeHead => f.write_str("the checkpoint"),
             Self::AuditPage => f.write_str("the page"),
         }
     }

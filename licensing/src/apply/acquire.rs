@@ -11,7 +11,7 @@ use crate::command::{Acquire, AcquireByUser, Actor, Asked, Command};
 use crate::id::{HolderKey, SessionNo};
 use crate::identity::SessionUser;
 use crate::ledger::{Ledger, SessionState};
-use crate::outcome::{Grant, Outcome, Rejection};
+use crate::outcome::{Lease, Outcome, Rejection};
 use crate::session::{ClientInfo, EndCause, Session};
 use crate::state::{Counted, Terms};
 
@@ -32,11 +32,11 @@ impl Ledger {
             return self.renew(actor, no, ask.license, in_use).map(Outcome::Granted);
         }
         let claim = self.check_claim(asked)?;
-        let grant = self.take_seat(actor, ask, claim, None);
+        let lease = self.take_seat(actor, ask, claim, None);
         if let Some(by_user) = user {
-            self.identify(actor, &grant, by_user);
+            self.identify(actor, &lease, by_user);
         }
-        Ok(Outcome::Granted(grant))
+        Ok(Outcome::Granted(lease))
     }
 
     /// Rejects an acquire with an unknown license or an invalid text.
@@ -186,7 +186,7 @@ impl Ledger {
     }
 
     /// Starts a session with the given deadlines, or else with those of its plan.
-    pub(super) fn take_seat(&mut self, actor: Actor, ask: &Acquire, claim: Claim, until: Option<Until>) -> Box<Grant> {
+    pub(super) fn take_seat(&mut self, actor: Actor, ask: &Acquire, claim: Claim, until: Option<Until>) -> Box<Lease> {
         let license = ask.license;
         let hour = self.settle_hour(license);
         let held_before = self.sessions.seats(license);
@@ -214,10 +214,10 @@ impl Ledger {
         let in_use = self.sessions.seats(license);
         let terms = self.catalogue.known_terms(license);
         debug_assert!(in_use <= held_before.max(terms.limit()), "NeverOversold");
-        let grant = grant(&session, terms, until, in_use);
-        self.hours.raise_peak(license, hour, grant.in_use);
-        self.hours.count(license, hour, Counted::Grant);
-        let (no, session, in_use) = (grant.session, grant.hash.public(), grant.in_use);
+        let lease = lease(&session, terms, until, in_use);
+        self.hours.raise_peak(license, hour, lease.in_use);
+        self.hours.count(license, hour, Counted::Lease);
+        let (no, session, in_use) = (lease.session, lease.hash.public(), lease.in_use);
         self.record_of_client(
             actor,
             ask.client.as_deref(),
@@ -229,22 +229,22 @@ impl Ledger {
                 in_use,
             },
         );
-        grant
+        lease
     }
 
     /// Stores the verified user of a new session.
-    fn identify(&mut self, actor: Actor, grant: &Grant, by_user: &AcquireByUser) {
+    fn identify(&mut self, actor: Actor, lease: &Lease, by_user: &AcquireByUser) {
         let user = &by_user.user;
         self.identities.users.put(SessionUser {
-            session: grant.session,
+            session: lease.session,
             user: Arc::clone(user),
         });
         self.record(
             actor,
             AuditEvent::Identified {
-                license: grant.license,
-                session: grant.hash.public(),
-                no: grant.session,
+                license: lease.license,
+                session: lease.hash.public(),
+                no: lease.session,
                 user: Arc::clone(user),
             },
         );
@@ -258,9 +258,9 @@ impl Ledger {
 }
 
 /// The response to the client of a live session.
-pub(super) fn grant(session: &Session, terms: Terms<'_>, until: Until, in_use: u32) -> Box<Grant> {
+pub(super) fn lease(session: &Session, terms: Terms<'_>, until: Until, in_use: u32) -> Box<Lease> {
     let plan = terms.plan;
-    Box::new(Grant {
+    Box::new(Lease {
         session: session.no,
         hash: session.hash,
         license: session.license,

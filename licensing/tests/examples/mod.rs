@@ -28,7 +28,7 @@ use licensing::id::{
 use licensing::identity::{Identity, IdentityProvider, ProviderKind, ProviderTerms, SessionUser, User};
 use licensing::merkle::Frontier;
 use licensing::meta::Meta;
-use licensing::outcome::{Applied, Grant, Kind, Outcome, Rejection};
+use licensing::outcome::{Applied, Lease, Kind, Outcome, Rejection};
 use licensing::person::{Invitation, Login, Person, Role, TokenUse, Totp};
 use licensing::retention::{History, KeptFrom, Retention};
 use licensing::row::Row;
@@ -571,8 +571,8 @@ pub(crate) fn actors() -> Vec<(&'static str, Actor)> {
     ]
 }
 
-fn grant() -> Box<Grant> {
-    Box::new(Grant {
+fn lease() -> Box<Lease> {
+    Box::new(Lease {
         session: SESSION,
         hash: HASH,
         license: LICENSE,
@@ -596,10 +596,10 @@ fn grant() -> Box<Grant> {
 pub(crate) fn outcomes() -> Vec<(&'static str, Outcome)> {
     vec![
         ("done", Outcome::Done),
-        ("granted", Outcome::Granted(grant())),
+        ("granted", Outcome::Granted(lease())),
         (
             "beats",
-            Outcome::Beats(vec![Ok(grant()), Err(Rejection::SessionNotFound)]),
+            Outcome::Beats(vec![Ok(lease()), Err(Rejection::SessionNotFound)]),
         ),
         ("released", Outcome::Released { by_this: true }),
         ("changed", Outcome::Changed { version: 3 }),

@@ -64,10 +64,10 @@ impl Caller {
 
     /// Remembers an answer.
     pub(crate) fn hear(&mut self, applied: &Applied) {
-        if let Outcome::Granted(grant) = &applied.outcome
-            && !self.granted.contains(&grant.session)
+        if let Outcome::Granted(lease) = &applied.outcome
+            && !self.granted.contains(&lease.session)
         {
-            self.granted.push(grant.session);
+            self.granted.push(lease.session);
         }
     }
 

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use licensing::audit::{AuditEvent, AuditLeaf};
 use licensing::catalogue::{Entitlement, Entitlements};
 use licensing::command::Actor;
-use licensing::outcome::{Grant, Rejection};
+use licensing::outcome::{Lease, Rejection};
 use licensing::session::EndCause;
 use licensing::time::{At, Span};
 use licensing::usage::UsageHour;
@@ -48,19 +48,19 @@ pub(crate) fn rejection(rejection: &Rejection) -> String {
     format!("{}: {rejection}{retry}", rejection.code())
 }
 
-pub(crate) fn grant_details(grant: &Grant, now: At) -> String {
-    let until = grant.license_until.map_or("never".to_owned(), |end| distance(end, now));
+pub(crate) fn lease_details(lease: &Lease, now: At) -> String {
+    let until = lease.license_until.map_or("never".to_owned(), |end| distance(end, now));
     format!(
         "token {}, grace {}, {:?} {}, beat {}, license until {until}, {} {} \"{}\", {}",
-        distance(grant.token_until, now),
-        distance(grant.grace_until, now),
-        grant.offline,
-        length(grant.grace),
-        length(grant.heartbeat),
-        grant.product,
-        grant.plan,
-        grant.plan_name,
-        entitlements(&grant.entitlements),
+        distance(lease.token_until, now),
+        distance(lease.grace_until, now),
+        lease.offline,
+        length(lease.grace),
+        length(lease.heartbeat),
+        lease.product,
+        lease.plan,
+        lease.plan_name,
+        entitlements(&lease.entitlements),
     )
 }
 

@@ -231,9 +231,9 @@ def test_without_locks_a_running_process_saves_its_token_again(
 
 
 def second_token(seat: usher_client.Seat) -> str:
-    grant = seat._standing.grant
-    assert grant is not None
-    return grant.token
+    lease = seat._standing.lease
+    assert lease is not None
+    return lease.token
 
 
 def test_a_second_process_may_start_without_network_too(server: FakeUsher, clock: ManualClock) -> None:

@@ -126,9 +126,9 @@ async fn acquire(api: &SeatsApi, source: Source, request: AcquireRequest) -> Res
     let command = proposal.command.clone();
     let applied = api.propose(proposal).await?;
     match applied.outcome {
-        Outcome::Granted(grant) => {
-            confirm_key(api, &key, grant.session, applied.seq).await?;
-            seat(api, &call.session, &grant, applied.seq, applied.at)
+        Outcome::Granted(lease) => {
+            confirm_key(api, &key, lease.session, applied.seq).await?;
+            seat(api, &call.session, &lease, applied.seq, applied.at)
         }
         Outcome::Rejected(ref rejection) => {
             let holder = api.cluster().ledger(|ledger| ledger.asker(&command));

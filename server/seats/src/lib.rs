@@ -21,7 +21,7 @@ use std::sync::Arc;
 use licensing::catalogue::OfflineMode;
 use licensing::id::{Seq, SessionNo};
 use licensing::ledger::{Ledger, SessionState};
-use licensing::outcome::Grant;
+use licensing::outcome::Lease;
 use licensing::time::{At, Span};
 use serde::Serialize;
 use usher_api::Api;
@@ -126,45 +126,45 @@ pub(crate) struct LicenseEnd {
 /// `Retry-After` while the certificate is expired: an operator must install a new one first.
 const CERTIFICATE_COMES_IN: Span = Span::from_secs(60);
 
-/// Signs the committed grant and creates the response for the client.
-fn seat(api: &Api, secret: &SessionId, grant: &Grant, seq: Seq, at: At) -> Result<Seat, ApiError> {
-    let signed = sign(api, grant, seq, at)?;
-    let grace_seconds = match grant.offline {
+/// Signs the committed lease and creates the response for the client.
+fn seat(api: &Api, secret: &SessionId, lease: &Lease, seq: Seq, at: At) -> Result<Seat, ApiError> {
+    let signed = sign(api, lease, seq, at)?;
+    let grace_seconds = match lease.offline {
         OfflineMode::Strict => 0,
-        OfflineMode::Lenient | OfflineMode::Reserved => grant.grace.secs_ceil(),
+        OfflineMode::Lenient | OfflineMode::Reserved => lease.grace.secs_ceil(),
     };
     Ok(Seat {
         session_id: secret.reveal(),
-        session: Id(grant.hash.public()),
+        session: Id(lease.hash.public()),
         signed_token: signed.token,
         chain: api.signer().chain(),
         expires_at: Timestamp(signed.expires_at),
         ttl_seconds: signed.life.get(),
-        heartbeat_seconds: grant.heartbeat.secs_ceil(),
+        heartbeat_seconds: lease.heartbeat.secs_ceil(),
         offline: Offline {
-            mode: grant.offline.into(),
+            mode: lease.offline.into(),
             grace_seconds,
             until: Timestamp(signed.grace_until),
         },
         seats: SeatsInUse {
-            limit: grant.seats,
-            in_use: grant.in_use,
+            limit: lease.seats,
+            in_use: lease.in_use,
         },
-        entitlements: EntitlementsBody(Arc::clone(&grant.entitlements)),
+        entitlements: EntitlementsBody(Arc::clone(&lease.entitlements)),
         plan: PlanName {
-            code: grant.plan.to_string(),
-            name: grant.plan_name.to_string(),
+            code: lease.plan.to_string(),
+            name: lease.plan_name.to_string(),
         },
         license: LicenseEnd {
-            id: Id(grant.license),
-            expires_at: grant.license_until.map(Timestamp),
+            id: Id(lease.license),
+            expires_at: lease.license_until.map(Timestamp),
         },
         server_time: Timestamp(at),
     })
 }
 
-fn sign(api: &Api, grant: &Grant, seq: Seq, at: At) -> Result<Signed, ApiError> {
-    let signed = api.signer().sign(grant, seq, at);
+fn sign(api: &Api, lease: &Lease, seq: Seq, at: At) -> Result<Signed, ApiError> {
+    let signed = api.signer().sign(lease, seq, at);
     // The certificate may have expired between the check and the command.
     signed.map_err(|error| certificate_expired(api, at).unwrap_or_else(|| ApiError::internal(error)))
 }

@@ -9,7 +9,7 @@ use clap::Args;
 use serde::Deserialize;
 use serde_json::json;
 use usher_node::private_files;
-use usher_reports::audit_export::Checkpoint;
+use usher_reports::audit_export::SignedTreeHead;
 
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};
@@ -62,7 +62,7 @@ impl Export {
             .with_context(|| self.cannot_write())?;
         let mut append = |text: &str| file.write_all(text.as_bytes()).with_context(|| self.cannot_write());
         let checkpoint = client.call(Call::post("/audit/checkpoints", &json!({}))).await?;
-        let checkpoint: Checkpoint = serde_json::from_value(checkpoint)?;
+        let checkpoint: SignedTreeHead = serde_json::from_value(checkpoint)?;
         append(&checkpoint.line())?;
         let mut progress = progress::lines(remark);
         let mut next = (content == Content::Records).then_some(0);

@@ -8,7 +8,7 @@ use anyhow::{Context, anyhow};
 use clap::Args;
 use serde_json::json;
 use usher_node::vendor_root;
-use usher_reports::audit_export::{Checkpoint, Invalid, Verified, verify};
+use usher_reports::audit_export::{SignedTreeHead, Invalid, Verified, verify};
 
 use crate::cli::output::{Cell, Output, remark};
 use crate::cli::resource::cell;
@@ -66,7 +66,7 @@ impl Verify {
         let earlier = self
             .checkpoint
             .iter()
-            .map(|path| read_checkpoint(path).context("--checkpoint"));
+            .map(|path| read_tree_head(path).context("--checkpoint"));
         let earlier = earlier.collect::<anyhow::Result<Vec<_>>>()?;
         let export: Box<dyn Read> = if self.file == Path::new("-") {
             Box::new(io::stdin())
@@ -75,7 +75,7 @@ impl Verify {
         };
         let (export, mut progress) = (BufReader::with_capacity(BUFFER_BYTES, export), progress::lines(remark));
         verify(export, &roots, &earlier, |percent| progress("verifying", percent)).map_err(|invalid| match invalid {
-            Invalid::Checkpoint(number, fault) => {
+            Invalid::SignedTreeHead(number, fault) => {
                 anyhow!("--checkpoint {}: {fault}", self.checkpoint[number - 1].display())
             }
             Invalid::Line(..) => anyhow!("the export is not valid: {invalid}"),
@@ -83,7 +83,7 @@ impl Verify {
     }
 }
 
-fn read_checkpoint(path: &Path) -> anyhow::Result<Checkpoint> {
+fn read_tree_head(path: &Path) -> anyhow::Result<SignedTreeHead> {
     serde_json::from_str(&pasted::document(&pasted::read_file(path)?)).map_err(|_| {
         anyhow!(
             "{} is not a checkpoint; use the file of `usher audit checkpoint`, or the first line of an export",

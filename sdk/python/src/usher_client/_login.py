@@ -26,7 +26,7 @@ from urllib.parse import parse_qs, urlsplit
 
 from ._ed25519 import encode
 from ._errors import ConfigurationError, ConnectionFailed, UserRequired, UsherError, from_problem
-from ._grant import parse_time
+from ._lease import parse_time
 from ._http import CallFailed, Server, Transport
 from ._log import log
 from ._logins import store_login

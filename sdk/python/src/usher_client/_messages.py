@@ -7,7 +7,7 @@ from enum import Enum
 from typing import Optional, Union
 
 from ._errors import UsherError
-from ._grant import Grant
+from ._lease import Lease
 from ._mark import Mark
 from ._state import StateChange
 
@@ -39,7 +39,7 @@ class Granted:
     `leader` is the server to which it forwarded the call, if that is one of the list.
     """
 
-    grant: Grant
+    lease: Lease
     leader: Optional[int] = None
 
 
@@ -88,7 +88,7 @@ class GiveBack:
 class Save:
     """Write the state file."""
 
-    grant: Grant
+    lease: Lease
     mark: Mark
 
 

@@ -144,8 +144,8 @@ class LicenseClient:
 
     def _held(self, what: str) -> Optional[str]:
         seat = self._seat
-        grant = None if seat is None else seat._standing.grant
-        return None if grant is None else str(getattr(grant, what))
+        lease = None if seat is None else seat._standing.lease
+        return None if lease is None else str(getattr(lease, what))
 
     def _asked_to_end(self, signum: signal.Signals) -> None:
         """Handle SIGINT or SIGTERM; runs on the watcher's thread."""

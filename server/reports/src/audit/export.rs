@@ -20,7 +20,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::record::action;
 use super::{After, CHUNK};
-use crate::audit_export::{Checkpoint, Deleted, Page};
+use crate::audit_export::{SignedTreeHead, Deleted, Page};
 
 /// The name of the record with which a checkpoint ends.
 const ACTION: &str = "create_audit_checkpoint";
@@ -29,13 +29,13 @@ const ACTION: &str = "create_audit_checkpoint";
 /// call adds a record, which is the checkpoint's last one.
 #[utoipa::path(
     post, path = "/audit/checkpoints", tag = "audit", security(("api_token" = [])),
-    responses((status = 200, description = "The checkpoint.", body = Checkpoint)),
+    responses((status = 200, description = "The checkpoint.", body = SignedTreeHead)),
 )]
 pub(super) async fn create_audit_checkpoint(
     State(api): State<Api>,
     caller: Caller,
     _: MaybeJson<Nothing>,
-) -> Result<Answer<Checkpoint>, ApiError> {
+) -> Result<Answer<SignedTreeHead>, ApiError> {
     if let Some(advice) = api.signer().certificate_missing() {
         return Err(ApiError::new(Code::Conflict, advice));
     }
@@ -50,8 +50,8 @@ pub(super) async fn create_audit_checkpoint(
     api.cluster().barrier().await?;
     let history = api.cluster().latest_history().await.map_err(ApiError::internal)?;
     let (tree, at) = extended(before, history).await?;
-    let signed = api.signer().sign_audit_checkpoint(&tree, at);
-    Ok(Answer(Checkpoint::new(
+    let signed = api.signer().sign_tree_head(&tree, at);
+    Ok(Answer(SignedTreeHead::new(
         tree.size(),
         signed,
         api.signer().chain().to_vec(),

@@ -14,7 +14,7 @@ pub const FORMAT: &str = "usher-audit-1";
 /// A signed checkpoint of the audit log. It is also the first line of an export.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = AuditCheckpoint)]
-pub struct Checkpoint {
+pub struct SignedTreeHead {
     /// The version of the format: `usher-audit-1`.
     pub format: String,
     /// The number of records.
@@ -25,7 +25,7 @@ pub struct Checkpoint {
     pub chain: Vec<String>,
 }
 
-impl Checkpoint {
+impl SignedTreeHead {
     pub fn new(size: u64, signed: String, chain: Vec<String>) -> Self {
         Self {
             format: FORMAT.to_owned(),

@@ -10,11 +10,11 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
 use trust::{
-    AuditCheckpoint, AuditHash, AuditPage, ClusterId, IssuerClaims, RootSet, VerifyError, verify_chain_undated,
+    TreeHead, AuditHash, AuditPage, ClusterId, IssuerClaims, RootSet, VerifyError, verify_chain_undated,
 };
 use usher_api::Timestamp;
 
-use super::lines::{Checkpoint, Deleted, FORMAT, PageEnd, claims_of, line};
+use super::lines::{SignedTreeHead, Deleted, FORMAT, PageEnd, claims_of, line};
 use crate::audit::record::Record as ExportedRecord;
 
 /// Far longer than any record.
@@ -26,7 +26,7 @@ pub struct Verified {
     /// The cluster that signed it.
     pub cluster: ClusterId,
     /// Its checkpoint.
-    pub checkpoint: AuditCheckpoint,
+    pub checkpoint: TreeHead,
     /// The number of records of which only hashes remain.
     pub deleted: u64,
     /// The time of the record that follows the last deleted one.
@@ -41,7 +41,7 @@ pub enum Invalid {
     Line(u64, Fault),
     /// An earlier checkpoint, counted from 1.
     #[error("checkpoint {0}: {1}")]
-    Checkpoint(usize, Fault),
+    SignedTreeHead(usize, Fault),
 }
 
 /// What is wrong with a line or a checkpoint.
@@ -83,7 +83,7 @@ pub enum Fault {
 pub fn verify(
     mut export: impl BufRead,
     roots: &RootSet,
-    earlier: &[Checkpoint],
+    earlier: &[SignedTreeHead],
     mut progress: impl FnMut(u64),
 ) -> Result<Verified, Invalid> {
     let mut text = String::new();
@@ -92,7 +92,7 @@ pub fn verify(
     for (number, checkpoint) in (1..).zip(earlier) {
         verifier
             .expect(checkpoint, roots)
-            .map_err(|fault| Invalid::Checkpoint(number, fault))?;
+            .map_err(|fault| Invalid::SignedTreeHead(number, fault))?;
     }
     let mut number = 1;
     loop {
@@ -123,14 +123,14 @@ struct Verifier {
     certificate: IssuerClaims,
     found: Verified,
     /// The earlier checkpoints that were not reached yet, the largest first.
-    earlier: Vec<AuditCheckpoint>,
+    earlier: Vec<TreeHead>,
     tree: Frontier,
     /// The hash of the lines since the last signature, if there are any.
     page: Option<Sha256>,
 }
 
 impl Verifier {
-    fn new(first_line: &Checkpoint, roots: &RootSet) -> Result<Self, Fault> {
+    fn new(first_line: &SignedTreeHead, roots: &RootSet) -> Result<Self, Fault> {
         let (certificate, checkpoint) = open(first_line, roots)?;
         Ok(Self {
             found: Verified {
@@ -146,7 +146,7 @@ impl Verifier {
         })
     }
 
-    fn expect(&mut self, earlier: &Checkpoint, roots: &RootSet) -> Result<(), Fault> {
+    fn expect(&mut self, earlier: &SignedTreeHead, roots: &RootSet) -> Result<(), Fault> {
         let (certificate, checkpoint) = open(earlier, roots)?;
         require(
             certificate.cluster == self.found.cluster,
@@ -214,7 +214,7 @@ impl Verifier {
         Ok(())
     }
 
-    fn is_at(&self, checkpoint: &AuditCheckpoint) -> bool {
+    fn is_at(&self, checkpoint: &TreeHead) -> bool {
         let ends_with_record = self.found.deleted == 0 || self.found.complete_from.is_some();
         ends_with_record
             && checkpoint.size == self.tree.size()
@@ -232,10 +232,10 @@ impl Verifier {
 }
 
 /// Verifies a checkpoint, and returns it with the certificate of its cluster.
-fn open(checkpoint: &Checkpoint, roots: &RootSet) -> Result<(IssuerClaims, AuditCheckpoint), Fault> {
+fn open(checkpoint: &SignedTreeHead, roots: &RootSet) -> Result<(IssuerClaims, TreeHead), Fault> {
     require(checkpoint.format == FORMAT, Fault::Format)?;
     let certificate = verify_chain_undated(&checkpoint.chain, roots)?.leaf().clone();
-    let claims = AuditCheckpoint::verify(&checkpoint.signed, &certificate)?;
+    let claims = TreeHead::verify(&checkpoint.signed, &certificate)?;
     require(claims.size == checkpoint.size && claims.size > 0, Fault::Text)?;
     Ok((certificate, claims))
 }

@@ -6,7 +6,7 @@ use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
-use licensing::outcome::{Grant, Outcome, Rejection};
+use licensing::outcome::{Lease, Outcome, Rejection};
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -84,13 +84,13 @@ pub(super) async fn borrow_seat(
     let outcome = caller
         .decide(&api, &request.bytes, Command::Borrow(Box::new(borrow)))
         .await?;
-    let Outcome::Granted(grant) = outcome.map_err(refusal)? else {
+    let Outcome::Granted(lease) = outcome.map_err(refusal)? else {
         return Err(ApiError::internal("a loan was neither granted nor rejected"));
     };
-    let loan = api.cluster().ledger(|ledger| Loan::of(ledger, &caller, grant.session));
+    let loan = api.cluster().ledger(|ledger| Loan::of(ledger, &caller, lease.session));
     Ok(Answer(Borrowed {
         loan: loan.ok_or_else(has_ended)?,
-        file: file(&api, &grant)?,
+        file: file(&api, &lease)?,
     }))
 }
 
@@ -151,18 +151,18 @@ fn too_long(ledger: &Ledger, license: LicenseId, signs_until: At) -> String {
 }
 
 /// The file has the members of an acquire's response that clients and `usher verify` read.
-fn file(api: &Api, grant: &Grant) -> Result<String, ApiError> {
+fn file(api: &Api, lease: &Lease) -> Result<String, ApiError> {
     let (seq, at) = api.cluster().ledger(|ledger| (ledger.seq(), ledger.at()));
     let signed = api
         .signer()
-        .sign(grant, seq, at.min(grant.token_until))
+        .sign(lease, seq, at.min(lease.token_until))
         .map_err(ApiError::internal)?;
     let file = json!({
         "signed_token": signed.token,
         "chain": api.signer().chain(),
         "expires_at": Timestamp(signed.expires_at),
-        "plan": {"code": grant.plan, "name": grant.plan_name},
-        "license": {"id": grant.license.to_string(), "expires_at": grant.license_until.map(Timestamp)},
+        "plan": {"code": lease.plan, "name": lease.plan_name},
+        "license": {"id": lease.license.to_string(), "expires_at": lease.license_until.map(Timestamp)},
     });
     Ok(format!("{file:#}\n"))
 }

@@ -18,7 +18,7 @@ from .._api import aseat, seat
 from .._claims import Entitlement
 from .._clock import Clock, SystemClock
 from .._errors import ConfigurationError
-from .._grant import STRICT, utc
+from .._lease import STRICT, utc
 from .._pasted import license_key
 from .._seat import AsyncSeat, Seat
 from .._trust import fingerprint_hash

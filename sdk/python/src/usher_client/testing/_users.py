@@ -9,7 +9,7 @@ from typing import Any, Callable, Dict, Mapping
 from urllib.parse import parse_qs, urlencode, urlsplit
 
 from .._ed25519 import encode
-from .._grant import utc
+from .._lease import utc
 from ._ledger import Problem
 
 EMAIL = "ada@example.com"
