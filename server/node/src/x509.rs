@@ -1,24 +1,15 @@
 //! The end and the names of a TLS certificate, as a client would read them.
 
-use std::time::Duration;
-
 use licensing::time::At;
-use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
+use rustls::client::verify_server_name;
 use rustls::server::ParsedCertificate;
-use rustls::{CertificateError, Error, RootCertStore};
-use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls_pki_types::{CertificateDer, ServerName};
 
 /// When the certificate expires; `None` if it cannot be read.
 pub fn expiry(certificate: &CertificateDer<'_>) -> Option<At> {
-    // rustls shows the date only in the error for an expired certificate. This saves a second X.509 parser.
-    let parsed = ParsedCertificate::try_from(certificate).ok()?;
-    let end_of_time = UnixTime::since_unix_epoch(Duration::MAX);
-    match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], end_of_time, &[]) {
-        Err(Error::InvalidCertificate(CertificateError::ExpiredContext { not_after, .. })) => {
-            Some(At::from_ms(not_after.as_secs() * 1_000))
-        }
-        _ => None,
-    }
+    let (_, parsed) = x509_parser::parse_x509_certificate(certificate).ok()?;
+    let seconds = u64::try_from(parsed.validity().not_after.timestamp()).ok()?;
+    Some(At::from_ms(seconds * 1_000))
 }
 
 /// Whether the certificate is for this host name or IP address.

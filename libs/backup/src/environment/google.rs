@@ -13,6 +13,7 @@ const METADATA_HOSTS: [&str; 3] = ["GCE_METADATA_HOST", "GCE_METADATA_ROOT", "GC
 
 impl Environment {
     /// The credentials for Google Cloud. The library offers them only through a bucket, which is never called.
+    /// If a later version of it checks the bucket here, sealing with Cloud KMS breaks, and `make sealing` fails.
     pub fn google_credentials(&self) -> Result<GcpCredentialProvider, VariableError> {
         Ok(self.google("unused", |builder| builder)?.credentials().clone())
     }
