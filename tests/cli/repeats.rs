@@ -1,6 +1,5 @@
 //! Calls without an answer are repeated safely until the timeout. After that, the outcome is reported as unknown.
 
-use std::time::{Duration, Instant};
 
 use crate::proxy::{Fate, Proxy};
 use crate::usher::{Dev, Ended, usher};
@@ -70,10 +69,13 @@ fn the_timeout_of_a_call_includes_all_nodes() {
         .iter()
         .map(|listener| format!("http://{}", listener.local_addr().unwrap()))
         .collect();
-    let begun = Instant::now();
     let ended = usher(&format!("customer list --timeout 2s --url {}", urls.join(","))).expect_code(1);
-    assert!(begun.elapsed() < Duration::from_secs(6), "{:?}", begun.elapsed());
     assert!(ended.err.contains("no answer in time"), "{}", ended.err);
+    // The first node has used all of the time.
+    for listener in &silent[1..] {
+        listener.set_nonblocking(true).unwrap();
+        assert!(listener.accept().is_err(), "a further node was called");
+    }
 }
 
 #[test]

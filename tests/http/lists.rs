@@ -452,15 +452,12 @@ async fn a_stream_ends_after_its_duration_and_with_the_login() {
 
 #[tokio::test]
 async fn a_stopping_node_does_not_wait_for_streams() {
-    let server = TestServer::start().await;
+    let mut options = Options::default();
+    options.serve_limits.drain_within = Duration::from_secs(3_600);
+    let server = TestServer::with(options).await;
     let stream = server.request("GET", "/sessions/stream").send().await.unwrap();
-    let began = Instant::now();
     let ((_, ended), ()) = tokio::join!(heard(stream, "never"), server.server.shutdown());
-    assert!(
-        ended && began.elapsed() < Duration::from_secs(5),
-        "{:?}",
-        began.elapsed()
-    );
+    assert!(ended);
 }
 
 #[tokio::test]

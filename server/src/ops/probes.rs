@@ -22,6 +22,7 @@ const DISK_ANSWERS_WITHIN: Duration = Duration::from_secs(5);
 
 /// How long a probe waits for the disk. Kubernetes waits 1 s for the whole answer by default.
 const PROBE_WAITS: Duration = Duration::from_millis(500);
+const _: () = assert!(PROBE_WAITS.as_millis() < 1_000, "Kubernetes waits one second");
 
 /// How long a probe waits for the node's recovery to complete.
 const RECOVERY_ASKED_FOR: Duration = Duration::from_millis(50);
