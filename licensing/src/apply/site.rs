@@ -193,8 +193,7 @@ impl Ledger {
                 ..unchanged(license)
             }));
         }
-        let was_excluded = matches!(&pool.status, LicenseStatus::Suspended { reason } if **reason == *NOT_GRANTED);
-        if was_excluded {
+        if pool.status.is_suspended_for(NOT_GRANTED) {
             self.run_for_grant(Command::ReinstateLicense { license });
         }
         self.set_pool_end(

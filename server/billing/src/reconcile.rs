@@ -330,8 +330,9 @@ fn change_block(license: &License, sale: &mut Sale, wanted: Option<Block>) -> Op
         return None;
     }
     let own = sale.block.take();
+    let is_suspended_by_billing = own.is_some_and(|own| license.status.is_suspended_for(own.reason()));
     let action = match (&license.status, wanted) {
-        (LicenseStatus::Suspended { reason }, _) if own.map(Block::reason) != Some(&**reason) => return None,
+        (LicenseStatus::Suspended { .. }, _) if !is_suspended_by_billing => return None,
         (_, Some(Block::Refunded)) => LicenseAction::Revoke(Block::Refunded.reason().into()),
         (LicenseStatus::Suspended { .. }, None) => LicenseAction::Reinstate,
         (LicenseStatus::Suspended { .. }, Some(_)) => {

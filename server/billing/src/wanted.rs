@@ -77,16 +77,26 @@ impl Bill {
     }
 
     /// Whether a change has turned its payment into the credit that pays for the periods of the `later` invoices.
+    ///
+    /// For example, a buyer pays 1,200 for a year of ten seats, and then changes to one seat, billed monthly. Stripe
+    /// credits the unused time, and pays the following months from this credit. A refund of the 1,200 therefore takes
+    /// back the payment for those months too, unless one of them was paid with money.
     fn pays_through_credit(&self, later: &[Self]) -> bool {
-        let first_paid_by = |funding| {
-            later.iter().enumerate().position(|(at, bill)| {
-                let is_later_period = begins_period(later, at) && bill.period_end != self.period_end;
-                is_later_period && bill.payment >= Payment::Paid && bill.funding == funding
-            })
-        };
-        // Credit that was used before a change has another source, such as a balance that the vendor has granted.
-        let follows_change = |at: usize| later[..=at].iter().any(|bill| bill.can_give_credit_for(self));
-        first_paid_by(Funding::Credit).is_some_and(follows_change) && first_paid_by(Funding::Money).is_none()
+        let (mut has_changed, mut credit_follows_change) = (false, None);
+        for (at, bill) in later.iter().enumerate() {
+            has_changed |= bill.can_give_credit_for(self);
+            let is_later_period = begins_period(later, at) && bill.period_end != self.period_end;
+            if !is_later_period || bill.payment < Payment::Paid {
+                continue;
+            }
+            match bill.funding {
+                Funding::Money => return false,
+                // Credit that was used before a change has another source, such as a balance from the vendor.
+                Funding::Credit => credit_follows_change = credit_follows_change.or(Some(has_changed)),
+                Funding::Nothing => {}
+            }
+        }
+        credit_follows_change == Some(true)
     }
 }
 

@@ -118,6 +118,35 @@ pub enum CommitError {
     Unavailable(#[from] ProposeError),
 }
 
+/// The state of a document that a write is based on. The ledger rejects the write if the document has another.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Expected {
+    /// There is no document.
+    Absent,
+    /// It has this revision.
+    Revision(Seq),
+    /// The caller has seen an older version. The write is still proposed, because it may repeat a call that succeeded,
+    /// and only the ledger can recognise that.
+    Outdated,
+}
+
+impl From<Option<Seq>> for Expected {
+    fn from(read: Option<Seq>) -> Self {
+        read.map_or(Self::Absent, Self::Revision)
+    }
+}
+
+impl Expected {
+    fn if_revision(self) -> Option<Seq> {
+        match self {
+            Self::Absent => None,
+            Self::Revision(revision) => Some(revision),
+            // No command has this number, so no document has this revision.
+            Self::Outdated => Some(Seq::default()),
+        }
+    }
+}
+
 /// Changes that happen together or not at all.
 #[derive(Debug, Clone, Default)]
 pub struct Transaction {
@@ -128,9 +157,9 @@ pub struct Transaction {
 
 impl Transaction {
     /// Creates or replaces a document. `read` is the revision that was read; `None` if there was no document.
-    pub fn put<T: Document>(&mut self, id: DocumentId, read: Option<Seq>, value: &T) -> &mut Self {
+    pub fn put<T: Document>(&mut self, id: DocumentId, read: impl Into<Expected>, value: &T) -> &mut Self {
         let body = serde_json::to_string(value).expect("documents are plain data whose maps have text keys");
-        self.write::<T>(id, read, Some(body))
+        self.write::<T>(id, read.into().if_revision(), Some(body))
     }
 
     /// Stores a document that was read and then changed.

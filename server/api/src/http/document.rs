@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use licensing::document::Document as Row;
 use licensing::id::{CustomerId, DocumentId, Seq};
 use licensing::time::At;
-use usher_node::documents::{Document, Stored};
+use usher_node::documents::{Document, Expected, Stored};
 use usher_node::outbox::{read, rows};
 
 use super::code::Code;
@@ -28,13 +28,12 @@ pub fn unknown(what: &str) -> ApiError {
     )
 }
 
-/// The revision that a write expects. If `If-Match` has another version, no document has this revision. The ledger then
-/// rejects the write, unless it recognises the repetition of a call that succeeded.
-pub fn expected(seen: SeenVersion, version: u32, revision: Option<Seq>) -> Option<Seq> {
+/// What a write expects of a document with this version and revision, given the caller's `If-Match`.
+pub fn expected(seen: SeenVersion, version: u32, revision: Option<Seq>) -> Expected {
     if seen.or(None).is_none_or(|seen| seen == version) {
-        revision
+        revision.into()
     } else {
-        Some(Seq::default())
+        Expected::Outdated
     }
 }
 
