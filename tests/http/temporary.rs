@@ -61,6 +61,30 @@ async fn extra_seats_end_by_themselves_and_the_history_knows_them() {
 }
 
 #[tokio::test]
+async fn the_seats_for_an_invoice_leave_out_the_time_between_an_end_and_its_renewal() {
+    let (server, clock) = with_clock().await;
+    let path = format!("/licenses/{}", server.sell(json!({"seats": 5})).await.license);
+    let extend = async |end: Value| {
+        let answer = server.post(&format!("{path}/extend"), json!({"expires_at": end})).await;
+        answer.expect(200);
+    };
+    let seats = async |period: String| {
+        let peaks = server.get(&format!("{path}/analytics/peaks?{period}")).await;
+        peaks.expect(200)["seats_while_valid"].clone()
+    };
+    extend(json!(in_an_hour(&server))).await;
+    leap(&server, &clock, 2 * HOUR).await;
+    let from = in_an_hour(&server);
+    leap(&server, &clock, 2 * HOUR).await;
+    let to = in_an_hour(&server);
+    leap(&server, &clock, 3 * HOUR).await;
+    extend(Value::Null).await;
+    assert_eq!(seats(format!("from={from}&to={to}")).await, 0);
+    assert_eq!(seats(format!("from={from}")).await, 5);
+    assert_eq!(seats(format!("to={to}")).await, 5);
+}
+
+#[tokio::test]
 async fn the_old_key_works_and_is_found_until_its_date() {
     let (server, clock) = with_clock().await;
     let sold = server.sell(json!({"seats": 5})).await;

@@ -15,6 +15,7 @@ pub mod history;
 pub mod peaks;
 pub mod retries;
 mod steps;
+pub mod validity;
 pub mod what_if;
 
 #[cfg(test)]

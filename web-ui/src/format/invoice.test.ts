@@ -1,48 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Peaks } from '../api/analytics';
-import type { License, Record, UsageHour } from '../api/queries';
+import type { License, UsageHour } from '../api/queries';
 import { csv } from './csv';
-import { invoiceColumns, invoiceRows, latestMonths, monthBounds, monthName, seatsWhileValid } from './invoice';
+import { invoiceColumns, invoiceRows, latestMonths, monthBounds, monthName } from './invoice';
 
 test('months are those of UTC', () => {
   expect(latestMonths(3, new Date('2026-01-31T23:30:00Z'))).toEqual(['2026-01', '2025-12', '2025-11']);
   expect(monthBounds('2025-12')).toEqual({ from: '2025-12-01T00:00:00.000Z', to: '2026-01-01T00:00:00.000Z' });
   expect(monthName('2026-11')).toBe('November 2026');
-});
-
-test('seats count only while a license is valid', () => {
-  // November, in which the seats were reduced.
-  const hours = [
-    { hour: '2026-11-01T00:00:00Z', capacity: 50 },
-    { hour: '2026-11-30T23:00:00Z', capacity: 20 },
-  ] as Peaks['items'];
-  const seats = (license: Partial<License>, ...records: Partial<Record>[]) =>
-    seatsWhileValid(
-      { id: 'lic_1', starts_at: '2025-01-01T00:00:00Z', ...license } as License,
-      hours,
-      records.map((record) => ({ subject: 'lic_1', ...record }) as Record),
-    );
-  const [october, midNovember, december] = ['2026-10-31T23:59:59.999Z', '2026-11-15T12:00:00Z', '2026-12-01T00:00:00Z'];
-  expect(seats({})).toBe(50);
-  expect(seats({ status: 'suspended' })).toBe(50);
-  expect(seats({ expires_at: october })).toBe(0);
-  expect(seats({ expires_at: midNovember })).toBe(50);
-  expect(seats({ starts_at: december })).toBe(0);
-  expect(seats({ starts_at: midNovember })).toBe(20);
-
-  const revocation = { command: 'revoke_license', at: midNovember };
-  expect(seats({ status: 'revoked' })).toBe(0);
-  expect(seats({ status: 'revoked' }, revocation)).toBe(50);
-  expect(seats({ status: 'revoked' }, { ...revocation, subject: 'lic_2' })).toBe(0);
-
-  const renewal = (at: string, before?: string | null) => ({
-    at,
-    changes: [{ field: 'expires_at', before, after: null }],
-  });
-  expect(seats({}, renewal(december, october))).toBe(0);
-  expect(seats({}, renewal(midNovember, october))).toBe(20);
-  expect(seats({ expires_at: october }, renewal(december, null))).toBe(50);
-  expect(seats({}, renewal(december))).toBe(undefined);
 });
 
 test('an invoice has a row for each license and their total', () => {

@@ -1,6 +1,5 @@
 // A month's usage of a customer, for its invoice.
-import type { Peaks } from '../api/analytics';
-import type { License, Record, UsageHour } from '../api/queries';
+import type { License, UsageHour } from '../api/queries';
 import type { Columns } from './csv';
 
 export interface LicenseUsage {
@@ -35,34 +34,6 @@ export function monthBounds(month: string): { from: string; to: string } {
     from: new Date(Date.UTC(year, number - 1)).toISOString(),
     to: new Date(Date.UTC(year, number)).toISOString(),
   };
-}
-
-const HOUR_MS = 3_600_000;
-
-const endOf = (time: unknown) => (time ? Date.parse(String(time)) : Number.POSITIVE_INFINITY);
-
-/**
- * The most seats in the hours in which a license had started and was neither expired nor revoked. `records` are the changes
- * since the first hour, the oldest first. Returns undefined if they lack an earlier end date.
- */
-export function seatsWhileValid(license: License, hours: Peaks['items'], records: Record[]): number | undefined {
-  const own = records.filter(({ subject }) => subject === license.id);
-  const revocation = own.find(({ command }) => command === 'revoke_license');
-  if (license.status === 'revoked' && !revocation) return 0;
-  // A renewal does not fill the time between the old end and itself.
-  const terms: { from: number; to: number }[] = [];
-  const start = Date.parse(license.starts_at);
-  let from = start;
-  for (const { at, changes = [] } of own) {
-    const end = changes.find(({ field }) => field === 'expires_at');
-    if (!end) continue;
-    if (end.before === undefined) return undefined;
-    terms.push({ from, to: Math.min(endOf(end.before), Date.parse(at)) });
-    from = Math.max(start, Date.parse(at));
-  }
-  terms.push({ from, to: Math.min(endOf(license.expires_at), endOf(revocation?.at)) });
-  const isValid = (hour: number) => terms.some(({ from, to }) => Math.max(from, hour) < Math.min(to, hour + HOUR_MS));
-  return Math.max(0, ...hours.filter(({ hour }) => isValid(Date.parse(hour))).map(({ capacity }) => capacity));
 }
 
 const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);

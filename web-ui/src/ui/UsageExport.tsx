@@ -5,48 +5,28 @@ import { IconDownload } from '@tabler/icons-react';
 import { useState } from 'react';
 import type { Peaks } from '../api/analytics';
 import { api, body, Problem } from '../api/client';
-import { type Customer, type License, type Record, readAll, readNewestRecords } from '../api/queries';
+import { type Customer, type License, readAll } from '../api/queries';
 import { codeFor } from '../format/code';
 import { csv } from '../format/csv';
-import {
-  invoiceColumns,
-  invoiceRows,
-  type LicenseUsage,
-  latestMonths,
-  monthBounds,
-  monthName,
-  seatsWhileValid,
-} from '../format/invoice';
+import { invoiceColumns, invoiceRows, type LicenseUsage, latestMonths, monthBounds, monthName } from '../format/invoice';
 import { dateText } from '../format/time';
 import { download } from './download';
 
 const MONTHS = 12;
 
-/** The seats of a license at the end of each hour of a period, if its history says. */
-async function hourlySeats({ id, created_at }: License, query: { from: string; to: string }) {
-  if (created_at >= query.to) return [];
+/** The most seats that a license had while it was valid in a period, if its history says. */
+async function seatsWhileValid({ id, created_at }: License, query: { from: string; to: string }) {
+  if (created_at >= query.to) return 0;
   try {
     const peaks = (await body(
       api.GET('/api/v1/licenses/{id}/analytics/peaks', { params: { path: { id }, query } }),
     )) as Peaks;
-    return peaks.complete ? peaks.items : undefined;
+    return peaks.seats_while_valid ?? undefined;
   } catch (error) {
     // The license has too many records in the period, or after it.
     if (error instanceof Problem && error.fields.some(({ field }) => ['from', 'to'].includes(field))) return undefined;
     throw error;
   }
-}
-
-/** The changes of a customer's licenses since a time, the oldest first. */
-async function changesSince(customer: Customer, from: string) {
-  const records: Record[] = [];
-  let before: number | undefined;
-  do {
-    const page = await readNewestRecords({ about: customer.id, event: 'changed', from }, 200, before);
-    records.push(...page.items);
-    before = page.next_before ?? undefined;
-  } while (before !== undefined);
-  return records.reverse();
 }
 
 async function usageOf(customer: Customer, month: string) {
@@ -55,7 +35,7 @@ async function usageOf(customer: Customer, month: string) {
   const licenses = await readAll((cursor) =>
     body(api.GET('/api/v1/licenses', { params: { query: { customer: customer.id, limit: 200, cursor } } })),
   );
-  const read = [];
+  const usage: LicenseUsage[] = [];
   for (const license of licenses.items) {
     const hours = await readAll(async (cursor) => {
       const params = { path: { id: license.id }, query: { ...period, limit: 200, cursor } };
@@ -63,16 +43,8 @@ async function usageOf(customer: Customer, month: string) {
       if (page.kept_from && page.kept_from > period.from) deletedUntil.add(page.kept_from);
       return page;
     });
-    read.push({ license, hours: hours.items, hourly: await hourlySeats(license, period) });
+    usage.push({ license, hours: hours.items, seats: await seatsWhileValid(license, period) });
   }
-  // After the hourly seats, because that call makes the node write its latest records.
-  const isChanged = licenses.items.some(({ version }) => version > 1);
-  const changes = isChanged ? await changesSince(customer, period.from) : [];
-  const usage: LicenseUsage[] = read.map(({ license, hours, hourly }) => ({
-    license,
-    hours,
-    seats: hourly && seatsWhileValid(license, hourly, changes),
-  }));
   return { usage, missingUntil: [...deletedUntil].sort().at(-1) };
 }
 

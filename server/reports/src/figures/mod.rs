@@ -24,7 +24,7 @@ use usher_licenses::licenses::view::named;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::history::license_history::figures;
+use crate::history::license_history::{figures, validity};
 use crate::state::ReportsApi;
 use body::{AboutFigure, Curve, ForecastBody, HeatMap, Idle, Peaks, Versions, WhatIf};
 use query::{FormatQuery, HoldSeconds, LocalQuery, MinutesAhead, MoreSeats, PeriodQuery, WhatIfQuery};
@@ -77,8 +77,11 @@ pub(crate) async fn get_peaks(
     InPath(text): InPath<true>,
     Query(query): Query<PeriodQuery>,
 ) -> Result<Report<Peaks>, ApiError> {
-    let (about, rows) = figure(&api, &caller, &text, (query.from, query.to), peaks).await?;
-    Ok(Report::of(query.format, Peaks::of(about, &rows)))
+    let make = |history: &History| (peaks(history), history.complete.then_some(history.period.from));
+    let (about, (rows, complete_from)) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    let validity = validity(&api, named(&api, &caller, &text).await?).await?;
+    let seats = complete_from.and_then(|from| validity.seats(from, &rows));
+    Ok(Report::of(query.format, Peaks::of(about, &rows, seats)))
 }
 
 /// Show which hours of the week are busy.

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use licensing::audit::{AuditEvent, LeafV1, Topic};
+use licensing::catalogue::LicenseStatus;
 use licensing::command::Command;
 use licensing::id::{LicenseId, PlanId, Seq, SessionNo};
 use licensing::ledger::Ledger;
@@ -14,6 +15,7 @@ use licensing::outcome::Kind;
 use licensing::time::{At, Hour, Span};
 use storage::checkpoint::StateFile;
 use usher_analytics::history::{Event, Held, History, Limits, Period, What, granted_before, open_before};
+use usher_analytics::validity::Validity;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
@@ -309,6 +311,25 @@ async fn limits(
         _ => None,
     });
     Ok((before.or(first).unwrap_or(facts.limit), events))
+}
+
+/// The dates of a license, with their recorded changes.
+pub(crate) async fn validity(api: &Api, license: LicenseId) -> Result<Validity, ApiError> {
+    let look = |ledger: &Ledger| {
+        let row = ledger.license(license)?;
+        let is_revoked = matches!(row.status, LicenseStatus::Revoked { .. });
+        let validity = Validity::new(license, row.starts_at, row.expires_at, is_revoked);
+        Some((validity, ledger.audit_size()))
+    };
+    let (mut validity, audit_size) = api.cluster().ledger(look).ok_or_else(|| not_found(Kind::License))?;
+    let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
+    let follow = |_, leaf: &LeafV1| {
+        if let AuditEvent::Changed { command } = &leaf.event {
+            validity.take(leaf.at, command);
+        }
+    };
+    scan_changes(file, vec![Topic::License(license)], audit_size, follow).await?;
+    Ok(validity)
 }
 
 fn plan(leaf: &LeafV1) -> Option<PlanId> {

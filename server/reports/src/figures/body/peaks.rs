@@ -15,6 +15,10 @@ use crate::figures::report::Table;
 pub(crate) struct Peaks {
     #[serde(flatten)]
     about: AboutFigure,
+    /// The seats for an invoice: the highest capacity of the hours in which the license had started and was neither
+    /// expired nor revoked. `null` if the history does not cover the period.
+    #[schema(required)]
+    seats_while_valid: Option<u32>,
     /// The hours of the period.
     items: Vec<PeakHour>,
 }
@@ -36,7 +40,7 @@ pub(crate) struct PeakHour {
 }
 
 impl Peaks {
-    pub(in crate::figures) fn of(about: AboutFigure, rows: &[Peak]) -> Self {
+    pub(in crate::figures) fn of(about: AboutFigure, rows: &[Peak], seats_while_valid: Option<u32>) -> Self {
         let item = |row: &Peak| PeakHour {
             hour: Timestamp(At::from_ms(u64::from(row.hour.get()) * HOUR_MS)),
             peak: row.peak,
@@ -46,6 +50,7 @@ impl Peaks {
         };
         Self {
             about,
+            seats_while_valid,
             items: rows.iter().map(item).collect(),
         }
     }

@@ -1,0 +1,154 @@
+//! When a license was valid, and how many seats it had then: the number for an invoice.
+
+use licensing::command::Command;
+use licensing::id::LicenseId;
+use licensing::time::At;
+
+use crate::HOUR_MS;
+use crate::history::Period;
+use crate::peaks::Peak;
+
+/// The dates of a license, as it is now and as its recorded changes say.
+#[derive(Debug, Clone)]
+pub struct Validity {
+    license: LicenseId,
+    starts_at: At,
+    expires_at: Option<At>,
+    /// If the record of a revocation was deleted, it is older than any history.
+    revoked_at: Option<At>,
+    /// When the end was set, and to what; the oldest first.
+    ends: Vec<(At, Option<At>)>,
+    /// Whether the first of `ends` is the license's creation.
+    has_creation: bool,
+}
+
+impl Validity {
+    /// Starts from the license as it is now.
+    pub fn new(license: LicenseId, starts_at: At, expires_at: Option<At>, is_revoked: bool) -> Self {
+        Self {
+            license,
+            starts_at,
+            expires_at,
+            revoked_at: is_revoked.then(At::default),
+            ends: Vec::new(),
+            has_creation: false,
+        }
+    }
+
+    /// Adds a recorded change. They must come in order.
+    pub fn take(&mut self, at: At, command: &Command) {
+        match command {
+            Command::CreateLicense(create) if create.id == self.license => {
+                self.ends.push((at, create.expires_at));
+                self.has_creation = true;
+            }
+            Command::ExtendLicense { license, expires_at } if *license == self.license => {
+                self.ends.push((at, *expires_at));
+            }
+            Command::RevokeLicense { license, .. } if *license == self.license => self.revoked_at = Some(at),
+            _ => {}
+        }
+    }
+
+    /// The most seats at the end of those `hours` in which the license had started and was neither expired nor revoked.
+    /// `None` if the end that it had at `from` is no longer known.
+    pub fn seats(&self, from: At, hours: &[Peak]) -> Option<u32> {
+        if !self.has_creation && self.ends.first().is_some_and(|(at, _)| *at >= from) {
+            return None;
+        }
+        let periods = self.periods();
+        let is_valid = |hour: &&Peak| {
+            let start = u64::from(hour.hour.get()) * HOUR_MS;
+            let overlaps = |valid: &Period| valid.from.ms().max(start) < valid.to.ms().min(start + HOUR_MS);
+            periods.iter().any(overlaps)
+        };
+        Some(hours.iter().filter(is_valid).map(|hour| hour.capacity).max().unwrap_or(0))
+    }
+
+    /// A renewal does not fill the time between the old end and itself.
+    fn periods(&self) -> Vec<Period> {
+        let period = |set_at: At, end: Option<At>, replaced_at: Option<At>| {
+            let from = set_at.max(self.starts_at);
+            let to = [end, replaced_at, self.revoked_at].into_iter().flatten().min();
+            let to = to.unwrap_or(At::from_ms(u64::MAX)).max(from);
+            Period { from, to }
+        };
+        let earlier = self.ends.windows(2);
+        let earlier = earlier.map(|pair| period(pair[0].0, pair[0].1, Some(pair[1].0)));
+        let last_set_at = self.ends.last().map_or(self.starts_at, |(at, _)| *at);
+        earlier.chain([period(last_set_at, self.expires_at, None)]).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use licensing::time::Hour;
+
+    use super::*;
+
+    const LICENSE: LicenseId = LicenseId::from_bytes([1; 16]);
+
+    /// The period has the hours 10 to 19.
+    fn hour(number: u64) -> At {
+        At::from_ms(number * HOUR_MS)
+    }
+
+    fn license(starts: u64, expires: Option<u64>) -> Validity {
+        Validity::new(LICENSE, hour(starts), expires.map(hour), false)
+    }
+
+    fn extended(mut validity: Validity, changes: &[(u64, Option<u64>)]) -> Validity {
+        for (at, end) in changes {
+            let (license, expires_at) = (LICENSE, end.map(hour));
+            validity.take(hour(*at), &Command::ExtendLicense { license, expires_at });
+        }
+        validity
+    }
+
+    /// The license has 50 seats in the first hour of the period, and 20 in the last.
+    fn seats(validity: &Validity) -> Option<u32> {
+        let row = |(hour, capacity)| Peak {
+            hour: Hour::new(hour),
+            peak: 0,
+            capacity,
+            refused: 0,
+            refusals: 0,
+        };
+        validity.seats(hour(10), &[(10, 50), (19, 20)].map(row))
+    }
+
+    #[test]
+    fn seats_count_only_between_the_start_and_the_end() {
+        assert_eq!(seats(&license(0, None)), Some(50));
+        assert_eq!(seats(&license(0, Some(10))), Some(0));
+        assert_eq!(seats(&license(0, Some(15))), Some(50));
+        assert_eq!(seats(&license(15, None)), Some(20));
+        assert_eq!(seats(&license(20, None)), Some(0));
+    }
+
+    #[test]
+    fn seats_count_until_a_revocation() {
+        let revoked = |license| {
+            let mut validity = Validity::new(LICENSE, hour(0), None, true);
+            let reason = "Refunded".into();
+            validity.take(hour(15), &Command::RevokeLicense { license, reason });
+            seats(&validity)
+        };
+        assert_eq!(revoked(LICENSE), Some(50));
+        assert_eq!(revoked(LicenseId::from_bytes([2; 16])), Some(0));
+    }
+
+    #[test]
+    fn a_renewal_does_not_fill_the_time_before_it() {
+        let renewed_at = |at| seats(&extended(license(0, None), &[(1, Some(10)), (at, None)]));
+        assert_eq!([5, 15, 20].map(renewed_at), [Some(50), Some(20), Some(0)]);
+        let shortened_later = extended(license(0, Some(10)), &[(1, None), (20, Some(10))]);
+        assert_eq!(seats(&shortened_later), Some(50));
+    }
+
+    #[test]
+    fn seats_are_unknown_without_the_end_before_a_change() {
+        assert_eq!(seats(&extended(license(0, None), &[(20, None)])), None);
+        assert_eq!(seats(&extended(license(0, None), &[(5, None)])), Some(50));
+    }
+}
