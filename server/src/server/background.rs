@@ -1,11 +1,19 @@
 //! The workers that run as long as the server. Each is supervised.
 
+use std::sync::Arc;
+
 use tokio::task::JoinSet;
-use usher_node::networks::Networks;
+use usher_node::backups::create::Source;
+use usher_node::backups::schedule;
+use usher_node::limits::tally;
 use usher_node::outbox::Worker;
 use usher_node::workers::Workers;
 use usher_notices::{mail, webhooks};
 use usher_people::sign_up;
+
+use super::announce::Announcer;
+use super::{ApiTransport, Parts, clock_watch, cluster_log, session_watch, upgrade_watch};
+use crate::routes::Subjects;
 
 pub(super) struct Background {
     tasks: JoinSet<()>,
@@ -13,15 +21,76 @@ pub(super) struct Background {
 }
 
 impl Background {
-    pub(super) fn new(workers: Workers) -> Self {
-        Self {
+    pub(super) fn start_all(parts: &Parts<'_>, subjects: &Subjects) -> Self {
+        let mut background = Self {
             tasks: JoinSet::new(),
-            workers,
+            workers: parts.metrics.workers().clone(),
+        };
+        background.start_for_node(parts);
+        background.start_backups(parts);
+        background.start_for_subjects(parts, subjects);
+        background
+    }
+
+    fn start_for_node(&mut self, parts: &Parts<'_>) {
+        let Parts { config, cluster, .. } = parts;
+        if let Some(set) = config.advertise.clone() {
+            let announcer = Announcer {
+                cluster: cluster.clone(),
+                set,
+                certificate: parts.api_tls.clone(),
+            };
+            // The certificate must contain the host name in the ledger from the first connection on.
+            announcer.certify();
+            self.start("addresses", &announcer, Announcer::run);
+        }
+        self.start("clocks", cluster, clock_watch::run);
+        if let Some(wait) = config.finish_upgrade_after {
+            self.start("upgrade", &(cluster.clone(), wait), upgrade_watch::run);
+        }
+        if config.ops_listen.is_some() {
+            let watched = (cluster.clone(), Arc::clone(&parts.metrics));
+            self.start("cluster-log", &watched, cluster_log::run);
+            self.start("session-metrics", &watched, session_watch::run);
         }
     }
 
+    fn start_backups(&mut self, parts: &Parts<'_>) {
+        let Some(settings) = parts.config.backup.clone() else {
+            return;
+        };
+        let source = Source {
+            cluster: parts.cluster.clone(),
+            keys: parts.keys.clone(),
+            signer: Arc::clone(&parts.signer),
+            entropy: Arc::clone(&parts.seams.entropy),
+            backups: parts.backups.clone(),
+            workers: self.workers.clone(),
+        };
+        self.start(schedule::WORKER, &(source, settings), schedule::run);
+    }
+
+    fn start_for_subjects(&mut self, parts: &Parts<'_>, subjects: &Subjects) {
+        let Parts { config, metrics, .. } = parts;
+        let worker = Worker::new(&parts.cluster, &parts.keys.secrets.lookup, &parts.seams, metrics);
+        // Mails and webhooks use the real network.
+        if !matches!(config.api_transport, ApiTransport::Simulated) {
+            self.start("mail", &worker, mail::sender::run);
+            self.start("license-full-mail", &worker, mail::license_full::run);
+            self.start("sign-up-cleanup", &worker, sign_up::prune::run);
+            let (networks, proxy) = (config.webhook_networks.clone(), config.webhook_proxy.clone());
+            self.start("webhooks", &(worker.clone(), networks, proxy), webhooks::sender::run);
+        }
+        let billing = subjects.billing.billing();
+        if billing.stripe_url.is_some() {
+            let billing = (billing.clone(), Arc::clone(metrics));
+            self.start("billing", &billing, usher_billing::worker::run);
+        }
+        self.start("limit-counts", &(Arc::clone(subjects.api.tally()), worker), tally::run);
+    }
+
     /// Starts `run` with a copy of `parts`, and again after each panic.
-    pub(super) fn start<P, F>(&mut self, name: &'static str, parts: &P, run: fn(P) -> F)
+    fn start<P, F>(&mut self, name: &'static str, parts: &P, run: fn(P) -> F)
     where
         P: Clone + Send + 'static,
         F: Future<Output = ()> + Send + 'static,
@@ -29,18 +98,6 @@ impl Background {
         let (workers, parts) = (self.workers.clone(), parts.clone());
         self.tasks
             .spawn(async move { workers.supervise(name, move || run(parts.clone())).await });
-    }
-
-    /// Starts the leader's workers for mails and outgoing webhooks.
-    pub(super) fn start_outboxes(&mut self, worker: Worker, webhook_networks: Networks, webhook_proxy: Option<String>) {
-        self.start("mail", &worker, mail::sender::run);
-        self.start("license-full-mail", &worker, mail::license_full::run);
-        self.start("sign-up-cleanup", &worker, sign_up::prune::run);
-        self.start(
-            "webhooks",
-            &(worker, webhook_networks, webhook_proxy),
-            webhooks::sender::run,
-        );
     }
 
     /// Waits until one worker has done its work.

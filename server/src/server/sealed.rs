@@ -17,7 +17,8 @@ use usher_node::sealing::Keeper;
 use usher_node::tls::ApiTls;
 
 use super::announce::Announcer;
-use super::{ApiTransport, Server, ServerConfig, listen, ops_limits, until_stopped};
+use super::listeners::{listen, ops_limits, until_stopped};
+use super::{ApiTransport, Server, ServerConfig};
 use crate::cluster::about;
 use crate::ops;
 
