@@ -95,6 +95,13 @@ impl From<ClientBody> for ClientInfo {
     tag = "seats",
     request_body = AcquireRequest,
     responses((status = 200, description = "The session with its seat.", body = Seat)),
+    extensions(("x-errors" = json!([
+        "TOKEN_INVALID", "USER_REQUIRED", "LICENSE_NOT_FOUND", "SEAT_LIMIT_REACHED", "GHOST_LIMIT_REACHED",
+        "HOLDER_LIMIT_REACHED", "SEAT_NOT_ASSIGNED", "LICENSE_EXPIRED", "LICENSE_NOT_STARTED", "LICENSE_SUSPENDED",
+        "LICENSE_REVOKED", "SESSION_EXPIRED", "SESSION_REVOKED", "SESSION_RELEASED", "REQUEST_ID_REUSED",
+        "REQUEST_TOO_LATE", "RATE_LIMITED", "PROVIDER_UNAVAILABLE", "CERTIFICATE_EXPIRED", "RECENTLY_RESTORED",
+        "NO_LICENSES_YET",
+    ]))),
 )]
 pub(crate) async fn acquire_seat(
     State(api): State<SeatsApi>,

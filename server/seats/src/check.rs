@@ -43,6 +43,7 @@ pub(crate) struct KeyStatus {
 #[utoipa::path(
     post, path = "/licenses/check", tag = "seats", request_body = KeyCheck,
     responses((status = 200, description = "The status of the key's license.", body = KeyStatus)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "RATE_LIMITED", "NO_LICENSES_YET"]))),
 )]
 pub(crate) async fn check_license_key(
     State(api): State<SeatsApi>,

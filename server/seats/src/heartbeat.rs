@@ -34,6 +34,10 @@ pub(crate) struct SessionRequest {
     tag = "seats",
     request_body = SessionRequest,
     responses((status = 200, description = "The renewed session.", body = Seat)),
+    extensions(("x-errors" = json!([
+        "SESSION_NOT_FOUND", "LICENSE_EXPIRED", "LICENSE_NOT_STARTED", "LICENSE_SUSPENDED", "LICENSE_REVOKED",
+        "SESSION_EXPIRED", "SESSION_REVOKED", "SESSION_RELEASED", "CERTIFICATE_EXPIRED", "RECENTLY_RESTORED",
+    ]))),
 )]
 pub(crate) async fn keep_seat(
     State(api): State<SeatsApi>,

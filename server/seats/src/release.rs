@@ -34,6 +34,7 @@ pub(crate) struct Released {
     tag = "seats",
     request_body = SessionRequest,
     responses((status = 200, description = "The session has ended.", body = Released)),
+    extensions(("x-errors" = json!(["REQUEST_TOO_LATE"]))),
 )]
 pub(crate) async fn release_seat(
     State(api): State<SeatsApi>,
@@ -49,6 +50,7 @@ pub(crate) async fn release_seat(
     tag = "seats",
     request_body = SessionRequest,
     responses((status = 200, description = "The session has ended.", body = Released)),
+    extensions(("x-errors" = json!(["REQUEST_TOO_LATE"]))),
 )]
 pub(crate) async fn release_seat_by_post(
     State(api): State<SeatsApi>,

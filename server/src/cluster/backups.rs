@@ -203,6 +203,7 @@ pub(crate) struct BackupRequest {
 #[utoipa::path(
     post, path = "/cluster/backups", tag = "cluster", security(("api_token" = [])),
     responses((status = 202, description = "The node has accepted the request.", body = BackupRequest)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_backup(
     State(api): State<Api>,

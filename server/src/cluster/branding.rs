@@ -67,6 +67,7 @@ pub(crate) async fn get_branding(State(api): State<Api>, _: NoQuery) -> Resource
 #[utoipa::path(
     put, path = "/branding", tag = "meta", request_body = NewBranding, security(("api_token" = [])),
     responses((status = 200, description = "The updated branding.", body = Branding)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn set_branding(
     State(api): State<Api>,

@@ -71,6 +71,7 @@ pub(crate) struct Confirmation {
 #[utoipa::path(
     post, path = "/cluster/clock/confirm", tag = "cluster", request_body = Confirmation, security(("api_token" = [])),
     responses((status = 200, description = "The cluster after the step.", body = ClusterView)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn confirm_clock(
     State(api): State<Api>,

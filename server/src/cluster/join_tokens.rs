@@ -103,6 +103,7 @@ pub(crate) async fn list_join_tokens(
 #[utoipa::path(
     post, path = "/cluster/join-tokens", tag = "cluster", request_body = NewJoinToken, security(("api_token" = [])),
     responses((status = 201, description = "The join token with its secret.", body = JoinTokenWithSecret)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_join_token(
     State(api): State<Api>,

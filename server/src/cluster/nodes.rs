@@ -246,6 +246,7 @@ pub(crate) struct Transfer {
 #[utoipa::path(
     post, path = "/cluster/transfer", tag = "cluster", request_body = Transfer, security(("api_token" = [])),
     responses((status = 200, description = "The cluster after the transfer.", body = ClusterView)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn transfer_lead(
     State(api): State<Api>,
@@ -295,6 +296,7 @@ pub(crate) struct NodeFacts {
     get, path = "/cluster/nodes/{id}", tag = "cluster", security(("api_token" = [])),
     params(("id" = u64, Path, description = "The node's number.")),
     responses((status = 200, description = "The status of the node, or that it does not respond.", body = NodeFacts)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn get_node(
     State(api): State<Api>,
@@ -347,6 +349,7 @@ pub(crate) struct CanStop {
     get, path = "/cluster/nodes/{id}/can-stop", tag = "cluster", security(("api_token" = [])),
     params(("id" = u64, Path, description = "The node's number.")),
     responses((status = 200, description = "The answer, with its reason.", body = CanStop)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn can_stop_node(
     State(api): State<Api>,
@@ -373,6 +376,7 @@ pub(crate) async fn can_stop_node(
     delete, path = "/cluster/nodes/{id}", tag = "cluster", security(("api_token" = [])),
     params(("id" = u64, Path, description = "The node's number.")),
     responses((status = 200, description = "The cluster as seen by the responding node.", body = ClusterView)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn remove_node(
     State(api): State<Api>,

@@ -141,6 +141,7 @@ pub(crate) async fn view(cluster: &Cluster) -> UpgradeView {
 #[utoipa::path(
     post, path = "/cluster/upgrade/finish", tag = "cluster", security(("api_token" = [])),
     responses((status = 200, description = "The upgrade is finished.", body = UpgradeView)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn finish_upgrade(
     State(api): State<Api>,

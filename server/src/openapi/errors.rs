@@ -1,11 +1,14 @@
 //! The errors in the OpenAPI document: all codes with their meanings, and which of them each operation can return.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use serde_json::Value;
 use usher_api::http::code::Code;
 use usher_api::http::problem::{PROBLEM_JSON, Problem};
 use utoipa::ToSchema;
 use utoipa::openapi::header::HeaderBuilder;
+use utoipa::openapi::path::Operation;
 use utoipa::openapi::response::{Response, ResponseBuilder};
 use utoipa::openapi::{ContentBuilder, ObjectBuilder, Ref, RefOr, Type};
 
@@ -29,170 +32,33 @@ pub(super) fn codes_schema() -> RefOr<utoipa::openapi::Schema> {
         .into()
 }
 
-/// The error codes that an operation can return.
-pub(super) fn codes(path: &str, method: &str, guarded: bool, has_body: bool) -> Vec<Code> {
-    let mut codes = vec![
+/// The extension of `#[utoipa::path]` in which a handler lists the codes that not every call of its kind can return.
+const DECLARED: &str = "x-errors";
+
+/// The error codes that an operation can return. Removes the handler's list from the operation.
+pub(super) fn take_codes(operation: &mut Operation, method: &str, is_change: bool) -> BTreeSet<Code> {
+    let mut codes = BTreeSet::from([
         Code::InvalidRequest,
         Code::Overloaded,
         Code::NoLeader,
         Code::NodeSealed,
         Code::Internal,
-    ];
-    if guarded {
+    ]);
+    if operation.security.is_some() {
         codes.extend([Code::Unauthenticated, Code::Forbidden, Code::RateLimited]);
     }
-    if method != "get" || has_body {
-        codes.push(Code::OutcomeUnknown);
+    if method != "get" || operation.request_body.is_some() {
+        codes.insert(Code::OutcomeUnknown);
     }
-    codes.extend_from_slice(match path.rsplit('/').next().unwrap_or_default() {
-        "webhook" => &[Code::Conflict],
-        last if last == "offer" || path.contains("/billing/") => &[
-            Code::NotFound,
-            Code::LicenseNotFound,
-            Code::Conflict,
-            Code::AlreadyExists,
-            Code::RequestIdReused,
-            Code::RequestTooLate,
-            Code::StripeRefused,
-            Code::StripeUnavailable,
-        ],
-        "acquire" => &[
-            Code::LicenseNotFound,
-            Code::SeatLimitReached,
-            Code::GhostLimitReached,
-            Code::HolderLimitReached,
-            Code::SeatNotAssigned,
-            Code::LicenseExpired,
-            Code::LicenseNotStarted,
-            Code::LicenseSuspended,
-            Code::LicenseRevoked,
-            Code::SessionExpired,
-            Code::SessionRevoked,
-            Code::SessionReleased,
-            Code::RequestIdReused,
-            Code::RequestTooLate,
-            Code::UserRequired,
-            Code::TokenInvalid,
-            Code::RateLimited,
-            Code::ProviderUnavailable,
-            Code::CertificateExpired,
-            Code::RecentlyRestored,
-            Code::NoLicensesYet,
-        ],
-        "check" => &[Code::LicenseNotFound, Code::RateLimited, Code::NoLicensesYet],
-        "borrow" => BORROW,
-        "return" => &[Code::SessionNotFound],
-        "export" => &[Code::Conflict],
-        "renewals" => &[Code::Forbidden, Code::Conflict, Code::RateLimited],
-        "start" => &[Code::NotFound],
-        "user-tokens" if !guarded => &[Code::TokenInvalid, Code::Forbidden, Code::RateLimited],
-        "heartbeat" => &[
-            Code::SessionNotFound,
-            Code::SessionExpired,
-            Code::SessionRevoked,
-            Code::SessionReleased,
-            Code::LicenseExpired,
-            Code::LicenseNotStarted,
-            Code::LicenseSuspended,
-            Code::LicenseRevoked,
-            Code::CertificateExpired,
-            Code::RecentlyRestored,
-        ],
-        "heartbeats" => &[Code::CertificateExpired],
-        "release" => &[Code::RequestTooLate],
-        "explain" => &[Code::NotFound, Code::RateLimited],
-        "logins" if method == "post" => &[
-            Code::SignInRefused,
-            Code::TotpRequired,
-            Code::Forbidden,
-            Code::RateLimited,
-            Code::RequestTooLate,
-        ],
-        "preview" => &[Code::InvitationInvalid, Code::RateLimited],
-        "password-reset" if method == "post" => &[Code::Forbidden, Code::RateLimited],
-        "sign-up" if method == "post" => &[Code::Forbidden, Code::RateLimited, Code::Conflict, Code::RequestTooLate],
-        "setup" | "finish" if !guarded => &[
-            Code::InvitationInvalid,
-            Code::Forbidden,
-            Code::RateLimited,
-            Code::AlreadyExists,
-            Code::Conflict,
-            Code::RequestIdReused,
-            Code::RequestTooLate,
-        ],
-        _ if guarded => admin_codes(path, method),
-        _ => &[],
-    });
+    if is_change {
+        codes.extend([Code::Conflict, Code::RequestIdReused, Code::RequestTooLate]);
+    }
+    let declared = operation.extensions.take().and_then(|mut all| all.remove(DECLARED));
+    for name in declared.iter().filter_map(Value::as_array).flatten() {
+        let code = Code::ALL.iter().find(|code| name == code.name());
+        codes.insert(*code.unwrap_or_else(|| panic!("a handler declares the unknown code {name}")));
+    }
     codes
-}
-
-const BORROW: &[Code] = &[
-    Code::LicenseNotFound,
-    Code::SeatLimitReached,
-    Code::GhostLimitReached,
-    Code::HolderLimitReached,
-    Code::LicenseExpired,
-    Code::LicenseNotStarted,
-    Code::LicenseSuspended,
-    Code::LicenseRevoked,
-    Code::Conflict,
-    Code::RequestIdReused,
-    Code::RequestTooLate,
-    Code::CertificateExpired,
-];
-
-fn admin_codes(path: &str, method: &str) -> &'static [Code] {
-    const CHANGE: &[Code] = &[
-        Code::Conflict,
-        Code::AlreadyExists,
-        Code::RequestIdReused,
-        Code::RequestTooLate,
-    ];
-    let named = path.contains('{');
-    match (method, named) {
-        ("get", false) => &[],
-        ("get", true) if path.contains("/licenses/") => &[Code::LicenseNotFound],
-        ("get", true) if path.contains("/sessions/") => &[Code::SessionNotFound],
-        ("get", true) => &[Code::NotFound],
-        (_, true) if path.ends_with("/assign") => &[
-            Code::LicenseNotFound,
-            Code::SeatsAllAssigned,
-            Code::AlreadyExists,
-            Code::Conflict,
-            Code::RequestIdReused,
-            Code::RequestTooLate,
-        ],
-        (_, true) if path.ends_with("/unassign") => &[
-            Code::LicenseNotFound,
-            Code::NotFound,
-            Code::Conflict,
-            Code::RequestIdReused,
-            Code::RequestTooLate,
-        ],
-        (_, true) if path.contains("/licenses/") => &[
-            Code::LicenseNotFound,
-            Code::Conflict,
-            Code::RequestIdReused,
-            Code::RequestTooLate,
-        ],
-        (_, true) if path.contains("/sessions/") => &[
-            Code::Conflict,
-            Code::SessionNotFound,
-            Code::SessionExpired,
-            Code::SessionRevoked,
-            Code::SessionReleased,
-            Code::RequestIdReused,
-            Code::RequestTooLate,
-        ],
-        (_, true) => &[
-            Code::NotFound,
-            Code::Conflict,
-            Code::AlreadyExists,
-            Code::RequestIdReused,
-            Code::RequestTooLate,
-        ],
-        (_, false) => CHANGE,
-    }
 }
 
 pub(super) fn problem(codes: &[Code]) -> Response {

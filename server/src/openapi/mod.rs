@@ -31,11 +31,11 @@ use utoipa::openapi::security::{
 use utoipa::openapi::tag::TagBuilder;
 use utoipa::openapi::{
     Components, ContactBuilder, ContentBuilder, InfoBuilder, LicenseBuilder, ObjectBuilder, OpenApi, PathItem, Ref,
-    RefOr, Required, Type,
+    RefOr, Required, Schema, Type,
 };
 use utoipa::{PartialSchema, ToSchema};
 
-use errors::{codes, codes_schema, problem};
+use errors::{codes_schema, problem, take_codes};
 
 /// The tags with their descriptions.
 const TAGS: &[(&str, &str)] = &[
@@ -138,39 +138,26 @@ pub(crate) fn complete(mut document: OpenApi) -> OpenApi {
     let components = document.components.get_or_insert_with(Components::new);
     components.add_security_scheme("api_token", bearer());
     components.add_security_scheme("login", cookie());
-    components.schemas.insert(Problem::name().into(), Problem::schema());
-    components
-        .schemas
-        .insert(FieldError::name().into(), FieldError::schema());
     components
         .schemas
         .insert(<Code as ToSchema>::name().into(), codes_schema());
-    // Schemas that only occur in parameters, which the derive macro does not collect.
-    components.schemas.insert(Limit::name().into(), Limit::schema());
-    components.schemas.insert(Search::name().into(), Search::schema());
-    components.schemas.insert(ReturnTo::name().into(), ReturnTo::schema());
-    components.schemas.insert(After::name().into(), After::schema());
-    components.schemas.insert(Seconds::name().into(), Seconds::schema());
-    components.schemas.insert(Order::name().into(), Order::schema());
-    // The schema of event data, which is not the body of any response.
-    components
-        .schemas
-        .insert(SessionEvents::name().into(), SessionEvents::schema());
-    components
-        .schemas
-        .insert(CustomerSort::name().into(), CustomerSort::schema());
-    components
-        .schemas
-        .insert(PersonSort::name().into(), PersonSort::schema());
-    components
-        .schemas
-        .insert(AssignmentSort::name().into(), AssignmentSort::schema());
-    components
-        .schemas
-        .insert(LicenseSort::name().into(), LicenseSort::schema());
-    components
-        .schemas
-        .insert(SessionSort::name().into(), SessionSort::schema());
+    // The derive macro collects only the schemas of bodies, not those of errors, parameters and events.
+    components.schemas.extend([
+        named::<Problem>(),
+        named::<FieldError>(),
+        named::<Limit>(),
+        named::<Search>(),
+        named::<ReturnTo>(),
+        named::<After>(),
+        named::<Seconds>(),
+        named::<Order>(),
+        named::<SessionEvents>(),
+        named::<CustomerSort>(),
+        named::<PersonSort>(),
+        named::<AssignmentSort>(),
+        named::<LicenseSort>(),
+        named::<SessionSort>(),
+    ]);
     components.schemas.extend(usher_reports::figures::schemas());
     document
         .paths
@@ -183,6 +170,10 @@ pub(crate) fn complete(mut document: OpenApi) -> OpenApi {
     }
     links::add(&mut document);
     document
+}
+
+fn named<T: ToSchema>() -> (String, RefOr<Schema>) {
+    (T::name().into(), T::schema())
 }
 
 fn bearer() -> SecurityScheme {
@@ -241,7 +232,8 @@ fn complete_operation(path: &str, method: &'static str, operation: &mut Operatio
     let parameters = operation.parameters.get_or_insert_default();
     // Heartbeats change no versioned resource and are always safe to repeat.
     let is_heartbeat = path.ends_with("/heartbeats");
-    if guarded && matches!(method, "post" | "put" | "patch" | "delete") && !is_heartbeat {
+    let is_change = guarded && method != "get" && !is_heartbeat;
+    if is_change {
         parameters.push(idempotency_key().into());
     }
     if matches!(method, "put" | "patch") && !is_heartbeat {
@@ -251,7 +243,7 @@ fn complete_operation(path: &str, method: &'static str, operation: &mut Operatio
         operation.parameters = None;
     }
     let mut by_status: BTreeMap<u16, Vec<Code>> = BTreeMap::new();
-    for code in codes(path, method, guarded, operation.request_body.is_some()) {
+    for code in take_codes(operation, method, is_change) {
         by_status.entry(code.status().as_u16()).or_default().push(code);
     }
     for (status, codes) in by_status {

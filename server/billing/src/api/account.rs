@@ -174,6 +174,9 @@ pub(crate) struct BillingPortal {
 #[utoipa::path(
     post, path = "/billing/portal", tag = "billing", security(("api_token" = [])), request_body = BillingPortalRequest,
     responses((status = 200, description = "The portal's address.", body = BillingPortal)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn open_billing_portal(
     State(api): State<BillingApi>,

@@ -211,6 +211,9 @@ pub(crate) struct InvoiceLine {
     params(("id" = String, Path, description = "The license's id.")),
     request_body = ChangePreviewRequest,
     responses((status = 200, description = "The price and the losses.", body = ChangePreview)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn preview_subscription_change(
     State(api): State<BillingApi>,
@@ -288,6 +291,9 @@ pub(crate) struct SubscriptionChanged {
     params(("id" = String, Path, description = "The license's id.")),
     request_body = SubscriptionChange,
     responses((status = 200, description = "The result.", body = SubscriptionChanged)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn change_subscription(
     State(api): State<BillingApi>,

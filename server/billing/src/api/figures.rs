@@ -81,6 +81,10 @@ fn calculate(api: &Api, at: Option<Timestamp>) -> SalesFigures {
 #[utoipa::path(
     get, path = "/billing/figures", tag = "billing", params(SalesQuery), security(("api_token" = [])),
     responses((status = 200, description = "The figures.", body = SalesFigures)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn get_sales_figures(
     State(api): State<BillingApi>,

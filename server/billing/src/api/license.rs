@@ -111,6 +111,7 @@ pub(super) fn can_buy(ledger: &Ledger, id: LicenseId) -> bool {
     get, path = "/licenses/{id}/billing", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_license_billing(
     State(api): State<BillingApi>,
@@ -134,6 +135,7 @@ pub(crate) struct ShownKey {
     post, path = "/licenses/{id}/show-key", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The key.", body = ShownKey)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn show_license_key(
     State(api): State<BillingApi>,
@@ -213,6 +215,9 @@ impl Subscribed {
     post, path = "/licenses/{id}/billing/cancel", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn cancel_subscription(
     call: Subscribed,
@@ -233,6 +238,9 @@ pub(crate) async fn cancel_subscription(
     post, path = "/licenses/{id}/billing/resume", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn resume_subscription(
     call: Subscribed,
@@ -258,6 +266,9 @@ pub(crate) async fn resume_subscription(
     post, path = "/licenses/{id}/billing/pay", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The license's billing.", body = LicenseBilling)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn pay_open_invoices(
     call: Subscribed,
@@ -307,6 +318,10 @@ pub(crate) struct Invoice {
     get, path = "/licenses/{id}/billing/invoices", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The invoices.", body = Page<Invoice>)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn list_invoices(call: Subscribed) -> Result<Resource<Page<Invoice>>, ApiError> {
     let invoices = call.stripe.invoices(&call.record.id).await?.into_iter();

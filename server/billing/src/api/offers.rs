@@ -116,6 +116,10 @@ pub(crate) async fn list_offers(
     get, path = "/plans/{id}/offer", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The plan's id, or PRODUCT:PLAN.")),
     responses((status = 200, description = "The offer.", body = OfferView)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn get_offer(
     State(api): State<BillingApi>,
@@ -255,6 +259,9 @@ fn is_used(api: &Api, plan: id::PlanId, price: &Price) -> bool {
     put, path = "/plans/{id}/offer", tag = "billing", security(("api_token" = [])), request_body = NewOffer,
     params(("id" = String, Path, description = "The plan's id, or PRODUCT:PLAN.")),
     responses((status = 200, description = "The offer.", body = OfferView)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn set_offer(
     State(api): State<BillingApi>,
@@ -295,6 +302,10 @@ pub(crate) struct StripePrice {
 #[utoipa::path(
     get, path = "/billing/prices", tag = "billing", security(("api_token" = [])),
     responses((status = 200, description = "The prices.", body = Page<StripePrice>)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn list_prices(
     State(api): State<BillingApi>,

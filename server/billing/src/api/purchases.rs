@@ -43,6 +43,9 @@ const DEBIT_MAX: Span = days(14);
 #[utoipa::path(
     post, path = "/billing/purchases", tag = "billing", security(("api_token" = [])), request_body = NewPurchase,
     responses((status = 200, description = "The purchase.", body = Purchase)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn start_purchase(
     State(api): State<BillingApi>,
@@ -355,6 +358,9 @@ impl Buying {
     post, path = "/billing/purchases/{id}/complete", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The purchase's id.")),
     responses((status = 200, description = "The purchase.", body = Purchase)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn complete_purchase(
     State(api): State<BillingApi>,

@@ -106,6 +106,10 @@ fn view(api: &BillingApi) -> Resource<BillingSettings> {
 #[utoipa::path(
     get, path = "/billing/settings", tag = "billing", security(("api_token" = [])),
     responses((status = 200, description = "The settings.", body = BillingSettings)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn get_billing_settings(
     State(api): State<BillingApi>,
@@ -211,6 +215,9 @@ pub(super) fn within(field: &str, value: u32, min: u32, max: u32) -> Result<u32,
     patch, path = "/billing/settings", tag = "billing", security(("api_token" = [])),
     request_body = BillingSettingsChange,
     responses((status = 200, description = "The settings.", body = BillingSettings)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn change_billing_settings(
     State(api): State<BillingApi>,
@@ -236,6 +243,9 @@ pub(crate) async fn change_billing_settings(
 #[utoipa::path(
     delete, path = "/billing/settings", tag = "billing", security(("api_token" = [])),
     responses((status = 204, description = "Stripe is disconnected.")),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn disconnect_stripe(
     State(api): State<BillingApi>,
@@ -271,6 +281,9 @@ fn queue_sync(api: &BillingApi, transaction: &mut Transaction, full: bool) {
 #[utoipa::path(
     post, path = "/billing/sync", tag = "billing", security(("api_token" = [])), request_body = BillingSync,
     responses((status = 202, description = "The work is queued.", body = BillingSettings)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn sync_with_stripe(
     State(api): State<BillingApi>,
@@ -315,6 +328,9 @@ impl StripeCheck {
 #[utoipa::path(
     post, path = "/billing/test", tag = "billing", security(("api_token" = [])),
     responses((status = 200, description = "The checks.", body = StripeTest)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn test_stripe(
     State(api): State<BillingApi>,

@@ -111,6 +111,10 @@ pub(crate) struct SubscriptionQuery {
 #[utoipa::path(
     get, path = "/billing/subscriptions", tag = "billing", params(SubscriptionQuery), security(("api_token" = [])),
     responses((status = 200, description = "A page of subscriptions.", body = Page<Subscription>)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
 )]
 pub(crate) async fn list_subscriptions(
     State(api): State<BillingApi>,

@@ -54,6 +54,7 @@ pub(crate) struct StripeEventReceipt {
     post, path = "/billing/webhook", tag = "billing", request_body = Object,
     params(("Stripe-Signature" = String, Header, pattern = "t=", description = "Stripe's signature of the time and the body.")),
     responses((status = 200, description = "Stripe need not send the event again.", body = StripeEventReceipt)),
+    extensions(("x-errors" = json!(["CONFLICT"]))),
 )]
 pub(crate) async fn receive_stripe_event(
     State(api): State<BillingApi>,

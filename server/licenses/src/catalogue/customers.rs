@@ -221,6 +221,7 @@ pub(crate) async fn list_customers(
 #[utoipa::path(
     post, path = "/customers", tag = "catalogue", request_body = NewCustomer, security(("api_token" = [])),
     responses((status = 201, description = "The customer.", body = Customer)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_customer(
     State(api): State<Api>,
@@ -244,6 +245,7 @@ pub(crate) async fn create_customer(
     get, path = "/customers/{id}", tag = "catalogue", security(("api_token" = [])),
     params(("id" = String, Path, description = "The customer's id or reference.")),
     responses((status = 200, description = "The customer.", body = Customer)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn get_customer(
     State(api): State<Api>,
@@ -259,6 +261,7 @@ pub(crate) async fn get_customer(
     patch, path = "/customers/{id}", tag = "catalogue", request_body = CustomerChange, security(("api_token" = [])),
     params(("id" = String, Path, description = "The customer's id or reference.")),
     responses((status = 200, description = "The updated customer.", body = Customer)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn change_customer(
     State(api): State<Api>,

@@ -276,6 +276,7 @@ pub(crate) async fn list_plans(
 #[utoipa::path(
     post, path = "/plans", tag = "catalogue", request_body = NewPlan, security(("api_token" = [])),
     responses((status = 201, description = "The plan.", body = Plan)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_plan(
     State(api): State<Api>,
@@ -305,6 +306,7 @@ pub(crate) async fn create_plan(
     get, path = "/plans/{id}", tag = "catalogue", security(("api_token" = [])),
     params(("id" = String, Path, description = "The plan's id, `product:plan`, or a unique code.")),
     responses((status = 200, description = "The plan.", body = Plan)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn get_plan(
     State(api): State<Api>,
@@ -320,6 +322,7 @@ pub(crate) async fn get_plan(
     patch, path = "/plans/{id}", tag = "catalogue", request_body = PlanChange, security(("api_token" = [])),
     params(("id" = String, Path, description = "The plan's id, `product:plan`, or a unique code.")),
     responses((status = 200, description = "The updated plan.", body = Plan)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn change_plan(
     State(api): State<Api>,

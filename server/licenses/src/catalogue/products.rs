@@ -133,6 +133,7 @@ pub(crate) async fn list_products(
 #[utoipa::path(
     post, path = "/products", tag = "catalogue", request_body = NewProduct, security(("api_token" = [])),
     responses((status = 201, description = "The product.", body = Product)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_product(
     State(api): State<Api>,
@@ -157,6 +158,7 @@ pub(crate) async fn create_product(
     get, path = "/products/{id}", tag = "catalogue", security(("api_token" = [])),
     params(("id" = String, Path, description = "The product's id or code.")),
     responses((status = 200, description = "The product.", body = Product)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn get_product(
     State(api): State<Api>,
@@ -172,6 +174,7 @@ pub(crate) async fn get_product(
     patch, path = "/products/{id}", tag = "catalogue", request_body = ProductChange, security(("api_token" = [])),
     params(("id" = String, Path, description = "The product's id or code.")),
     responses((status = 200, description = "The updated product.", body = Product)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn change_product(
     State(api): State<Api>,

@@ -75,6 +75,7 @@ pub(crate) struct ImportRequest {
 #[utoipa::path(
     post, path = "/imports", tag = "licenses", request_body = ImportRequest, security(("api_token" = [])),
     responses((status = 200, description = "The progress, and at the end the licenses.", body = ImportReport)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 async fn import_table(
     State(api): State<Api>,

@@ -134,6 +134,7 @@ pub enum AssignmentSort {
     get, path = "/licenses/{id}/assignments", tag = "licenses", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id."), AssignmentQuery),
     responses((status = 200, description = "A page of assigned seats.", body = Page<Assignment>)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn list_assignments(
     State(api): State<Api>,
@@ -178,6 +179,7 @@ pub(crate) async fn list_assignments(
     security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The assigned seat.", body = Assignment)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "SEATS_ALL_ASSIGNED", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn assign_seat(
     State(api): State<Api>,
@@ -210,6 +212,7 @@ pub(crate) async fn assign_seat(
     security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 204, description = "The seat is unassigned.")),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "NOT_FOUND"]))),
 )]
 pub(crate) async fn unassign_seat(
     State(api): State<Api>,

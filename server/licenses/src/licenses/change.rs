@@ -51,6 +51,7 @@ pub(crate) struct Extension {
     patch, path = "/licenses/{id}", tag = "licenses", request_body = LicenseChange, security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The updated license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn change_license(
     State(api): State<Api>,
@@ -85,6 +86,7 @@ pub(crate) async fn change_license(
     post, path = "/licenses/{id}/suspend", tag = "licenses", request_body = ReasonRequest, security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The updated license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn suspend_license(
     State(api): State<Api>,
@@ -109,6 +111,7 @@ pub(crate) async fn suspend_license(
     post, path = "/licenses/{id}/reinstate", tag = "licenses", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The updated license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn reinstate_license(
     State(api): State<Api>,
@@ -132,6 +135,7 @@ pub(crate) async fn reinstate_license(
     post, path = "/licenses/{id}/revoke", tag = "licenses", request_body = ReasonRequest, security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The updated license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn revoke_license(
     State(api): State<Api>,
@@ -156,6 +160,7 @@ pub(crate) async fn revoke_license(
     post, path = "/licenses/{id}/extend", tag = "licenses", request_body = Extension, security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The updated license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn extend_license(
     State(api): State<Api>,

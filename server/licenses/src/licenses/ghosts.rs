@@ -45,6 +45,7 @@ pub(crate) struct GhostQuery {
     get, path = "/licenses/{id}/ghosts", tag = "licenses", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id."), GhostQuery),
     responses((status = 200, description = "A page of ghosts.", body = Page<Ghost>)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn list_ghosts(
     State(api): State<Api>,

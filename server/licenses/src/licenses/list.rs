@@ -303,6 +303,7 @@ pub(crate) async fn list_licenses(
         (status = 201, description = "The license with its key.", body = LicenseWithKey),
         (status = 200, description = "The existing license with this `reference`.", body = LicenseWithKey),
     ),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_license(
     State(api): State<Api>,
@@ -384,6 +385,7 @@ impl Parts {
     get, path = "/licenses/{id}", tag = "licenses", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_license(
     State(api): State<Api>,

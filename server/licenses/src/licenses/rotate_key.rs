@@ -60,6 +60,7 @@ impl KeyRotation {
     request_body = KeyRotation,
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The license with its new key.", body = LicenseWithKey)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn rotate_license_key(
     State(api): State<Api>,

@@ -34,6 +34,7 @@ pub(crate) struct NewExtraSeats {
     post, path = "/licenses/{id}/extra-seats", tag = "licenses", request_body = NewExtraSeats,
     security(("api_token" = [])), params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The updated license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn set_extra_seats(
     State(api): State<Api>,
@@ -58,6 +59,7 @@ pub(crate) async fn set_extra_seats(
     post, path = "/licenses/{id}/end-extra-seats", tag = "licenses", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The updated license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn end_extra_seats(
     State(api): State<Api>,
@@ -76,6 +78,7 @@ pub(crate) async fn end_extra_seats(
     post, path = "/licenses/{id}/end-previous-key", tag = "licenses", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The updated license.", body = License)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn end_previous_key(
     State(api): State<Api>,

@@ -280,6 +280,7 @@ pub fn shown(api: &Api, name: SessionName) -> Result<Resource<Session>, ApiError
     get, path = "/sessions/{id}", tag = "sessions", security(("api_token" = [])),
     params(("id" = String, Path, description = "The session's public name, `ses_…`.")),
     responses((status = 200, description = "The session.", body = Session)),
+    extensions(("x-errors" = json!(["SESSION_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_session(
     State(api): State<Api>,
@@ -296,6 +297,7 @@ pub(crate) async fn get_session(
     security(("api_token" = [])),
     params(("id" = String, Path, description = "The session's public name, `ses_…`.")),
     responses((status = 200, description = "The updated session.", body = Session)),
+    extensions(("x-errors" = json!(["SESSION_NOT_FOUND", "SESSION_EXPIRED", "SESSION_REVOKED", "SESSION_RELEASED"]))),
 )]
 pub(crate) async fn revoke_session(
     State(api): State<Api>,
@@ -315,6 +317,7 @@ pub(crate) async fn revoke_session(
     security(("api_token" = [])),
     params(("id" = String, Path, description = "The session's public name, `ses_…`.")),
     responses((status = 200, description = "The updated session.", body = Session)),
+    extensions(("x-errors" = json!(["SESSION_NOT_FOUND", "SESSION_EXPIRED", "SESSION_REVOKED", "SESSION_RELEASED"]))),
 )]
 pub(crate) async fn revoke_own_session(
     State(api): State<Api>,

@@ -192,6 +192,7 @@ pub(crate) async fn list_tokens(
 #[utoipa::path(
     post, path = "/tokens", tag = "access", request_body = NewToken, security(("api_token" = [])),
     responses((status = 201, description = "The API token with its secret.", body = TokenWithSecret)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_token(
     State(api): State<PeopleApi>,
@@ -229,6 +230,7 @@ pub(crate) async fn create_token(
     get, path = "/tokens/{id}", tag = "access", security(("api_token" = [])),
     params(("id" = String, Path, description = "The API token's id.")),
     responses((status = 200, description = "The API token.", body = Token)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn get_token(
     State(api): State<PeopleApi>,
@@ -244,6 +246,7 @@ pub(crate) async fn get_token(
     post, path = "/tokens/{id}/revoke", tag = "access", security(("api_token" = [])),
     params(("id" = String, Path, description = "The API token's id.")),
     responses((status = 200, description = "The updated API token.", body = Token)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn revoke_token(
     State(api): State<PeopleApi>,

@@ -72,6 +72,7 @@ pub(crate) struct ChangedPerson {
     patch, path = "/people/{id}", tag = "people", request_body = PersonChange, security(("api_token" = [])),
     params(("id" = String, Path, description = "The person's id or e-mail address.")),
     responses((status = 200, description = "The updated person.", body = ChangedPerson)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn change_person(
     State(api): State<PeopleApi>,

@@ -359,6 +359,7 @@ pub(crate) async fn list_identity_providers(
     post, path = "/identity-providers", tag = "people", request_body = NewIdentityProvider,
     security(("api_token" = [])),
     responses((status = 201, description = "The identity provider.", body = IdentityProvider)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_identity_provider(
     State(api): State<PeopleApi>,
@@ -392,6 +393,7 @@ pub(crate) async fn create_identity_provider(
     get, path = "/identity-providers/{id}", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The provider's id or name.")),
     responses((status = 200, description = "The identity provider.", body = IdentityProvider)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn get_identity_provider(
     State(api): State<PeopleApi>,
@@ -408,6 +410,7 @@ pub(crate) async fn get_identity_provider(
     security(("api_token" = [])),
     params(("id" = String, Path, description = "The provider's id or name.")),
     responses((status = 200, description = "The updated identity provider.", body = IdentityProvider)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn change_identity_provider(
     State(api): State<PeopleApi>,
@@ -445,6 +448,7 @@ pub(crate) async fn change_identity_provider(
     delete, path = "/identity-providers/{id}", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The provider's id or name.")),
     responses((status = 204, description = "The identity provider is deleted.")),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn remove_identity_provider(
     State(api): State<PeopleApi>,

@@ -56,6 +56,7 @@ pub(crate) struct NewPerson {
 #[utoipa::path(
     post, path = "/people", tag = "people", request_body = NewPerson, security(("api_token" = [])),
     responses((status = 201, description = "The person with the link.", body = PersonWithLink)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_person(
     State(api): State<PeopleApi>,
@@ -88,6 +89,7 @@ pub(crate) async fn create_person(
     post, path = "/people/{id}/invitation", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The person's id or e-mail address.")),
     responses((status = 200, description = "The person with the link.", body = PersonWithLink)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn invite_person(
     State(api): State<PeopleApi>,

@@ -32,6 +32,7 @@ pub(crate) struct LinkPreview {
 #[utoipa::path(
     post, path = "/setup/preview", tag = "people", request_body = SetUpLink,
     responses((status = 200, description = "The link can be used.", body = LinkPreview)),
+    extensions(("x-errors" = json!(["INVITATION_INVALID", "RATE_LIMITED"]))),
 )]
 pub(crate) async fn preview_link(
     State(api): State<PeopleApi>,

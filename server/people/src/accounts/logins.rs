@@ -253,6 +253,9 @@ fn failed(failed: Failed) -> ApiError {
 #[utoipa::path(
     post, path = "/logins", tag = "people", request_body = NewLogin,
     responses((status = 201, description = "The signed-in person, with the cookie in `Set-Cookie`.", body = Me)),
+    extensions(("x-errors" = json!([
+        "SIGN_IN_REFUSED", "TOTP_REQUIRED", "FORBIDDEN", "REQUEST_TOO_LATE", "RATE_LIMITED",
+    ]))),
 )]
 pub(crate) async fn sign_in(
     State(api): State<PeopleApi>,
@@ -379,6 +382,7 @@ pub(crate) async fn list_logins(
 #[utoipa::path(
     delete, path = "/logins/current", tag = "people", security(("api_token" = [])),
     responses((status = 204, description = "The login has ended. `Set-Cookie` deletes the cookie.")),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn sign_out(
     State(api): State<PeopleApi>,
@@ -395,6 +399,7 @@ pub(crate) async fn sign_out(
     delete, path = "/logins/{id}", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The login's id.")),
     responses((status = 204, description = "The login has ended.")),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn end_login(
     State(api): State<PeopleApi>,
@@ -421,6 +426,7 @@ pub(crate) async fn end_login(
 #[utoipa::path(
     delete, path = "/logins", tag = "people", security(("api_token" = [])),
     responses((status = 204, description = "All logins have ended. `Set-Cookie` deletes the cookie.")),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn sign_out_everywhere(
     State(api): State<PeopleApi>,

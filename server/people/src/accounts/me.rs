@@ -178,6 +178,7 @@ pub(crate) async fn get_me(State(api): State<PeopleApi>, caller: Caller, _: NoQu
 #[utoipa::path(
     patch, path = "/me", tag = "people", request_body = MyChange, security(("api_token" = [])),
     responses((status = 200, description = "The updated caller.", body = Me)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn change_me(
     State(api): State<PeopleApi>,
@@ -208,6 +209,7 @@ pub(crate) async fn change_me(
 #[utoipa::path(
     put, path = "/me/password", tag = "people", request_body = PasswordChange, security(("api_token" = [])),
     responses((status = 204, description = "The password is changed.")),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn change_password(
     State(api): State<PeopleApi>,
@@ -231,6 +233,7 @@ pub(crate) async fn change_password(
 #[utoipa::path(
     post, path = "/me/totp", tag = "people", request_body = TotpChange, security(("api_token" = [])),
     responses((status = 200, description = "The secret for the authenticator app, or `enabled`.", body = TotpSetup)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn set_up_totp(
     State(api): State<PeopleApi>,
@@ -272,6 +275,7 @@ pub(crate) async fn set_up_totp(
 #[utoipa::path(
     delete, path = "/me/totp", tag = "people", request_body = PasswordProof, security(("api_token" = [])),
     responses((status = 204, description = "The second factor is removed.")),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn remove_totp(
     State(api): State<PeopleApi>,

@@ -70,6 +70,7 @@ pub(super) fn role(caller: &Caller, name: RoleName, customer: Option<CustomerId>
     get, path = "/people/{id}", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The person's id or e-mail address.")),
     responses((status = 200, description = "The person.", body = Person)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn get_person(
     State(api): State<PeopleApi>,
@@ -91,6 +92,7 @@ pub(super) fn as_seen(caller: &Caller, person: &Row) -> Option<u32> {
     delete, path = "/people/{id}", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The person's id or e-mail address.")),
     responses((status = 204, description = "The person is deleted.")),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn remove_person(
     State(api): State<PeopleApi>,
@@ -113,6 +115,7 @@ pub(crate) async fn remove_person(
     delete, path = "/people/{id}/logins", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The person's id or e-mail address.")),
     responses((status = 204, description = "All logins have ended.")),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn end_logins(
     State(api): State<PeopleApi>,
@@ -132,6 +135,7 @@ pub(crate) async fn end_logins(
     delete, path = "/people/{id}/identities", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The person's id or e-mail address.")),
     responses((status = 204, description = "The links are removed.")),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn unlink_identities(
     State(api): State<PeopleApi>,

@@ -25,6 +25,7 @@ pub(crate) struct IdentityProviderCheck {
     get, path = "/identity-providers/{id}/check", tag = "people", security(("api_token" = [])),
     params(("id" = String, Path, description = "The provider's id or name.")),
     responses((status = 200, description = "The result.", body = IdentityProviderCheck)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "NO_LICENSES_YET"]))),
 )]
 pub(crate) async fn check_identity_provider(
     State(api): State<PeopleApi>,

@@ -36,6 +36,10 @@ pub(crate) struct SetUp {
 #[utoipa::path(
     post, path = "/setup", tag = "people", request_body = SetUp,
     responses((status = 200, description = "The person who can now sign in.", body = Me)),
+    extensions(("x-errors" = json!([
+        "FORBIDDEN", "INVITATION_INVALID", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "RATE_LIMITED",
+    ]))),
 )]
 pub(crate) async fn set_up(
     State(api): State<PeopleApi>,

@@ -136,6 +136,7 @@ pub(crate) async fn list_sign_in_providers(
         description = "`Location` is the provider's sign-in page, or the console with `sign_in_error` if the provider \
                        is unavailable.",
     )),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn start_sign_in(
     State(api): State<PeopleApi>,

@@ -102,6 +102,7 @@ fn cipher(api: &Api) -> Cipher {
 #[utoipa::path(
     post, path = "/me/user-tokens", tag = "people", request_body = NewUserToken, security(("api_token" = [])),
     responses((status = 200, description = "The token.", body = MadeUserToken)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_user_token(
     State(api): State<PeopleApi>,
@@ -131,6 +132,7 @@ pub(crate) async fn create_user_token(
 #[utoipa::path(
     post, path = "/me/login-codes", tag = "people", request_body = NewLoginCode, security(("api_token" = [])),
     responses((status = 200, description = "The code.", body = MadeLoginCode)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn create_login_code(
     State(api): State<PeopleApi>,
@@ -157,6 +159,7 @@ pub(crate) async fn create_login_code(
 #[utoipa::path(
     post, path = "/user-tokens", tag = "people", request_body = RedeemedCode,
     responses((status = 200, description = "The token.", body = MadeUserToken)),
+    extensions(("x-errors" = json!(["TOKEN_INVALID", "FORBIDDEN", "RATE_LIMITED"]))),
 )]
 pub(crate) async fn redeem_login_code(
     State(api): State<PeopleApi>,

@@ -30,6 +30,7 @@ const ACTION: &str = "create_audit_checkpoint";
 #[utoipa::path(
     post, path = "/audit/checkpoints", tag = "audit", security(("api_token" = [])),
     responses((status = 200, description = "The checkpoint.", body = SignedTreeHead)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn create_audit_checkpoint(
     State(api): State<Api>,
@@ -105,6 +106,7 @@ pub(crate) struct AuditExportPage {
 #[utoipa::path(
     get, path = "/audit/export", tag = "audit", params(ExportQuery), security(("api_token" = [])),
     responses((status = 200, description = "The page.", body = AuditExportPage)),
+    extensions(("x-errors" = json!(["CONFLICT"]))),
 )]
 pub(super) async fn export_audit(
     State(api): State<Api>,

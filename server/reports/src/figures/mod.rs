@@ -70,6 +70,7 @@ async fn figure<T: Send + 'static>(
     params(("id" = String, Path, description = "The license's id."), PeriodQuery),
     responses((status = 200, description = "The hours, in order.",
                content((Peaks = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_peaks(
     State(api): State<ReportsApi>,
@@ -90,6 +91,7 @@ pub(crate) async fn get_peaks(
     params(("id" = String, Path, description = "The license's id."), LocalQuery),
     responses((status = 200, description = "The 168 hours of the week, from Monday 0:00 on.",
                content((HeatMap = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_heat_map(
     State(api): State<ReportsApi>,
@@ -109,6 +111,7 @@ pub(crate) async fn get_heat_map(
     params(("id" = String, Path, description = "The license's id."), PeriodQuery),
     responses((status = 200, description = "The points of the curve, starting at 0 seats.",
                content((Curve = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_duration_curve(
     State(api): State<ReportsApi>,
@@ -126,6 +129,7 @@ pub(crate) async fn get_duration_curve(
     params(("id" = String, Path, description = "The license's id."), PeriodQuery),
     responses((status = 200, description = "Seats in use compared with the capacity.",
                content((Idle = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_idle_seats(
     State(api): State<ReportsApi>,
@@ -144,6 +148,7 @@ pub(crate) async fn get_idle_seats(
     params(("id" = String, Path, description = "The license's id."), WhatIfQuery),
     responses((status = 200, description = "A row for each number of additional seats.",
                content((WhatIf = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_what_if(
     State(api): State<ReportsApi>,
@@ -164,6 +169,7 @@ pub(crate) async fn get_what_if(
     params(("id" = String, Path, description = "The license's id."), LocalQuery),
     responses((status = 200, description = "The trend of the daily peaks and the day it reaches the capacity.",
                content((ForecastBody = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_forecast(
     State(api): State<ReportsApi>,
@@ -200,6 +206,7 @@ const FORECAST_MS: u64 = 91 * 86_400_000;
     params(("id" = String, Path, description = "The license's id."), FormatQuery),
     responses((status = 200, description = "The versions, most used first.",
                content((Versions = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_versions(
     State(api): State<ReportsApi>,

@@ -98,6 +98,7 @@ pub(crate) async fn get_retention(
 #[utoipa::path(
     put, path = "/retention", tag = "meta", request_body = NewRetention, security(("api_token" = [])),
     responses((status = 200, description = "The updated setting.", body = Retention)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(crate) async fn set_retention(
     State(api): State<ReportsApi>,

@@ -103,6 +103,7 @@ fn begin(hour: Hour) -> At {
     get, path = "/licenses/{id}/usage", tag = "licenses", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id."), UsageQuery),
     responses((status = 200, description = "A page of hours.", body = PastPage<UsageHour>)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(crate) async fn get_usage(
     State(api): State<ReportsApi>,

@@ -77,6 +77,7 @@ pub(crate) struct Explanation {
 #[utoipa::path(
     post, path = "/refusals/explain", tag = "refusals", request_body = ExplainRequest,
     responses((status = 200, description = "Why.", body = Explanation)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "RATE_LIMITED"]))),
 )]
 pub(super) async fn explain_refusal(
     State(api): State<Api>,

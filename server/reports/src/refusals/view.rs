@@ -67,6 +67,7 @@ const HOLDERS_MAX: usize = 200;
     get, path = "/refusals/{id}", tag = "refusals", security(("api_token" = [])),
     params(("id" = String, Path, description = "The refusal's id, `ref_…`.")),
     responses((status = 200, description = "The refusal.", body = RefusalView)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn get_refusal(
     State(api): State<Api>,

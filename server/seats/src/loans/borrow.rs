@@ -57,6 +57,10 @@ pub(crate) struct Borrowed {
     security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The loan and its token file.", body = Borrowed)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "SEAT_LIMIT_REACHED", "GHOST_LIMIT_REACHED", "HOLDER_LIMIT_REACHED", "LICENSE_EXPIRED",
+        "LICENSE_NOT_STARTED", "LICENSE_SUSPENDED", "LICENSE_REVOKED", "CERTIFICATE_EXPIRED",
+    ]))),
 )]
 pub(super) async fn borrow_seat(
     State(api): State<Api>,

@@ -40,6 +40,7 @@ pub(crate) struct Returned {
 #[utoipa::path(
     post, path = "/licenses/return", tag = "seats", request_body = ReturnRequest,
     responses((status = 200, description = "The loan has ended.", body = Returned)),
+    extensions(("x-errors" = json!(["SESSION_NOT_FOUND"]))),
 )]
 pub(super) async fn return_seat(
     State(api): State<Api>,
@@ -87,6 +88,7 @@ async fn end_returned(api: &Api, hash: &SessionHash) -> Result<bool, ApiError> {
     security(("api_token" = [])),
     params(("id" = String, Path, description = "The session's public name, `ses_…`.")),
     responses((status = 200, description = "The ended session.", body = Session)),
+    extensions(("x-errors" = json!(["SESSION_NOT_FOUND", "SESSION_EXPIRED", "SESSION_REVOKED", "SESSION_RELEASED"]))),
 )]
 pub(super) async fn write_off_seat(
     State(api): State<Api>,

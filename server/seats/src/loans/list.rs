@@ -72,6 +72,7 @@ pub(crate) struct LoanQuery {
     get, path = "/licenses/{id}/loans", tag = "licenses", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id."), LoanQuery),
     responses((status = 200, description = "A page of borrowed seats.", body = Page<Loan>)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]
 pub(super) async fn list_loans(
     State(api): State<Api>,

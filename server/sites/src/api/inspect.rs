@@ -63,6 +63,7 @@ impl InspectedFile {
 #[utoipa::path(
     post, path = "/grant/inspect", tag = "sites", request_body = SiteFile, security(("api_token" = [])),
     responses((status = 200, description = "The contents of the valid file.", body = InspectedFile)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn inspect_site_file(
     State(api): State<ReportsApi>,

@@ -63,6 +63,7 @@ pub(super) async fn get_grant(State(api): State<ReportsApi>, _: Caller, _: NoQue
 #[utoipa::path(
     post, path = "/grant/requests", tag = "sites", security(("api_token" = [])),
     responses((status = 200, description = "The request file, valid for 30 days.", body = SiteFile)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn request_grant(
     State(api): State<ReportsApi>,
@@ -83,6 +84,7 @@ pub(super) async fn request_grant(
 #[utoipa::path(
     put, path = "/grant", tag = "sites", request_body = SiteFile, security(("api_token" = [])),
     responses((status = 200, description = "The installed grant.", body = InstalledGrant)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn install_grant(
     State(api): State<ReportsApi>,

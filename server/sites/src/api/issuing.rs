@@ -61,6 +61,7 @@ pub(crate) struct NewGrant {
 #[utoipa::path(
     post, path = "/sites", tag = "sites", request_body = NewGrant, security(("api_token" = [])),
     responses((status = 200, description = "The site, with the grant file.", body = Site)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn issue_grant(
     State(api): State<ReportsApi>,
@@ -92,6 +93,7 @@ pub(super) async fn issue_grant(
 #[utoipa::path(
     post, path = "/sites/renewals", tag = "sites", request_body = SiteFile,
     responses((status = 200, description = "The grant file.", body = SiteFile)),
+    extensions(("x-errors" = json!(["FORBIDDEN", "CONFLICT", "RATE_LIMITED"]))),
 )]
 pub(super) async fn fetch_renewal(
     State(api): State<ReportsApi>,

@@ -155,6 +155,7 @@ pub(super) async fn list_sites(
     get, path = "/sites/{id}", tag = "sites", security(("api_token" = [])),
     params(("id" = String, Path, description = "The site's cluster id.")),
     responses((status = 200, description = "The site.", body = Site)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(super) async fn get_site(
     State(api): State<ReportsApi>,
@@ -169,6 +170,7 @@ pub(super) async fn get_site(
     delete, path = "/sites/{id}", tag = "sites", security(("api_token" = [])),
     params(("id" = String, Path, description = "The site's cluster id.")),
     responses((status = 204, description = "The site was removed.")),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn remove_site(
     State(api): State<ReportsApi>,

@@ -88,6 +88,7 @@ pub(super) fn reductions(before: &[Pool], after: &[Pool]) -> Vec<String> {
 #[utoipa::path(
     post, path = "/grant/pools", tag = "sites", request_body = NewPool, security(("api_token" = [])),
     responses((status = 201, description = "The license, with its key. The key is shown only once.", body = LicenseWithKey)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn create_pool(
     State(api): State<ReportsApi>,

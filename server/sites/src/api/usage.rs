@@ -56,6 +56,7 @@ pub(crate) struct UsageReport {
 #[utoipa::path(
     post, path = "/grant/usage", tag = "sites", request_body = NewUsageReport, security(("api_token" = [])),
     responses((status = 200, description = "The file and its totals.", body = UsageReport)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn report_site_usage(
     State(api): State<ReportsApi>,
@@ -139,6 +140,7 @@ async fn usage_of(api: &ReportsApi, license: &GrantedLicense, from: At, to: At) 
 #[utoipa::path(
     post, path = "/sites/usage", tag = "sites", request_body = SiteFile, security(("api_token" = [])),
     responses((status = 200, description = "The site, with the report's totals.", body = Site)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn import_site_usage(
     State(api): State<ReportsApi>,

@@ -151,6 +151,7 @@ pub(super) async fn list_mails(
     get, path = "/mails/{id}", tag = "mail", security(("api_token" = [])),
     params(("id" = String, Path, description = "The mail's id.")),
     responses((status = 200, description = "The mail.", body = Mail)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(super) async fn get_mail(
     State(api): State<Api>,
@@ -165,6 +166,7 @@ pub(super) async fn get_mail(
     post, path = "/mails/{id}/resend", tag = "mail", security(("api_token" = [])),
     params(("id" = String, Path, description = "The mail's id.")),
     responses((status = 200, description = "The queued mail.", body = Mail)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn resend_mail(
     State(api): State<Api>,
@@ -193,6 +195,7 @@ pub(super) async fn resend_mail(
 #[utoipa::path(
     post, path = "/mail/test", tag = "mail", request_body = TestMail, security(("api_token" = [])),
     responses((status = 201, description = "The queued mail.", body = Mail)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn send_test_mail(
     State(api): State<Api>,

@@ -184,6 +184,7 @@ pub(super) async fn get_mail_settings(State(api): State<Api>, _: Caller, _: NoQu
 #[utoipa::path(
     put, path = "/mail/settings", tag = "mail", request_body = NewSmtpServer, security(("api_token" = [])),
     responses((status = 200, description = "The updated settings.", body = MailSettings)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn set_mail_settings(
     State(api): State<Api>,
@@ -207,6 +208,7 @@ pub(super) async fn set_mail_settings(
 #[utoipa::path(
     delete, path = "/mail/settings", tag = "mail", security(("api_token" = [])),
     responses((status = 204, description = "There is no SMTP server.")),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn remove_mail_settings(
     State(api): State<Api>,

@@ -136,6 +136,7 @@ pub(super) async fn list_mail_templates(State(api): State<Api>, _: Caller, _: No
     get, path = "/mail/templates/{id}", tag = "mail", security(("api_token" = [])),
     params(("id" = String, Path, description = "The kind, such as `key`.")),
     responses((status = 200, description = "The wording.", body = MailTemplate)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(super) async fn get_mail_template(
     State(api): State<Api>,
@@ -150,6 +151,7 @@ pub(super) async fn get_mail_template(
     patch, path = "/mail/templates/{id}", tag = "mail", request_body = MailTemplateChange, security(("api_token" = [])),
     params(("id" = String, Path, description = "The kind, such as `key`.")),
     responses((status = 200, description = "The updated wording.", body = MailTemplate)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn change_mail_template(
     State(api): State<Api>,
@@ -184,6 +186,7 @@ pub(super) async fn change_mail_template(
 #[utoipa::path(
     post, path = "/mail/render", tag = "mail", request_body = MailDraft, security(("api_token" = [])),
     responses((status = 200, description = "The mail.", body = RenderedMail)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn render_mail(
     State(api): State<Api>,

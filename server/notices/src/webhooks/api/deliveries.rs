@@ -151,6 +151,7 @@ pub(super) async fn list_webhook_deliveries(
     get, path = "/webhook-deliveries/{id}", tag = "webhooks", security(("api_token" = [])),
     params(("id" = String, Path, description = "The delivery's id.")),
     responses((status = 200, description = "The delivery.", body = WebhookDelivery)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(super) async fn get_webhook_delivery(
     State(api): State<Api>,
@@ -165,6 +166,7 @@ pub(super) async fn get_webhook_delivery(
     post, path = "/webhook-deliveries/{id}/resend", tag = "webhooks", security(("api_token" = [])),
     params(("id" = String, Path, description = "The delivery's id.")),
     responses((status = 200, description = "The pending delivery.", body = WebhookDelivery)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn resend_webhook_delivery(
     State(api): State<Api>,
@@ -188,6 +190,7 @@ pub(super) async fn resend_webhook_delivery(
     post, path = "/webhooks/{id}/test", tag = "webhooks", security(("api_token" = [])),
     params(("id" = String, Path, description = "The endpoint's id.")),
     responses((status = 201, description = "The pending delivery.", body = WebhookDelivery)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn test_webhook(
     State(api): State<Api>,
@@ -216,6 +219,7 @@ pub(super) async fn test_webhook(
     post, path = "/webhooks/{id}/replay", tag = "webhooks", request_body = WebhookReplay, security(("api_token" = [])),
     params(("id" = String, Path, description = "The endpoint's id.")),
     responses((status = 200, description = "The number of queued deliveries.", body = WebhookReplayed)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn replay_webhook(
     State(api): State<Api>,

@@ -162,6 +162,7 @@ pub(super) async fn list_webhooks(State(api): State<Api>, caller: Caller, _: NoQ
 #[utoipa::path(
     post, path = "/webhooks", tag = "webhooks", request_body = NewWebhook, security(("api_token" = [])),
     responses((status = 201, description = "The endpoint with its secret.", body = Webhook)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn create_webhook(
     State(api): State<Api>,
@@ -199,6 +200,7 @@ pub(super) async fn create_webhook(
     get, path = "/webhooks/{id}", tag = "webhooks", security(("api_token" = [])),
     params(("id" = String, Path, description = "The endpoint's id.")),
     responses((status = 200, description = "The endpoint.", body = Webhook)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(super) async fn get_webhook(
     State(api): State<Api>,
@@ -213,6 +215,7 @@ pub(super) async fn get_webhook(
     patch, path = "/webhooks/{id}", tag = "webhooks", request_body = WebhookChange, security(("api_token" = [])),
     params(("id" = String, Path, description = "The endpoint's id.")),
     responses((status = 200, description = "The updated endpoint.", body = Webhook)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn change_webhook(
     State(api): State<Api>,
@@ -248,6 +251,7 @@ pub(super) async fn change_webhook(
     delete, path = "/webhooks/{id}", tag = "webhooks", security(("api_token" = [])),
     params(("id" = String, Path, description = "The endpoint's id.")),
     responses((status = 204, description = "The endpoint is deleted.")),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn remove_webhook(
     State(api): State<Api>,
@@ -268,6 +272,7 @@ pub(super) async fn remove_webhook(
     post, path = "/webhooks/{id}/rotate-secret", tag = "webhooks", request_body = SecretRotation,
     security(("api_token" = [])), params(("id" = String, Path, description = "The endpoint's id.")),
     responses((status = 200, description = "The endpoint with its new secret.", body = Webhook)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "ALREADY_EXISTS"]))),
 )]
 pub(super) async fn rotate_webhook_secret(
     State(api): State<Api>,

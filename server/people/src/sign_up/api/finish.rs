@@ -78,6 +78,7 @@ pub(super) async fn find(api: &Api, source: Source, secret: &InvitationText) -> 
 #[utoipa::path(
     post, path = "/sign-up/preview", tag = "people", request_body = MailedLink,
     responses((status = 200, description = "The link is valid.", body = SignUp)),
+    extensions(("x-errors" = json!(["INVITATION_INVALID", "RATE_LIMITED"]))),
 )]
 pub(super) async fn preview_sign_up(
     State(api): State<PeopleApi>,
@@ -95,6 +96,10 @@ pub(super) async fn preview_sign_up(
 #[utoipa::path(
     post, path = "/sign-up/finish", tag = "people", request_body = NewAccount,
     responses((status = 201, description = "The account exists. `Set-Cookie` has the login.", body = SignUp)),
+    extensions(("x-errors" = json!([
+        "FORBIDDEN", "INVITATION_INVALID", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "RATE_LIMITED",
+    ]))),
 )]
 pub(super) async fn finish_sign_up(
     State(api): State<PeopleApi>,
@@ -155,6 +160,7 @@ async fn create(api: &PeopleApi, new: &NewAccount, link: &Link) -> Result<(), Ap
 #[utoipa::path(
     post, path = "/me/confirm-email", tag = "people", request_body = MailedLink, security(("api_token" = [])),
     responses((status = 200, description = "The address is confirmed.", body = SignUp)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn confirm_email(
     State(api): State<PeopleApi>,

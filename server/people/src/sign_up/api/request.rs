@@ -82,6 +82,7 @@ pub(super) async fn get_sign_up(State(api): State<PeopleApi>, _: NoQuery) -> Ans
 #[utoipa::path(
     post, path = "/sign-up", tag = "people", request_body = NewSignUp,
     responses((status = 202, description = "The same response for every address.", body = LinkRequested)),
+    extensions(("x-errors" = json!(["FORBIDDEN", "CONFLICT", "REQUEST_TOO_LATE", "RATE_LIMITED"]))),
 )]
 pub(super) async fn start_sign_up(
     State(api): State<PeopleApi>,
@@ -109,6 +110,7 @@ pub(super) async fn start_sign_up(
     post, path = "/me/email-confirmation", tag = "people", request_body = NewEmailConfirmation,
     security(("api_token" = [])),
     responses((status = 202, description = "The mail is queued.", body = LinkRequested)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
 )]
 pub(super) async fn request_email_confirmation(
     State(api): State<PeopleApi>,

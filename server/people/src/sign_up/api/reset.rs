@@ -78,6 +78,7 @@ pub(super) async fn get_password_reset(State(api): State<PeopleApi>, _: NoQuery)
 #[utoipa::path(
     post, path = "/password-reset", tag = "people", request_body = NewPasswordReset,
     responses((status = 202, description = "The same response for every address.", body = LinkRequested)),
+    extensions(("x-errors" = json!(["FORBIDDEN", "RATE_LIMITED"]))),
 )]
 pub(super) async fn start_password_reset(
     State(api): State<PeopleApi>,
@@ -121,6 +122,7 @@ async fn usable(api: &Api, source: Source, secret: &InvitationText) -> Result<(L
 #[utoipa::path(
     post, path = "/password-reset/preview", tag = "people", request_body = MailedLink,
     responses((status = 200, description = "The link is valid.", body = PasswordResetPreview)),
+    extensions(("x-errors" = json!(["INVITATION_INVALID", "RATE_LIMITED"]))),
 )]
 pub(super) async fn preview_password_reset(
     State(api): State<PeopleApi>,
@@ -145,6 +147,10 @@ pub(super) async fn preview_password_reset(
 #[utoipa::path(
     post, path = "/password-reset/finish", tag = "people", request_body = PasswordReset,
     responses((status = 200, description = "The password is changed.", body = SignUp)),
+    extensions(("x-errors" = json!([
+        "FORBIDDEN", "INVITATION_INVALID", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "RATE_LIMITED",
+    ]))),
 )]
 pub(super) async fn finish_password_reset(
     State(api): State<PeopleApi>,
