@@ -1,6 +1,5 @@
 # The benchmarks; see docs/measuring.md. The Makefile includes this file.
 
-.PHONY: bench-webhooks
 bench-webhooks: selling-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe
 	$(RELEASE)
 	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(TARGET)/release/usher
@@ -25,7 +24,6 @@ bench-scale: $(KIT) ## Benchmark lists and usage figures of a large cluster: ROU
 	$(RELEASE)
 	$(PYTHON) bench/scale.py $(TARGET)/release/usher $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(KEEP),--keep $(KEEP)) $(if $(OUT),--out $(OUT))
 
-.PHONY: bench-flood flood
 bench-flood: $(KIT) ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)
 	$(if $(BINARY),,$(RELEASE))
 	$(PYTHON) bench/flood.py $(or $(BINARY),$(TARGET)/release/usher) --seconds $(FLOOD_SECONDS) $(if $(OUT),--out $(OUT))

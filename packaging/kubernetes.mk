@@ -13,7 +13,6 @@ CONDA_s3 := minio-server=2025.01
 # The OCI archive that `pods-test` runs. Default: one with the debug build.
 PODS_IMAGE ?=
 
-.PHONY: chart chart-tools chart-package manifests pods-test
 
 chart-tools: $(KUBERNETES_VENV)/clients.installed $(KUBERNETES_VENV)/tofu.installed
 

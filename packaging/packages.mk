@@ -14,7 +14,6 @@ PACKAGE_VERSION = $(word 2,$(shell $(PACKAGED) --version))
 PACKAGE_ARCHITECTURE = $(shell dpkg --print-architecture)
 PACKAGE_IMAGE = dist/usher-$(PACKAGE_VERSION)-image-$(PACKAGE_ARCHITECTURE).tar
 
-.PHONY: packages packaged-binary bundle installer-test install-test cargo-install-test
 
 # The date of the commit, so that the same binary gives the same packages.
 packages bundle: export SOURCE_DATE_EPOCH ?= $(shell git log -1 --format=%ct 2> /dev/null || date +%s)

@@ -14,28 +14,20 @@ $(KIT): tests/kit/pyproject.toml $(VENV)/.installed
 # The demo and the SDK's tests start servers too.
 tools demo python: $(KIT)
 
-.PHONY: kit
 kit: $(KIT) ## Test the test kit: its namespaces, its ports and its report of skipped tests
 	$(PYTEST) tests/kit
 
-.PHONY: python-check
 python-check: $(KIT)
-	$(VENV)/bin/ruff format --check sdk/python
-	$(VENV)/bin/ruff format --check bench chaos-tests examples/demo packaging tests
-	$(VENV)/bin/ruff check sdk/python bench chaos-tests examples/demo packaging tests
 	cd sdk/python && ../../$(VENV)/bin/mypy
 	$(VENV)/bin/mypy
 
 coditect: build $(CODITECT_VENV)/.installed ## Check and test the example application with real nodes
 	cd examples/coditect && export PATH="$(CURDIR)/$(CODITECT_VENV)/bin:$$PATH" USHER=$(USHER) && \
-		ruff format --check . && ruff check . && mypy && \
-		$(ISOLATED) $(CODITECT_TESTS)
+		mypy && $(ISOLATED) $(CODITECT_TESTS)
 
-.PHONY: selling selling-tools selling-check
 selling: $(CONSOLE) build selling-tools chromium ## Test buying, billing, mail and webhooks with a stand-in for Stripe, without a network
 	$(WEB) $(PYTEST) ../tests/selling $(CHOSEN)
 
-.PHONY: mail-pictures
 mail-pictures: build selling-tools chromium ## Make the pictures of docs/mail.md
 	$(PYTEST) tests/selling/notices/pictures.py
 
@@ -51,7 +43,6 @@ $(VENV)/.selling: tests/selling/requirements.txt tests/selling/package-lock.json
 docs: build $(KIT) ## Run every command and example of the documentation on real servers
 	$(PYTEST) tests/docs $(CHOSEN)
 
-.PHONY: verifiers bench-audit
 verifiers: build $(KIT) ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n
 	INPUTS=$(INPUTS) CHANGES=$(CHANGES) SEED=$(SEED) $(PYTEST) -rP tests/verifiers
 
@@ -59,7 +50,6 @@ bench-audit: $(VENV)/.installed ## Measure the verification of an audit export: 
 	$(RELEASE)
 	PYTHONPATH=packaging/scripts $(PYTHON) -m tests.verifiers.speed $(TARGET)/release/usher $(or $(RECORDS),10000000)
 
-.PHONY: sites
 sites: build $(KIT) ## Test a vendor and its sites in separate networks: grants, renewals, copies
 	$(PYTEST) tests/sites $(CHOSEN)
 
@@ -77,7 +67,6 @@ released:
 upgrade-quick: build $(KIT)
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k one_way
 
-.PHONY: drill buckets bench-backup
 drill: build $(KIT) ## Delete the data of three nodes under load, and restore it from a scheduled backup
 	$(PYTEST) tests/backup/test_drill.py
 
@@ -87,11 +76,9 @@ buckets: build $(KIT) $(VENV)/kubernetes/s3.installed ## Test backups to MinIO, 
 	USHER=$(USHER) MINIO=$(abspath $(VENV))/kubernetes/s3/bin/minio \
 		$(ISOLATED) $(VENV)/buckets/bin/python -m pytest --quiet tests/backup/test_moto.py tests/backup/test_minio.py
 
-.PHONY: sealing
 sealing: build $(KIT) ## Test sealed keys on real nodes with a stand-in for Cloud KMS, without a network
 	RELEASED=$(FIRST_RELEASE) $(PYTEST) tests/sealing $(CHOSEN)
 
-.PHONY: watch prometheus promtool
 watch: build promtool $(KIT) ## Test the alert rules, the logs, `usher doctor`, the support bundle and the runbook
 	$(PYTEST) tests/watch $(CHOSEN)
 

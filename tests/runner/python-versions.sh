@@ -32,7 +32,7 @@ for version in "${versions[@]}"; do
     environment=$PWD/.venv/versions/$version
     echo "== $("$python" --version), $python"
     if { [ -x "$environment/bin/python" ] || "$python" -m venv "$environment"; } \
-        && "$environment/bin/python" -m pip install --quiet --disable-pip-version-check --editable 'sdk/python[test]' \
+        && "$environment/bin/python" -m pip install --quiet --disable-pip-version-check --editable 'sdk/python[test]' --editable tests/kit \
         && (cd sdk/python && USHER_BINARY=$usher "$environment/bin/python" -m pytest --quiet -p no:cacheprovider); then
         passed+=("$version")
     else
