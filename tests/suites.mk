@@ -11,8 +11,8 @@ $(KIT): tests/kit/pyproject.toml $(VENV)/.installed
 	$(PYTHON) $(PIP_INSTALL) --editable tests/kit
 	@touch $@
 
-# The demo and the SDK's tests start servers too.
-tools demo python: $(KIT)
+# The SDK's tests start servers too.
+tools python: $(KIT)
 
 kit: $(KIT) ## Test the test kit: its namespaces, its ports and its report of skipped tests
 	$(PYTEST) tests/kit
@@ -102,11 +102,11 @@ e2e: build $(KIT) ## Run the scenarios of `make demo` without a terminal
 	$(PYTHON) examples/demo/walk.py $(USHER) < /dev/null
 
 $(SCHEMA_VENV)/.installed: tests/schema/requirements.txt tests/kit/pyproject.toml $(VENV)/.installed
-	@test -x $(SCHEMA_VENV)/bin/python || python3 -m venv $(SCHEMA_VENV)
+	@$(call create_venv,$(SCHEMA_VENV))
 	$(SCHEMA_VENV)/bin/python $(PIP_INSTALL) --requirement tests/schema/requirements.txt --editable tests/kit
 	@touch $@
 
 $(CODITECT_VENV)/.installed: examples/coditect/pyproject.toml sdk/python/pyproject.toml tests/kit/pyproject.toml $(VENV)/.installed
-	@test -x $(CODITECT_VENV)/bin/python || python3 -m venv $(CODITECT_VENV)
+	@$(call create_venv,$(CODITECT_VENV))
 	$(CODITECT_VENV)/bin/python $(PIP_INSTALL) --editable sdk/python --editable tests/kit --editable 'examples/coditect[test,official,load]'
 	@touch $@
