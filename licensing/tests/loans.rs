@@ -19,7 +19,7 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use random::cluster::raise;
-use random::licenses::{LOANS, lease};
+use random::licenses::{LOANS, grant};
 use random::{
     Caller, Event, START, Vouched, apply_checked, commands, config, event, lending_catalogue, license_id, proposal,
     terms,
@@ -132,7 +132,7 @@ fn a_smaller_grant_ends_other_sessions_before_loans() {
     let mut world = World::after(([with(2), with(2)], vec![online]));
     world.apply(START, &proposal(Actor::System, Command::Borrow(Box::new(borrow))));
     assert_eq!(world.ledger.seats_in_use(license_id(0)), 2);
-    let smaller = lease(1, [(0, with(1))], START.after(Span::from_secs(1_000)));
+    let smaller = grant(1, [(0, with(1))], START.after(Span::from_secs(1_000)));
     world.apply(START, &proposal(Actor::System, smaller));
     assert_eq!(world.ledger.seats_in_use(license_id(0)), 1);
 }

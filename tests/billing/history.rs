@@ -15,8 +15,8 @@ use usher_node::documents::{self, Transaction};
 use crate::fault::Fault;
 use crate::invariants::Watch;
 use crate::model::Model;
-use crate::splitmix::Chance;
 use crate::vendor::Vendor;
+use usher_bench::splitmix::Chance;
 
 const SUBSCRIPTIONS_MAX: usize = 4;
 

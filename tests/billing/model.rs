@@ -8,8 +8,8 @@ use usher_billing::settings::{OnDispute, OnRefund, Policy};
 use usher_billing::stripe::objects::{self, Item, List, Price, Subscription, Time};
 use usher_billing::wanted::{Bill, Funding, Payment};
 
-use crate::splitmix::Chance;
 use crate::vendor::{CUSTOMER, PLANS};
+use usher_bench::splitmix::Chance;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Model {

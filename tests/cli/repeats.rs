@@ -1,6 +1,5 @@
 //! Calls without an answer are repeated safely until the timeout. After that, the outcome is reported as unknown.
 
-
 use crate::proxy::{Fate, Proxy};
 use crate::usher::{Dev, Ended, usher};
 

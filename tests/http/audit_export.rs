@@ -4,7 +4,7 @@ use licensing::audit::AuditRecord;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 use trust::{AuditHash, AuditPage};
-use usher_reports::audit_export::{SignedTreeHead, Fault, Invalid, Page, verify};
+use usher_reports::audit_export::{Fault, Invalid, Page, SignedTreeHead, verify};
 
 use crate::support::{TestServer, text};
 

@@ -76,8 +76,8 @@ fn the_permissions_name_exactly_the_protected_operations() {
     let operations = operations(&parsed()).into_iter();
     let protected = operations.filter(|(_, operation)| operation["security"].is_array());
     let mut protected: Vec<String> = protected.map(|(name, _)| name).collect();
-    let rules = access_table().into_iter();
-    let mut ruled: Vec<String> = rules
+    let table = access_table().into_iter();
+    let mut ruled: Vec<String> = table
         .map(|(method, path, _)| format!("{method} {BASE}{path}"))
         .collect();
     protected.sort();

@@ -29,7 +29,7 @@ mod time;
 mod user;
 mod verify_error;
 
-pub use audit::{TreeHead, AuditPage};
+pub use audit::{AuditPage, TreeHead};
 pub use chain::{
     CLOCK_TOLERANCE, Expectations, VerifiedChain, VerifiedSession, verify_chain, verify_chain_undated, verify_session,
 };

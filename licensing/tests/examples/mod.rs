@@ -28,7 +28,7 @@ use licensing::id::{
 use licensing::identity::{Identity, IdentityProvider, ProviderKind, ProviderTerms, SessionUser, User};
 use licensing::merkle::Frontier;
 use licensing::meta::Meta;
-use licensing::outcome::{Applied, Lease, Kind, Outcome, Rejection};
+use licensing::outcome::{Applied, Kind, Lease, Outcome, Rejection};
 use licensing::person::{Invitation, Login, Person, Role, TokenUse, Totp};
 use licensing::retention::{History, KeptFrom, Retention};
 use licensing::row::Row;

@@ -10,7 +10,7 @@ use licensing::REMEMBERED_FOR;
 use licensing::catalogue::{Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
 use licensing::command::{Acquire, AcquireByAddress, AcquireByUser, Command, Proposal, Request};
 use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, SecretHash, SessionHash, SessionNo};
-use licensing::outcome::{Lease, Kind, Outcome, Rejection};
+use licensing::outcome::{Kind, Lease, Outcome, Rejection};
 use licensing::session::EndCause;
 use licensing::time::{At, Hour, SessionTime, Span};
 use licensing::usage::{Refusal, UsageHour};

@@ -5,7 +5,6 @@
 //!
 //! Reading order: [`history`], `steps` (seats held over time), then one file per figure.
 #![allow(missing_docs, reason = "its items are public only to other crates of usher")]
-
 #![allow(clippy::cast_precision_loss, reason = "the figures are displayed with a few digits")]
 
 pub mod duration;

@@ -62,7 +62,14 @@ impl Validity {
             let overlaps = |valid: &Period| valid.from.ms().max(start) < valid.to.ms().min(start + HOUR_MS);
             periods.iter().any(overlaps)
         };
-        Some(hours.iter().filter(is_valid).map(|hour| hour.capacity).max().unwrap_or(0))
+        Some(
+            hours
+                .iter()
+                .filter(is_valid)
+                .map(|hour| hour.capacity)
+                .max()
+                .unwrap_or(0),
+        )
     }
 
     /// A renewal does not fill the time between the old end and itself.

@@ -23,6 +23,7 @@ use usher_licenses::sessions::list::SessionSort;
 use usher_licenses::sessions::stream::{Seconds, SessionEvents};
 use usher_people::accounts::person_list::PersonSort;
 use usher_reports::audit::After;
+use utoipa::ToSchema;
 use utoipa::openapi::path::{Operation, Parameter, ParameterBuilder, ParameterIn};
 use utoipa::openapi::response::{Response, ResponseBuilder};
 use utoipa::openapi::security::{
@@ -33,7 +34,6 @@ use utoipa::openapi::{
     Components, ContactBuilder, ContentBuilder, InfoBuilder, LicenseBuilder, ObjectBuilder, OpenApi, PathItem, Ref,
     RefOr, Required, Schema, Type,
 };
-use utoipa::{PartialSchema, ToSchema};
 
 use errors::{codes_schema, problem, take_codes};
 

@@ -22,7 +22,12 @@ const OPS_CONNECTIONS_MAX: usize = 128;
 pub(super) type Listeners = JoinSet<Result<()>>;
 
 impl Parts<'_> {
-    pub(super) fn serve_api(&self, listener: Box<dyn Listener>, transport: Transport, subjects: &Subjects) -> Listeners {
+    pub(super) fn serve_api(
+        &self,
+        listener: Box<dyn Listener>,
+        transport: Transport,
+        subjects: &Subjects,
+    ) -> Listeners {
         let api = serve(
             listener,
             transport,

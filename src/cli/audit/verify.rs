@@ -8,7 +8,7 @@ use anyhow::{Context, anyhow};
 use clap::Args;
 use serde_json::json;
 use usher_node::vendor_root;
-use usher_reports::audit_export::{SignedTreeHead, Invalid, Verified, verify};
+use usher_reports::audit_export::{Invalid, SignedTreeHead, Verified, verify};
 
 use crate::cli::output::{Cell, Output, remark};
 use crate::cli::resource::cell;

@@ -13,7 +13,7 @@ use zeroize::Zeroizing;
 use super::objects::{Invoice, List};
 
 /// The API version for which the objects are written.
-pub const API_VERSION: &str = "2026-11-18.endive";
+pub(crate) const API_VERSION: &str = "2026-11-18.endive";
 
 const ANSWER_BYTES_MAX: usize = 8 << 20;
 const PAGE_OBJECTS: usize = 50;

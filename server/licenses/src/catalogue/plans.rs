@@ -23,8 +23,8 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::entitlements::{EntitlementsBody, check_field};
 use super::plan_terms::{Holder, OfflineModeName, Terms, TermsChange};
-use crate::request_with_terms;
 use super::products::product_id;
+use crate::request_with_terms;
 
 /// The maximum number of attempts for a change without a version, when the plan is changed concurrently.
 const TRIES_MAX: usize = 4;

@@ -47,9 +47,17 @@ pub fn start(level: LogLevel, format: LogFormat) -> Result<(), ParseError> {
 
 /// Up to 0.2.0, every module of the server was below `usher`. Repeats each directive for one of them with its new places.
 fn with_moved_modules(filter: &str) -> String {
-    let old = filter.split(',').filter_map(|directive| directive.trim().strip_prefix("usher::"));
+    let old = filter
+        .split(',')
+        .filter_map(|directive| directive.trim().strip_prefix("usher::"));
     let moved = old.flat_map(|rest| {
-        let new = ["usher_", "usher_node::", "usher_notices::", "usher_people::", "usher_reports::"];
+        let new = [
+            "usher_",
+            "usher_node::",
+            "usher_notices::",
+            "usher_people::",
+            "usher_reports::",
+        ];
         new.map(|prefix| format!(",{prefix}{rest}"))
     });
     filter.to_owned() + &moved.collect::<String>()
@@ -67,7 +75,11 @@ mod tests {
         let filter = with_moved_modules("info,usher::billing=debug,usher::backups::schedule=debug,usher::mail=debug");
         let targets: Targets = filter.parse().expect("it is valid");
         let is_selected = |target| targets.would_enable(target, &Level::DEBUG);
-        let moved = ["usher_billing::worker", "usher_node::backups::schedule", "usher_notices::mail::sender"];
+        let moved = [
+            "usher_billing::worker",
+            "usher_node::backups::schedule",
+            "usher_notices::mail::sender",
+        ];
         assert!(moved.into_iter().all(is_selected));
         assert!(!is_selected("usher_node::backups::create") && !is_selected("usher_notices::webhooks"));
     }

@@ -20,7 +20,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::record::action;
 use super::{After, CHUNK};
-use crate::audit_export::{SignedTreeHead, Deleted, Page};
+use crate::audit_export::{Deleted, Page, SignedTreeHead};
 
 /// The name of the record with which a checkpoint ends.
 const ACTION: &str = "create_audit_checkpoint";

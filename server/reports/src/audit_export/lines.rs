@@ -9,7 +9,7 @@ use utoipa::ToSchema;
 use crate::audit::record::Record as ExportedRecord;
 
 /// The version of the format. It must change if an existing kind of record is written differently.
-pub const FORMAT: &str = "usher-audit-1";
+pub(crate) const FORMAT: &str = "usher-audit-1";
 
 /// A signed checkpoint of the audit log. It is also the first line of an export.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]

@@ -4,5 +4,5 @@ mod lines;
 pub mod verify;
 
 pub(crate) use lines::Deleted;
-pub use lines::{SignedTreeHead, Page};
+pub use lines::{Page, SignedTreeHead};
 pub use verify::{Fault, Invalid, Verified, verify};

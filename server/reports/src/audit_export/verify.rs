@@ -9,12 +9,10 @@ use licensing::merkle::{Frontier, TreeHash};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
-use trust::{
-    TreeHead, AuditHash, AuditPage, ClusterId, IssuerClaims, RootSet, VerifyError, verify_chain_undated,
-};
+use trust::{AuditHash, AuditPage, ClusterId, IssuerClaims, RootSet, TreeHead, VerifyError, verify_chain_undated};
 use usher_api::Timestamp;
 
-use super::lines::{SignedTreeHead, Deleted, FORMAT, PageEnd, claims_of, line};
+use super::lines::{Deleted, FORMAT, PageEnd, SignedTreeHead, claims_of, line};
 use crate::audit::record::Record as ExportedRecord;
 
 /// Far longer than any record.
