@@ -164,7 +164,7 @@ impl World {
         let license = LicenseId::from_bytes(scattered(n / SEATS));
         let ask = self.ask(n, round, license);
         match self.apply(Command::Acquire(ask)) {
-            Outcome::Granted(lease) => self.live.push(lease.session),
+            Outcome::Granted(allowance) => self.live.push(allowance.session),
             other => panic!("{other:?}"),
         }
         self.take_sometimes(n);

@@ -27,9 +27,9 @@ pub enum Outcome {
     /// The command succeeded and returns nothing.
     Done,
     /// The seat of this session.
-    Granted(Box<Lease>),
+    Granted(Box<Allowance>),
     /// One result per session of a heartbeat, in order.
-    Beats(Vec<Result<Box<Lease>, Rejection>>),
+    Beats(Vec<Result<Box<Allowance>, Rejection>>),
     /// The session has ended.
     Released {
         /// Whether this command ended it.
@@ -51,7 +51,7 @@ pub enum Outcome {
 
 /// What a session may use, and until when: the data for the response to a client and for its token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Lease {
+pub struct Allowance {
     /// The session's number in the ledger.
     pub session: SessionNo,
     /// The hash of its secret id.

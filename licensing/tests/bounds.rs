@@ -137,10 +137,10 @@ fn a_command_settles_its_own_license_completely() {
         world.acquire(other, 10_000 + number);
     }
     world.wait(Span::from_secs(400));
-    let Outcome::Granted(lease) = world.acquire(one, 5_000) else {
+    let Outcome::Granted(allowance) = world.acquire(one, 5_000) else {
         panic!("there is room")
     };
-    assert_eq!(lease.in_use, 1);
+    assert_eq!(allowance.in_use, 1);
     assert_eq!((world.sessions(one), world.sessions(other)), (1, 1_500));
 }
 
@@ -218,10 +218,12 @@ fn what_is_remembered_is_forgotten_under_any_load() {
     let mut most = 0;
     for number in 0..6_000 {
         world.at = world.at.after(Span::from_ms(500));
-        let Outcome::Granted(lease) = world.acquire(license, number) else {
+        let Outcome::Granted(allowance) = world.acquire(license, number) else {
             panic!("there is room")
         };
-        world.apply(Command::Release { session: lease.session });
+        world.apply(Command::Release {
+            session: allowance.session,
+        });
         let mut id = [0; 16];
         id[..4].copy_from_slice(&number.to_be_bytes());
         let request = Some(Request {

@@ -176,7 +176,7 @@ impl Checked {
             }),
         };
         match self.run(command) {
-            Outcome::Granted(lease) => Ok(lease.in_use),
+            Outcome::Granted(allowance) => Ok(allowance.in_use),
             Outcome::Rejected(rejection) => Err(rejection),
             other => panic!("{other:?}"),
         }

@@ -13,7 +13,7 @@ use licensing::id::{FingerprintHash, HolderKey, SessionHash, SessionNo};
 use licensing::invariant::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::loan::Borrow;
-use licensing::outcome::{Lease, Outcome};
+use licensing::outcome::{Allowance, Outcome};
 use licensing::time::{At, Span};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -36,7 +36,7 @@ struct World {
     ledger: Ledger,
     caller: Caller,
     /// The tokens of loans that were neither returned nor written off.
-    tokens: BTreeMap<SessionNo, Box<Lease>>,
+    tokens: BTreeMap<SessionNo, Box<Allowance>>,
     /// The commands that were refused because a seat was borrowed.
     refused: BTreeSet<&'static str>,
 }
@@ -67,8 +67,8 @@ impl World {
         if let Command::EndLoan { session, .. } = &proposal.command {
             self.tokens.remove(session);
         }
-        if let (Command::Borrow(_), Outcome::Granted(lease)) = (&proposal.command, &applied.outcome) {
-            self.tokens.insert(lease.session, lease.clone());
+        if let (Command::Borrow(_), Outcome::Granted(allowance)) = (&proposal.command, &applied.outcome) {
+            self.tokens.insert(allowance.session, allowance.clone());
         } else if format!("{:?}", applied.outcome).contains("the seat is borrowed") {
             self.refused.insert(proposal.command.name());
         }

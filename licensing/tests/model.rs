@@ -145,7 +145,7 @@ impl World {
                 "previewed refusal"
             }
             (Preview::Heartbeat(session), _) => {
-                assert!(matches!(outcome, Outcome::Granted(lease) if lease.session == *session));
+                assert!(matches!(outcome, Outcome::Granted(allowance) if allowance.session == *session));
                 "previewed heartbeat"
             }
         };
@@ -156,7 +156,7 @@ impl World {
     fn note(&mut self, outcome: &Outcome) {
         let answer = match outcome {
             Outcome::Rejected(rejection) => rejection.code(),
-            Outcome::Granted(lease) if lease.session.get() == self.ledger.seq().get() => "granted",
+            Outcome::Granted(allowance) if allowance.session.get() == self.ledger.seq().get() => "granted",
             Outcome::Granted(_) => "granted before",
             Outcome::Released { by_this: true } => "released",
             Outcome::Released { by_this: false } => "released before",

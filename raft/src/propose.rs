@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use licensing::command::{Actor, Command, Proposal};
 use licensing::id::{NodeId, Seq, SessionNo};
-use licensing::outcome::{Applied, Lease, Outcome, Rejection};
+use licensing::outcome::{Allowance, Applied, Outcome, Rejection};
 use licensing::time::At;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::task::{JoinSet, yield_now};
@@ -53,7 +53,7 @@ const PROPOSE_WITHIN: Duration = Duration::from_secs(5);
 const RETRY_AFTER: Duration = Duration::from_millis(25);
 
 /// The result of a session's heartbeat.
-pub type Beat = Result<Box<Lease>, Rejection>;
+pub type Beat = Result<Box<Allowance>, Rejection>;
 
 /// The results of a heartbeat command, with its position in the history.
 #[derive(Debug)]

@@ -11,7 +11,7 @@ use crate::command::{Acquire, AcquireByUser, Actor, Asked, Command};
 use crate::id::{HolderKey, SessionNo};
 use crate::identity::SessionUser;
 use crate::ledger::{Ledger, SessionState};
-use crate::outcome::{Lease, Outcome, Rejection};
+use crate::outcome::{Allowance, Outcome, Rejection};
 use crate::session::{ClientInfo, EndCause, Session};
 use crate::state::{Counted, Terms};
 
@@ -32,11 +32,11 @@ impl Ledger {
             return self.renew(actor, no, ask.license, in_use).map(Outcome::Granted);
         }
         let claim = self.check_claim(asked)?;
-        let lease = self.take_seat(actor, ask, claim, None);
+        let allowance = self.take_seat(actor, ask, claim, None);
         if let Some(by_user) = user {
-            self.identify(actor, &lease, by_user);
+            self.identify(actor, &allowance, by_user);
         }
-        Ok(Outcome::Granted(lease))
+        Ok(Outcome::Granted(allowance))
     }
 
     /// Rejects an acquire with an unknown license or an invalid text.
@@ -186,7 +186,13 @@ impl Ledger {
     }
 
     /// Starts a session with the given deadlines, or else with those of its plan.
-    pub(super) fn take_seat(&mut self, actor: Actor, ask: &Acquire, claim: Claim, until: Option<Until>) -> Box<Lease> {
+    pub(super) fn take_seat(
+        &mut self,
+        actor: Actor,
+        ask: &Acquire,
+        claim: Claim,
+        until: Option<Until>,
+    ) -> Box<Allowance> {
         let license = ask.license;
         let hour = self.settle_hour(license);
         let held_before = self.sessions.seats(license);
@@ -214,10 +220,10 @@ impl Ledger {
         let in_use = self.sessions.seats(license);
         let terms = self.catalogue.known_terms(license);
         debug_assert!(in_use <= held_before.max(terms.limit()), "NeverOversold");
-        let lease = lease(&session, terms, until, in_use);
-        self.hours.raise_peak(license, hour, lease.in_use);
-        self.hours.count(license, hour, Counted::Lease);
-        let (no, session, in_use) = (lease.session, lease.hash.public(), lease.in_use);
+        let allowance = allowance(&session, terms, until, in_use);
+        self.hours.raise_peak(license, hour, allowance.in_use);
+        self.hours.count(license, hour, Counted::Allowance);
+        let (no, session, in_use) = (allowance.session, allowance.hash.public(), allowance.in_use);
         self.record_of_client(
             actor,
             ask.client.as_deref(),
@@ -229,22 +235,22 @@ impl Ledger {
                 in_use,
             },
         );
-        lease
+        allowance
     }
 
     /// Stores the verified user of a new session.
-    fn identify(&mut self, actor: Actor, lease: &Lease, by_user: &AcquireByUser) {
+    fn identify(&mut self, actor: Actor, allowance: &Allowance, by_user: &AcquireByUser) {
         let user = &by_user.user;
         self.identities.users.put(SessionUser {
-            session: lease.session,
+            session: allowance.session,
             user: Arc::clone(user),
         });
         self.record(
             actor,
             AuditEvent::Identified {
-                license: lease.license,
-                session: lease.hash.public(),
-                no: lease.session,
+                license: allowance.license,
+                session: allowance.hash.public(),
+                no: allowance.session,
                 user: Arc::clone(user),
             },
         );
@@ -258,9 +264,9 @@ impl Ledger {
 }
 
 /// The response to the client of a live session.
-pub(super) fn lease(session: &Session, terms: Terms<'_>, until: Until, in_use: u32) -> Box<Lease> {
+pub(super) fn allowance(session: &Session, terms: Terms<'_>, until: Until, in_use: u32) -> Box<Allowance> {
     let plan = terms.plan;
-    Box::new(Lease {
+    Box::new(Allowance {
         session: session.no,
         hash: session.hash,
         license: session.license,

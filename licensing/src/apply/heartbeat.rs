@@ -1,12 +1,12 @@
 //! Renewing sessions.
 
-use crate::apply::acquire::lease;
+use crate::apply::acquire::allowance;
 use crate::apply::deadlines::Until;
 use crate::apply::usable::check_usable;
 use crate::command::Actor;
 use crate::id::{LicenseId, SessionNo};
 use crate::ledger::Ledger;
-use crate::outcome::{Lease, Outcome, Rejection};
+use crate::outcome::{Allowance, Outcome, Rejection};
 use crate::session::{EndCause, EndedSession};
 use crate::state::Counted;
 
@@ -16,7 +16,7 @@ impl Ledger {
         Outcome::Beats(sessions.iter().map(|no| self.beat(actor, *no)).collect())
     }
 
-    fn beat(&mut self, actor: Actor, no: SessionNo) -> Result<Box<Lease>, Rejection> {
+    fn beat(&mut self, actor: Actor, no: SessionNo) -> Result<Box<Allowance>, Rejection> {
         if let Some(session) = self.sessions.live.get(no) {
             let (license, is_overdue) = (session.license, session.deadline <= self.meta.session_time);
             let in_use = self.settle(license);
@@ -38,7 +38,7 @@ impl Ledger {
         no: SessionNo,
         license: LicenseId,
         in_use: u32,
-    ) -> Result<Box<Lease>, Rejection> {
+    ) -> Result<Box<Allowance>, Rejection> {
         self.check_not_borrowed(no)?;
         let (at, now) = (self.meta.at, self.meta.session_time);
         let terms = self.catalogue.known_terms(license);
@@ -51,9 +51,9 @@ impl Ledger {
             .sessions
             .renew(no, at, until)
             .expect("the caller has seen that it is live");
-        let lease = lease(session, terms, until, in_use);
+        let allowance = allowance(session, terms, until, in_use);
         self.count(license, Counted::Renewal);
-        Ok(lease)
+        Ok(allowance)
     }
 
     /// The response for a session that has ended.

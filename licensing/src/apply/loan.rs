@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::apply::acquire::{Claim, lease};
+use crate::apply::acquire::{Claim, allowance};
 use crate::apply::deadlines::Until;
 use crate::apply::usable::check_usable;
 use crate::apply::{not_allowed, validate};
@@ -12,7 +12,7 @@ use crate::command::{Acquire, Actor, Command};
 use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::ledger::{Ledger, SessionState};
 use crate::loan::{Borrow, Loan, days_max};
-use crate::outcome::{Lease, Outcome, Rejection};
+use crate::outcome::{Allowance, Outcome, Rejection};
 use crate::session::{EndCause, Session};
 use crate::state::Terms;
 use crate::time::{At, Span};
@@ -88,7 +88,7 @@ impl Ledger {
         Ok(())
     }
 
-    fn lend(&mut self, actor: Actor, borrow: &Borrow, claim: Claim) -> Box<Lease> {
+    fn lend(&mut self, actor: Actor, borrow: &Borrow, claim: Claim) -> Box<Allowance> {
         let ask = Acquire {
             license: borrow.license,
             session: borrow.session,
@@ -99,9 +99,9 @@ impl Ledger {
             client: borrow.client.clone(),
         };
         let until = Until::of_loan(borrow.until, self.meta.at, self.meta.session_time);
-        let lease = self.take_seat(actor, &ask, claim, Some(until));
+        let allowance = self.take_seat(actor, &ask, claim, Some(until));
         self.sessions.loans.add(Loan {
-            session: lease.session,
+            session: allowance.session,
             license: borrow.license,
             by: actor,
         });
@@ -111,18 +111,18 @@ impl Ledger {
             ..borrow.clone()
         }));
         self.record(actor, AuditEvent::Changed { command });
-        lease
+        allowance
     }
 
     /// The grant of an existing loan, with its original end.
-    fn lend_again(&self, terms: Terms<'_>, session: &Session, borrow: &Borrow) -> Result<Box<Lease>, Rejection> {
+    fn lend_again(&self, terms: Terms<'_>, session: &Session, borrow: &Borrow) -> Result<Box<Allowance>, Rejection> {
         let is_same = (session.license, session.fingerprint) == (borrow.license, borrow.fingerprint);
         if !is_same || self.loan(session.no).is_none() {
             return Err(Rejection::RequestIdReused);
         }
         let (token, grace, deadline) = (session.grace_until, session.grace_until, session.deadline);
         check_end(terms, token, self.meta.at)?;
-        Ok(lease(
+        Ok(allowance(
             session,
             terms,
             Until { token, grace, deadline },

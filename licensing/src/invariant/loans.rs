@@ -11,24 +11,25 @@ use crate::time::Span;
 /// NeverOversold: the token of a loan belongs to a borrowed session of its machine, and lasts no longer than the license
 /// allows. No other machine has borrowed the same seat.
 pub fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
-    let (Command::Borrow(borrow), Outcome::Granted(lease)) = (&step.proposal.command, &step.applied.outcome) else {
+    let (Command::Borrow(borrow), Outcome::Granted(allowance)) = (&step.proposal.command, &step.applied.outcome) else {
         return Ok(());
     };
-    let limit = Span::from_secs(step.after.borrow_days(lease.license) * 86_400);
-    let holder = step.after.session(lease.session).map(|session| session.holder);
+    let limit = Span::from_secs(step.after.borrow_days(allowance.license) * 86_400);
+    let holder = step.after.session(allowance.session).map(|session| session.holder);
     let mut on_seat = step
         .after
-        .sessions_of(lease.license, None)
+        .sessions_of(allowance.license, None)
         .filter(|other| Some(other.holder) == holder);
-    let is_alone = on_seat.all(|other| other.fingerprint == lease.fingerprint || step.after.loan(other.no).is_none());
+    let is_alone =
+        on_seat.all(|other| other.fingerprint == allowance.fingerprint || step.after.loan(other.no).is_none());
     let holds = is_alone
         && step
             .after
-            .loan(lease.session)
+            .loan(allowance.session)
             .is_some_and(|loan| loan.license == borrow.license)
-        && lease.fingerprint == borrow.fingerprint
-        && lease.grace_until.since(step.after.at()) <= limit;
-    require("NeverOversold", holds, || format!("{lease:?} for {borrow:?}"))
+        && allowance.fingerprint == borrow.fingerprint
+        && allowance.grace_until.since(step.after.at()) <= limit;
+    require("NeverOversold", holds, || format!("{allowance:?} for {borrow:?}"))
 }
 
 /// NeverExpiredEarly: a borrowed session keeps its deadline. Before its token expires, only the end of the loan ends it,

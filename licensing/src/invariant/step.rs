@@ -329,23 +329,23 @@ fn is_true(ledger: &Ledger, asked: Asked<'_>, rejection: &Rejection) -> bool {
 /// A token expires before its session, and its grace period not before the token; neither is after the license's end.
 pub fn token_ends_first(step: Step<'_>) -> Verdict {
     let grants: Vec<_> = match &step.applied.outcome {
-        Outcome::Granted(lease) => vec![lease],
+        Outcome::Granted(allowance) => vec![allowance],
         Outcome::Beats(beats) => beats.iter().flatten().collect(),
         _ => return Ok(()),
     };
-    for lease in grants {
-        let Some(session) = step.after.session(lease.session) else {
+    for allowance in grants {
+        let Some(session) = step.after.session(allowance.session) else {
             // A heartbeat with several sessions may renew one twice, but never end one that it renewed.
             return require("TokenEndsFirst", false, || {
-                format!("session {} was granted and is gone", lease.session)
+                format!("session {} was granted and is gone", allowance.session)
             });
         };
-        let token = lease.token_until.since(step.after.at());
+        let token = allowance.token_until.since(step.after.at());
         let is_lawful = token < session.deadline.since(step.after.session_time())
-            && lease.grace_until >= lease.token_until
-            && lease.grace_until == session.grace_until
-            && lease.license_until.is_none_or(|end| lease.grace_until <= end);
-        require("TokenEndsFirst", is_lawful, || format!("{lease:?} for {session:?}"))?;
+            && allowance.grace_until >= allowance.token_until
+            && allowance.grace_until == session.grace_until
+            && allowance.license_until.is_none_or(|end| allowance.grace_until <= end);
+        require("TokenEndsFirst", is_lawful, || format!("{allowance:?} for {session:?}"))?;
     }
     Ok(())
 }
@@ -387,11 +387,12 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
         (Command::WriteDocuments(write), Outcome::Done) => {
             usize::from(write.license.is_some()) + usize::from(write.note.is_some())
         }
-        (Command::Acquire(_), Outcome::Granted(lease)) => usize::from(lease.session.get() == applied.seq.get()),
+        (Command::Acquire(_), Outcome::Granted(allowance)) => usize::from(allowance.session.get() == applied.seq.get()),
         // The user of the session, or the loan, has a separate leaf.
-        (Command::AcquireByUser(_) | Command::AcquireByAddress(_) | Command::Borrow(_), Outcome::Granted(lease)) => {
-            2 * usize::from(lease.session.get() == applied.seq.get())
-        }
+        (
+            Command::AcquireByUser(_) | Command::AcquireByAddress(_) | Command::Borrow(_),
+            Outcome::Granted(allowance),
+        ) => 2 * usize::from(allowance.session.get() == applied.seq.get()),
         (_, Outcome::Rejected(_)) => 1,
         (Command::InstallGrant(_), _) => 1 + catalogue_changes(after) - before.catalogue_changes,
         // A new link to an account has a separate leaf too.

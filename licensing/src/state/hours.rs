@@ -22,7 +22,7 @@ pub(crate) const CARRIED_HOURS_MAX: u32 = 24;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Counted {
     /// A session was granted.
-    Lease,
+    Allowance,
     /// A session was renewed.
     Renewal,
     /// A session was released.
@@ -164,7 +164,7 @@ impl Hours {
 impl UsageHour {
     fn counter(&mut self, what: Counted) -> &mut u64 {
         match what {
-            Counted::Lease => &mut self.grants,
+            Counted::Allowance => &mut self.grants,
             Counted::Renewal => &mut self.renewals,
             Counted::Release => &mut self.releases,
             Counted::Expiry => &mut self.expiries,
@@ -180,7 +180,7 @@ impl UsageHour {
 fn unit(license: LicenseId, hour: Hour, what: Option<Counted>) -> Sum {
     let name = match what {
         None => 0,
-        Some(Counted::Lease) => 1,
+        Some(Counted::Allowance) => 1,
         Some(Counted::Renewal) => 2,
         Some(Counted::Release) => 3,
         Some(Counted::Expiry) => 4,
@@ -211,7 +211,7 @@ pub(super) fn sum(row: &UsageHour) -> Sum {
     let unit = |what| unit(row.license, row.hour, what);
     let mut sum = unit(None);
     sum += times(peak_unit(row.license, row.hour), u64::from(row.peak));
-    sum += times(unit(Some(Counted::Lease)), row.grants);
+    sum += times(unit(Some(Counted::Allowance)), row.grants);
     sum += times(unit(Some(Counted::Renewal)), row.renewals);
     sum += times(unit(Some(Counted::Release)), row.releases);
     sum += times(unit(Some(Counted::Expiry)), row.expiries);

@@ -28,7 +28,7 @@ use licensing::id::{
 use licensing::identity::{Identity, IdentityProvider, ProviderKind, ProviderTerms, SessionUser, User};
 use licensing::merkle::Frontier;
 use licensing::meta::Meta;
-use licensing::outcome::{Applied, Kind, Lease, Outcome, Rejection};
+use licensing::outcome::{Allowance, Applied, Kind, Outcome, Rejection};
 use licensing::person::{Invitation, Login, Person, Role, TokenUse, Totp};
 use licensing::retention::{History, KeptFrom, Retention};
 use licensing::row::Row;
@@ -571,8 +571,8 @@ pub(crate) fn actors() -> Vec<(&'static str, Actor)> {
     ]
 }
 
-fn lease() -> Box<Lease> {
-    Box::new(Lease {
+fn allowance() -> Box<Allowance> {
+    Box::new(Allowance {
         session: SESSION,
         hash: HASH,
         license: LICENSE,
@@ -596,10 +596,10 @@ fn lease() -> Box<Lease> {
 pub(crate) fn outcomes() -> Vec<(&'static str, Outcome)> {
     vec![
         ("done", Outcome::Done),
-        ("granted", Outcome::Granted(lease())),
+        ("granted", Outcome::Granted(allowance())),
         (
             "beats",
-            Outcome::Beats(vec![Ok(lease()), Err(Rejection::SessionNotFound)]),
+            Outcome::Beats(vec![Ok(allowance()), Err(Rejection::SessionNotFound)]),
         ),
         ("released", Outcome::Released { by_this: true }),
         ("changed", Outcome::Changed { version: 3 }),

@@ -10,7 +10,7 @@ use licensing::REMEMBERED_FOR;
 use licensing::catalogue::{Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
 use licensing::command::{Acquire, AcquireByAddress, AcquireByUser, Command, Proposal, Request};
 use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, SecretHash, SessionHash, SessionNo};
-use licensing::outcome::{Kind, Lease, Outcome, Rejection};
+use licensing::outcome::{Allowance, Kind, Outcome, Rejection};
 use licensing::session::EndCause;
 use licensing::time::{At, Hour, SessionTime, Span};
 use licensing::usage::{Refusal, UsageHour};
@@ -425,7 +425,7 @@ impl Model {
         self.is_live(no)
     }
 
-    fn beat(&mut self, no: SessionNo) -> Result<Box<Lease>, Rejection> {
+    fn beat(&mut self, no: SessionNo) -> Result<Box<Allowance>, Rejection> {
         if !self.settle_for(no) {
             let cause = self.ended(no)?;
             return Err(self.why(self.license_of(no).unwrap(), &cause));
@@ -436,11 +436,11 @@ impl Model {
             return Err(rejection);
         }
         self.hour(license).renewals += 1;
-        Ok(self.lease(no))
+        Ok(self.allowance(no))
     }
 
     /// Moves a session's times and says so to its client.
-    fn lease(&mut self, no: SessionNo) -> Box<Lease> {
+    fn allowance(&mut self, no: SessionNo) -> Box<Allowance> {
         let license = self.license(self.license_of(no).unwrap()).clone();
         let terms = self.terms(license.id).clone();
         let margin = |hold: u64| (hold / 6).min(10_000).max((hold / 500).min(65_000));
@@ -461,7 +461,7 @@ impl Model {
         (session.deadline, session.grace_until) = (deadline, grace_until);
         let (hash, fingerprint) = (session.hash, session.fingerprint);
         let plan = self.plans.iter().find(|plan| plan.id == license.plan).unwrap();
-        Box::new(Lease {
+        Box::new(Allowance {
             session: no,
             hash,
             license: license.id,
@@ -623,11 +623,11 @@ impl Model {
             grace_until: At::default(),
             end: None,
         });
-        let lease = self.lease(no);
+        let allowance = self.allowance(no);
         let hour = self.hour(ask.license);
         hour.grants += 1;
-        hour.peak = hour.peak.max(lease.in_use);
-        Ok(Outcome::Granted(lease))
+        hour.peak = hour.peak.max(allowance.in_use);
+        Ok(Outcome::Granted(allowance))
     }
 
     /// Refuses a new holder that there is no room for.

@@ -64,10 +64,10 @@ impl Caller {
 
     /// Remembers an answer.
     pub(crate) fn hear(&mut self, applied: &Applied) {
-        if let Outcome::Granted(lease) = &applied.outcome
-            && !self.granted.contains(&lease.session)
+        if let Outcome::Granted(allowance) = &applied.outcome
+            && !self.granted.contains(&allowance.session)
         {
-            self.granted.push(lease.session);
+            self.granted.push(allowance.session);
         }
     }
 

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use licensing::audit::{AuditEvent, AuditLeaf};
 use licensing::catalogue::{Entitlement, Entitlements};
 use licensing::command::Actor;
-use licensing::outcome::{Lease, Rejection};
+use licensing::outcome::{Allowance, Rejection};
 use licensing::session::EndCause;
 use licensing::time::{At, Span};
 use licensing::usage::UsageHour;
@@ -48,19 +48,21 @@ pub(crate) fn rejection(rejection: &Rejection) -> String {
     format!("{}: {rejection}{retry}", rejection.code())
 }
 
-pub(crate) fn lease_details(lease: &Lease, now: At) -> String {
-    let until = lease.license_until.map_or("never".to_owned(), |end| distance(end, now));
+pub(crate) fn allowance_details(allowance: &Allowance, now: At) -> String {
+    let until = allowance
+        .license_until
+        .map_or("never".to_owned(), |end| distance(end, now));
     format!(
         "token {}, grace {}, {:?} {}, beat {}, license until {until}, {} {} \"{}\", {}",
-        distance(lease.token_until, now),
-        distance(lease.grace_until, now),
-        lease.offline,
-        length(lease.grace),
-        length(lease.heartbeat),
-        lease.product,
-        lease.plan,
-        lease.plan_name,
-        entitlements(&lease.entitlements),
+        distance(allowance.token_until, now),
+        distance(allowance.grace_until, now),
+        allowance.offline,
+        length(allowance.grace),
+        length(allowance.heartbeat),
+        allowance.product,
+        allowance.plan,
+        allowance.plan_name,
+        entitlements(&allowance.entitlements),
     )
 }
 

@@ -19,7 +19,7 @@ use licensing::identity::User;
 use licensing::invariant::{Before, Step, check_ledger, check_step};
 use licensing::ledger::{Ledger, SessionState};
 use licensing::loan::Borrow;
-use licensing::outcome::{Applied, Lease, Outcome, Rejection};
+use licensing::outcome::{Allowance, Applied, Outcome, Rejection};
 use licensing::session::{ClientInfo, EndCause};
 use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey};
 use licensing::time::{At, Span};
@@ -187,7 +187,7 @@ impl World {
     fn outcome(&self, outcome: &Outcome) -> Vec<String> {
         vec![match outcome {
             Outcome::Done => "done".into(),
-            Outcome::Granted(lease) => self.granted(lease),
+            Outcome::Granted(allowance) => self.granted(allowance),
             Outcome::Beats(beats) => return beats.iter().map(|beat| self.beat(beat)).collect(),
             Outcome::Released { by_this: true } => "released".into(),
             Outcome::Released { by_this: false } => "had ended before".into(),
@@ -197,22 +197,22 @@ impl World {
         }]
     }
 
-    fn beat(&self, beat: &Result<Box<Lease>, Rejection>) -> String {
+    fn beat(&self, beat: &Result<Box<Allowance>, Rejection>) -> String {
         match beat {
-            Ok(lease) => self.granted(lease),
+            Ok(allowance) => self.granted(allowance),
             Err(rejection) => print::rejection(rejection),
         }
     }
 
-    fn granted(&self, lease: &Lease) -> String {
-        let name = self.sessions.iter().find(|(_, no)| **no == lease.session);
-        let name = name.map_or_else(|| lease.session.to_string(), |(name, _)| name.clone());
-        let verb = if lease.session.get() == self.ledger.seq().get() {
+    fn granted(&self, allowance: &Allowance) -> String {
+        let name = self.sessions.iter().find(|(_, no)| **no == allowance.session);
+        let name = name.map_or_else(|| allowance.session.to_string(), |(name, _)| name.clone());
+        let verb = if allowance.session.get() == self.ledger.seq().get() {
             "granted"
         } else {
             "renewed"
         };
-        format!("{verb} {name} {}/{}", lease.in_use, lease.seats)
+        format!("{verb} {name} {}/{}", allowance.in_use, allowance.seats)
     }
 
     fn acquire(&mut self, words: &Words) -> Vec<String> {
@@ -245,12 +245,12 @@ impl World {
             None => by(ask, words),
         };
         let outcome = self.propose(Actor::Client, words, command);
-        if let (Some(name), Outcome::Granted(lease)) = (words.after("as"), &outcome) {
-            self.sessions.insert(name.to_owned(), lease.session);
+        if let (Some(name), Outcome::Granted(allowance)) = (words.after("as"), &outcome) {
+            self.sessions.insert(name.to_owned(), allowance.session);
         }
         let mut printed = self.outcome(&outcome);
-        if let (true, Outcome::Granted(lease)) = (words.has("details"), &outcome) {
-            printed.push(print::lease_details(lease, self.now));
+        if let (true, Outcome::Granted(allowance)) = (words.has("details"), &outcome) {
+            printed.push(print::allowance_details(allowance, self.now));
         }
         printed
     }
@@ -266,7 +266,7 @@ impl World {
                 beats
                     .iter()
                     .flatten()
-                    .map(|lease| print::lease_details(lease, self.now)),
+                    .map(|allowance| print::allowance_details(allowance, self.now)),
             );
         }
         printed

@@ -82,9 +82,9 @@ def calls(fake: FakeUsher) -> List[str]:
 
 def beat(seat: Union[Seat, AsyncSeat], clock: ManualClock) -> None:
     """Move the clock to the next heartbeat, and wait for its answer."""
-    before = seat._standing.lease
+    before = seat._standing.allowance
     clock.advance(300)
-    eventually(lambda: seat._standing.lease is not before)
+    eventually(lambda: seat._standing.allowance is not before)
 
 
 def state_of(seat: Union[Seat, AsyncSeat]) -> State:

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.world import CLUSTER_EPOCH, Machine, cut_off, lease, granting
+from tests.world import CLUSTER_EPOCH, Machine, allowance, cut_off, granting
 from usher_client._state import State
 
 SLACK_SECONDS = 60.0
@@ -36,7 +36,7 @@ def play(script: List[Step], *, off: str, life: int, grace: int) -> Tuple[float,
     """Acquire, lose the network, run the script, and return for how many seconds the client was entitled."""
     iat = CLUSTER_EPOCH
     end = iat + life if off == "strict" else iat + grace
-    machine = Machine(granting(lease(iat=iat, exp=iat + life, gex=end, off=off)))
+    machine = Machine(granting(allowance(iat=iat, exp=iat + life, gex=end, off=off)))
     assert machine.start()
     machine.answering = cut_off
     used = 0.0
@@ -76,7 +76,7 @@ def test_a_strict_token_is_used_at_most_for_its_life(script: List[Step]) -> None
 @given(st.lists(st.tuples(st.integers(0, 300), st.integers(0, 300)), max_size=12), st.integers(1_000, 4_000))
 def test_an_honest_machine_gets_its_whole_grace(script: List[Tuple[int, int]], grace: int) -> None:
     """Without tampering and restarts, a client gets its whole grace."""
-    machine = Machine(granting(lease(gex=CLUSTER_EPOCH + grace)))
+    machine = Machine(granting(allowance(gex=CLUSTER_EPOCH + grace)))
     assert machine.start()
     machine.answering = cut_off
     for awake, asleep in script:

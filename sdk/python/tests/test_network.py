@@ -17,7 +17,7 @@ import usher_client
 from tests.conftest import beat, calls, eventually, state_of
 from tests.proxy import Proxy
 from usher_client import ConfigurationError, ConnectionFailed, State
-from usher_client._lease import Lease
+from usher_client._allowance import Allowance
 from usher_client._http import CallFailed, Server, Transport
 from usher_client._tls import tls_context
 from usher_client.testing import FakeUsher, ManualClock
@@ -327,7 +327,7 @@ def test_an_unexpected_failure_is_a_missed_call_and_the_heartbeats_continue(
 ) -> None:
     with server.seat() as seat:
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(Lease, "from_answer", _unforeseen)
+            patch.setattr(Allowance, "from_answer", _unforeseen)
             clock.advance(300)
             eventually(lambda: seat.state is State.DEGRADED)
         assert "ZeroDivisionError" in str(seat.reason)

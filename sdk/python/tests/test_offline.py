@@ -231,9 +231,9 @@ def test_without_locks_a_running_process_saves_its_token_again(
 
 
 def second_token(seat: usher_client.Seat) -> str:
-    lease = seat._standing.lease
-    assert lease is not None
-    return lease.token
+    allowance = seat._standing.allowance
+    assert allowance is not None
+    return allowance.token
 
 
 def test_a_second_process_may_start_without_network_too(server: FakeUsher, clock: ManualClock) -> None:

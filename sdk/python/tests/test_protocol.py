@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.world import CLUSTER_EPOCH, Machine, cut_off, lease, granting, miss
+from tests.world import CLUSTER_EPOCH, Machine, allowance, cut_off, granting, miss
 from usher_client._backoff import next_beat, pause, respect
 from usher_client._errors import (
     ClockTampered,
@@ -80,7 +80,7 @@ def answering(*outcomes: Outcome) -> Machine:
 
 
 def test_a_granted_seat_is_active_and_renews_before_its_token_ends() -> None:
-    machine = started(Machine(granting(lease(), lease(iat=CLUSTER_EPOCH + 280, seq=2))))
+    machine = started(Machine(granting(allowance(), allowance(iat=CLUSTER_EPOCH + 280, seq=2))))
     machine.run(300)
     assert machine.state() is State.ACTIVE
     assert [call.kind for call in sent(machine)] == [Kind.ACQUIRE, Kind.HEARTBEAT]
@@ -92,7 +92,7 @@ def test_a_leader_that_cannot_be_reached_is_rarely_tried() -> None:
     def answer(call: Call) -> Outcome:
         if call.url == 1:
             return miss()
-        return Granted(lease(iat=int(machine.true), seq=len(machine.log) + 1), leader=1)
+        return Granted(allowance(iat=int(machine.true), seq=len(machine.log) + 1), leader=1)
 
     machine = Machine(answer, urls=2)
     started(machine).run(7_200)
@@ -101,7 +101,7 @@ def test_a_leader_that_cannot_be_reached_is_rarely_tried() -> None:
 
 
 def test_a_release_does_not_wait_for_a_leader_that_has_not_answered_yet() -> None:
-    machine = started(Machine(lambda call: Granted(lease(), leader=1), urls=2))
+    machine = started(Machine(lambda call: Granted(allowance(), leader=1), urls=2))
     assert machine.protocol is not None
     now = machine.now()
     later = replace(now, wall=now.wall + 300, boot=now.boot + 300)
@@ -111,19 +111,19 @@ def test_a_release_does_not_wait_for_a_leader_that_has_not_answered_yet() -> Non
 
 
 def test_without_answers_the_states_follow_in_order() -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.run(87_000)
     assert told(machine) == [State.ACTIVE, State.DEGRADED, State.GRACE, State.LOST]
 
 
 def test_a_strict_seat_has_no_grace() -> None:
-    machine = started(Machine(granting(lease(off="strict", gex=CLUSTER_EPOCH + 350))))
+    machine = started(Machine(granting(allowance(off="strict", gex=CLUSTER_EPOCH + 350))))
     machine.run(400)
     assert told(machine) == [State.ACTIVE, State.DEGRADED, State.LOST]
 
 
 def test_a_token_counts_from_the_sending_not_from_the_answer() -> None:
-    machine = Machine(granting(lease()))
+    machine = Machine(granting(allowance()))
     slow = machine.answering
 
     def answer(call: Call) -> Outcome:
@@ -139,7 +139,7 @@ def test_a_token_counts_from_the_sending_not_from_the_answer() -> None:
 
 
 def test_an_acquire_of_unknown_outcome_is_repeated_under_its_id_and_counts_from_its_first_sending() -> None:
-    machine = started(answering(miss(maybe_sent=True), miss(maybe_sent=True), Granted(lease()), miss()))
+    machine = started(answering(miss(maybe_sent=True), miss(maybe_sent=True), Granted(allowance()), miss()))
     ids = {call.request_id for call in sent(machine)}
     assert len(sent(machine)) == 3
     assert len(ids) == 1
@@ -148,14 +148,14 @@ def test_an_acquire_of_unknown_outcome_is_repeated_under_its_id_and_counts_from_
 
 
 def test_an_acquire_that_certainly_was_not_sent_does_not_shorten_the_token() -> None:
-    machine = started(answering(miss(), miss(), Granted(lease()), miss()))
+    machine = started(answering(miss(), miss(), Granted(allowance()), miss()))
     assert machine.true > CLUSTER_EPOCH
     assert machine.protocol is not None
     assert machine.protocol.standing.life_left(machine.now()) == pytest.approx(350)
 
 
 def test_an_acquire_of_long_unknown_outcome_gets_a_new_id() -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     outcomes: List[Outcome] = [Denied(SessionEnded("expired"))]
     machine.answering = lambda call: outcomes.pop() if outcomes else miss(maybe_sent=True)
     machine.run(1_000)
@@ -164,15 +164,15 @@ def test_an_acquire_of_long_unknown_outcome_gets_a_new_id() -> None:
 
 
 def test_a_late_or_reused_request_is_repeated_with_a_new_id() -> None:
-    machine = started(answering(Denied(RequestTooLate("late")), Granted(lease()), miss()))
+    machine = started(answering(Denied(RequestTooLate("late")), Granted(allowance()), miss()))
     first, second = sent(machine)
     assert first.request_id != second.request_id
 
 
 @pytest.mark.parametrize("code", ["SESSION_EXPIRED", "SESSION_NOT_FOUND", "SESSION_RELEASED"])
 def test_an_ended_session_is_acquired_again_at_once(code: str) -> None:
-    again = Granted(lease("sid_2", sid="ses_2", seq=9, iat=CLUSTER_EPOCH + 280))
-    machine = started(answering(Granted(lease()), Denied(SessionEnded("ended", code=code)), again, miss()))
+    again = Granted(allowance("sid_2", sid="ses_2", seq=9, iat=CLUSTER_EPOCH + 280))
+    machine = started(answering(Granted(allowance()), Denied(SessionEnded("ended", code=code)), again, miss()))
     machine.run(300)
     assert [call.kind for call in sent(machine)] == [Kind.ACQUIRE, Kind.HEARTBEAT, Kind.ACQUIRE]
     assert machine.state() is State.ACTIVE
@@ -183,7 +183,7 @@ def test_an_ended_session_is_acquired_again_at_once(code: str) -> None:
 def test_after_a_refusal_only_a_lenient_client_continues(off: str, then: State) -> None:
     end = CLUSTER_EPOCH + (350 if off == "strict" else 86_400)
     full = Denied(SeatLimitReached("full", limit=1, in_use=1, retry_after=30))
-    machine = started(answering(Granted(lease(off=off, gex=end)), Denied(SessionEnded("ended")), full))
+    machine = started(answering(Granted(allowance(off=off, gex=end)), Denied(SessionEnded("ended")), full))
     machine.run(300)
     assert machine.state() is then
     machine.run(90_000)
@@ -192,16 +192,16 @@ def test_after_a_refusal_only_a_lenient_client_continues(off: str, then: State) 
 
 def test_a_lenient_client_whose_user_is_refused_stays_in_grace() -> None:
     refused = Denied(UserRequired("sign in"))
-    machine = started(answering(Granted(lease()), Denied(SessionEnded("ended")), refused))
+    machine = started(answering(Granted(allowance()), Denied(SessionEnded("ended")), refused))
     machine.run(400)
     assert machine.state() is State.GRACE
 
 
 def test_a_seat_that_was_lost_offline_is_acquired_again() -> None:
-    machine = started(Machine(granting(lease(off="strict", gex=CLUSTER_EPOCH + 350))))
+    machine = started(Machine(granting(allowance(off="strict", gex=CLUSTER_EPOCH + 350))))
     machine.run(1_000)
     assert machine.state() is State.LOST
-    machine.answering = granting(lease(seq=2, iat=CLUSTER_EPOCH + 1_000, exp=CLUSTER_EPOCH + 1_350))
+    machine.answering = granting(allowance(seq=2, iat=CLUSTER_EPOCH + 1_000, exp=CLUSTER_EPOCH + 1_350))
     machine.run(120)
     assert machine.state() is State.ACTIVE
 
@@ -210,7 +210,7 @@ def test_a_seat_that_was_lost_offline_is_acquired_again() -> None:
 @pytest.mark.parametrize("off", ["strict", "lenient", "reserved"])
 def test_a_revoked_seat_is_lost_immediately_and_permanently(refusal: UsherError, off: str) -> None:
     end = CLUSTER_EPOCH + (350 if off == "strict" else 86_400)
-    machine = started(answering(Granted(lease(off=off, gex=end)), Denied(refusal), Granted(lease(seq=3))))
+    machine = started(answering(Granted(allowance(off=off, gex=end)), Denied(refusal), Granted(allowance(seq=3))))
     machine.run(600)
     assert machine.state() is State.LOST
     assert machine.file is None
@@ -221,7 +221,9 @@ def test_a_revoked_seat_is_lost_immediately_and_permanently(refusal: UsherError,
 
 def test_an_unassigned_seat_is_lost_when_its_session_ends() -> None:
     refused = Denied(SeatNotAssigned("not yours"))
-    machine = started(answering(Granted(lease()), Denied(SessionEnded("ended")), refused, Granted(lease(seq=3))))
+    machine = started(
+        answering(Granted(allowance()), Denied(SessionEnded("ended")), refused, Granted(allowance(seq=3)))
+    )
     machine.run(600)
     assert machine.state() is State.LOST
     assert machine.file is None
@@ -230,7 +232,7 @@ def test_an_unassigned_seat_is_lost_when_its_session_ends() -> None:
 
 @pytest.mark.parametrize("refusal", [SeatLimitReached("full"), InvalidRequest("what?"), UserRequired("who?")])
 def test_a_refusal_at_the_start_is_raised_and_keeps_the_cached_token(refusal: UsherError) -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.kill()
     machine.answering = lambda call: Denied(refusal)
     assert not machine.start()
@@ -240,7 +242,7 @@ def test_a_refusal_at_the_start_is_raised_and_keeps_the_cached_token(refusal: Us
 
 @pytest.mark.parametrize("refusal", [LicenseRevoked("revoked"), SeatNotAssigned("not yours")])
 def test_a_final_refusal_at_the_start_deletes_the_stored_token(refusal: UsherError) -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.kill()
     machine.answering = lambda call: Denied(refusal)
     assert not machine.start()
@@ -248,26 +250,26 @@ def test_a_final_refusal_at_the_start_deletes_the_stored_token(refusal: UsherErr
 
 
 def test_an_unreadable_heartbeat_answer_does_not_cost_the_seat() -> None:
-    machine = started(answering(Granted(lease()), Denied(InvalidRequest("unknown member"))))
+    machine = started(answering(Granted(allowance()), Denied(InvalidRequest("unknown member"))))
     machine.run(300)
     assert machine.state() is State.DEGRADED
 
 
 def test_an_offline_start_uses_a_stored_token_and_keeps_asking() -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.kill()
     machine.sleep(7_200)
     machine.answering = cut_off
     assert machine.start()
     assert machine.state() is State.GRACE
-    machine.answering = granting(lease("sid_2", sid="ses_2", seq=5, iat=CLUSTER_EPOCH + 7_201))
+    machine.answering = granting(allowance("sid_2", sid="ses_2", seq=5, iat=CLUSTER_EPOCH + 7_201))
     machine.run(61)
     assert machine.state() is State.ACTIVE
     assert sent(machine)[-1].kind is Kind.ACQUIRE
 
 
 def test_an_offline_start_with_a_valid_token_is_degraded() -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.kill()
     machine.answering = cut_off
     assert machine.start()
@@ -275,7 +277,7 @@ def test_an_offline_start_with_a_valid_token_is_degraded() -> None:
 
 
 def test_an_offline_start_after_the_grace_fails() -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.kill()
     machine.wall += 90_000
     machine.answering = cut_off
@@ -285,7 +287,7 @@ def test_an_offline_start_after_the_grace_fails() -> None:
 
 
 def test_an_offline_start_with_the_clock_set_back_raises_clock_tampered() -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.kill()
     machine.set_wall(-3_600)
     machine.answering = cut_off
@@ -294,7 +296,7 @@ def test_an_offline_start_with_the_clock_set_back_raises_clock_tampered() -> Non
 
 
 def test_a_clock_corrected_by_a_minute_is_accepted() -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.kill()
     machine.set_wall(-60)
     machine.answering = cut_off
@@ -317,24 +319,24 @@ def test_an_unverified_answer_to_the_first_acquire_is_not_retried() -> None:
 
 def test_after_a_recovery_of_the_cluster_an_earlier_time_is_no_replay() -> None:
     """The top 16 bits of `seq` are the cluster's epoch. A new epoch may begin with a corrected clock."""
-    before = lease(seq=(1 << 48) + 900, iat=CLUSTER_EPOCH + 400 * 86_400)
-    after = lease(seq=(2 << 48) + 1, iat=CLUSTER_EPOCH)
+    before = allowance(seq=(1 << 48) + 900, iat=CLUSTER_EPOCH + 400 * 86_400)
+    after = allowance(seq=(2 << 48) + 1, iat=CLUSTER_EPOCH)
     machine = started(answering(Granted(before), Granted(after)))
     machine.run(320)
     assert machine.protocol is not None
-    assert machine.protocol.standing.lease is after
+    assert machine.protocol.standing.allowance is after
 
 
 @pytest.mark.parametrize(
     ("replayed", "why"),
     [
-        (lease(seq=1), "seq"),
-        (lease(seq=0), "seq"),
-        (lease("sid_9", sid="ses_9", seq=99, iat=CLUSTER_EPOCH - 301), "iat"),
+        (allowance(seq=1), "seq"),
+        (allowance(seq=0), "seq"),
+        (allowance("sid_9", sid="ses_9", seq=99, iat=CLUSTER_EPOCH - 301), "iat"),
     ],
 )
 def test_a_replayed_token_is_refused(replayed: object, why: str) -> None:
-    machine = started(answering(Granted(lease()), Granted(replayed)))  # type: ignore[arg-type]
+    machine = started(answering(Granted(allowance()), Granted(replayed)))  # type: ignore[arg-type]
     machine.run(300)
     assert machine.state() is State.DEGRADED
     assert machine.protocol is not None
@@ -342,7 +344,7 @@ def test_a_replayed_token_is_refused(replayed: object, why: str) -> None:
 
 
 def test_a_missed_call_moves_to_the_next_server_and_stays_there() -> None:
-    machine = Machine(lambda call: miss() if call.url != 1 else Granted(lease(seq=len(sent(machine)) + 1)), urls=3)
+    machine = Machine(lambda call: miss() if call.url != 1 else Granted(allowance(seq=len(sent(machine)) + 1)), urls=3)
     started(machine)
     machine.run(300)
     assert [call.url for call in sent(machine)] == [0, 1, 1]
@@ -351,7 +353,7 @@ def test_a_missed_call_moves_to_the_next_server_and_stays_there() -> None:
 
 def by_url(answers: Dict[int, Callable[[], Outcome]], urls: int) -> Machine:
     """Return a machine with a strict token of 350 s, whose servers then answer like this."""
-    machine = Machine(granting(lease(off="strict", gex=CLUSTER_EPOCH + 350)), urls=urls)
+    machine = Machine(granting(allowance(off="strict", gex=CLUSTER_EPOCH + 350)), urls=urls)
     assert machine.start()
     machine.answering = lambda call: answers[call.url]()
     return machine
@@ -359,7 +361,7 @@ def by_url(answers: Dict[int, Callable[[], Outcome]], urls: int) -> Machine:
 
 def test_the_retry_after_of_one_server_does_not_delay_the_others() -> None:
     """A load balancer answers 503 with 50 s of the token left, and two other servers work."""
-    healthy = Granted(lease(seq=2, iat=CLUSTER_EPOCH + 300, exp=CLUSTER_EPOCH + 650, gex=CLUSTER_EPOCH + 650))
+    healthy = Granted(allowance(seq=2, iat=CLUSTER_EPOCH + 300, exp=CLUSTER_EPOCH + 650, gex=CLUSTER_EPOCH + 650))
     machine = by_url({0: lambda: miss(retry_after=120), 1: lambda: healthy, 2: lambda: healthy}, urls=3)
     machine.sleep(300)
     assert [call.url for call in sent(machine)] == [0, 0, 1]
@@ -387,7 +389,7 @@ def test_a_retry_after_is_limited_by_the_time_left() -> None:
 
 
 def test_a_retry_after_is_limited_in_grace_too() -> None:
-    machine = started(Machine(granting(lease(gex=CLUSTER_EPOCH + 900))))
+    machine = started(Machine(granting(allowance(gex=CLUSTER_EPOCH + 900))))
     machine.answering = lambda call: miss(retry_after=300)
     machine.run(880)
     before = len(sent(machine))
@@ -412,7 +414,7 @@ def test_a_granted_token_clears_earlier_retry_times() -> None:
     def second() -> Outcome:
         grants["left"] -= 1
         now = int(machine.true)
-        return Granted(lease(seq=2, iat=now, exp=now + 350, gex=now + 350)) if grants["left"] >= 0 else miss()
+        return Granted(allowance(seq=2, iat=now, exp=now + 350, gex=now + 350)) if grants["left"] >= 0 else miss()
 
     machine = by_url({0: lambda: miss(retry_after=300), 1: second}, urls=2)
     # After the token has ended, the first server's Retry-After is not shortened.
@@ -435,7 +437,7 @@ def test_a_server_that_does_not_answer_is_skipped() -> None:
 
 
 def test_a_release_leaves_time_for_the_next_server() -> None:
-    machine = Machine(granting(lease()), urls=2)
+    machine = Machine(granting(allowance()), urls=2)
     assert machine.start()
     assert machine.protocol is not None
     before = len(sent(machine))
@@ -459,7 +461,7 @@ def test_an_unverified_seat_is_released_at_the_server_that_granted_it() -> None:
 
 
 def test_a_release_tries_every_server() -> None:
-    machine = Machine(granting(lease()), urls=2)
+    machine = Machine(granting(allowance()), urls=2)
     assert machine.start()
     machine.answering = lambda call: miss(retry_after=120) if call.url == 0 else Done()
     assert machine.protocol is not None
@@ -468,15 +470,15 @@ def test_a_release_tries_every_server() -> None:
 
 
 def test_after_suspend_the_server_is_asked_before_the_state_changes() -> None:
-    machine = started(Machine(granting(lease(off="strict", gex=CLUSTER_EPOCH + 350))))
-    machine.answering = granting(lease(seq=2, iat=CLUSTER_EPOCH + 30_000, exp=CLUSTER_EPOCH + 30_350))
+    machine = started(Machine(granting(allowance(off="strict", gex=CLUSTER_EPOCH + 350))))
+    machine.answering = granting(allowance(seq=2, iat=CLUSTER_EPOCH + 30_000, exp=CLUSTER_EPOCH + 30_350))
     machine.sleep(30_000)
     assert machine.state() is State.ACTIVE
     assert told(machine) == [State.ACTIVE]
 
 
 def test_in_grace_the_mark_is_saved_often() -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.run(400)
     before = sum(isinstance(action, Save) for action in machine.log)
     machine.run(200)
@@ -484,7 +486,7 @@ def test_in_grace_the_mark_is_saved_often() -> None:
 
 
 def test_a_release_deletes_the_token_first_and_is_announced() -> None:
-    machine = started(answering(Granted(lease())))
+    machine = started(answering(Granted(allowance())))
     assert machine.protocol is not None
     before = len(machine.log)
     machine.perform(machine.protocol.release(machine.now(), 5.0))
@@ -496,7 +498,7 @@ def test_a_release_deletes_the_token_first_and_is_announced() -> None:
 
 @pytest.mark.parametrize(("maybe_sent", "ending"), [(False, Ending.UNSENT), (True, Ending.UNKNOWN)])
 def test_an_unanswered_release_reports_whether_it_was_sent(maybe_sent: bool, ending: Ending) -> None:
-    machine = started(Machine(granting(lease())))
+    machine = started(Machine(granting(allowance())))
     machine.answering = lambda call: miss(maybe_sent=maybe_sent)
     assert machine.protocol is not None
     machine.perform(machine.protocol.release(machine.now(), 3.0))
@@ -514,7 +516,9 @@ def test_a_release_before_the_first_answer_keeps_an_earlier_runs_token() -> None
 
 
 def test_a_lost_seat_can_be_requested_again() -> None:
-    machine = started(answering(Granted(lease()), Denied(LicenseRevoked("revoked")), Granted(lease("s", sid="ses_2"))))
+    machine = started(
+        answering(Granted(allowance()), Denied(LicenseRevoked("revoked")), Granted(allowance("s", sid="ses_2")))
+    )
     machine.run(300)
     assert machine.protocol is not None
     machine.perform(machine.protocol.start(machine.now(), Kept()))
@@ -571,7 +575,7 @@ def test_the_machine_keeps_its_invariants(
         last_answer = machine.true
         grants_at.append(len(machine.log))
         end = iat + (350 if off == "strict" else 3_600)
-        return Granted(lease(f"sid_{seq}", sid=f"ses_{seq}", seq=seq, iat=iat, exp=iat + 350, gex=end, off=off))
+        return Granted(allowance(f"sid_{seq}", sid=f"ses_{seq}", seq=seq, iat=iat, exp=iat + 350, gex=end, off=off))
 
     machine = Machine(answer, urls=urls, chance=Random(seed).random)
     if not machine.start():
@@ -591,7 +595,7 @@ def test_the_machine_keeps_its_invariants(
         assert not alive or machine.true - last_answer <= 351, "TokenTimeNeverGrows"
     for at, action in enumerate(machine.log):
         if isinstance(action, Announce) and action.change.previous is State.ACTIVE:
-            since = max(lease_at for lease_at in grants_at if lease_at <= at)
+            since = max(allowance_at for allowance_at in grants_at if allowance_at <= at)
             tried = [entry.call for entry in machine.log[since:at] if isinstance(entry, Send)]
             reason = action.change.reason
             refused = isinstance(reason, Refused) and not isinstance(reason, RequestTooLate)

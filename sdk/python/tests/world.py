@@ -6,11 +6,11 @@ from dataclasses import replace
 from types import MappingProxyType
 from typing import Any, Callable, Iterator, List, Optional
 
+from usher_client._allowance import Allowance
 from usher_client._backoff import Chance
 from usher_client._claims import SessionClaims
 from usher_client._clock import Reading
 from usher_client._errors import ConnectionFailed
-from usher_client._lease import Lease
 from usher_client._messages import Action, Call, Failed, Forget, Granted, Missed, Outcome, Save, Send
 from usher_client._protocol import Kept, Pace, Protocol
 from usher_client._state import State
@@ -40,8 +40,8 @@ def claims(**changes: Any) -> SessionClaims:
     return replace(base, **changes)
 
 
-def lease(session_id: str = "sid_1", **changes: Any) -> Lease:
-    return Lease(claims(**changes), session_id, "token", ("chain",))
+def allowance(session_id: str = "sid_1", **changes: Any) -> Allowance:
+    return Allowance(claims(**changes), session_id, "token", ("chain",))
 
 
 def miss(*, maybe_sent: bool = False, retry_after: Optional[float] = None) -> Missed:
@@ -77,10 +77,10 @@ class Machine:
     def start(self) -> bool:
         """Start a process; return whether it got a seat, online or from the file."""
         self.protocol = Protocol(self._pace, chance=self._chance, new_id=self._new_id)
-        kept = Kept() if self.file is None else Kept(self.file.lease, self.file.mark)
+        kept = Kept() if self.file is None else Kept(self.file.allowance, self.file.mark)
         mark = len(self.log)
         self.perform(self.protocol.start(self.now(), kept))
-        while self.protocol.wake_in(self.now()) is not None and not self.protocol.standing.lease:
+        while self.protocol.wake_in(self.now()) is not None and not self.protocol.standing.allowance:
             self._wait(max(self.protocol.wake_in(self.now()) or 0.0, 0.01))
             self.perform(self.protocol.woke(self.now()))
             if any(isinstance(action, Failed) for action in self.log[mark:]):
@@ -142,7 +142,7 @@ class Machine:
             self.log.append(action)
             if isinstance(action, Save):
                 # Encoded as in the file, so that rounding is the same.
-                self.file = Save(action.lease, _mark_from_json(_mark_to_json(action.mark)))
+                self.file = Save(action.allowance, _mark_from_json(_mark_to_json(action.mark)))
             elif isinstance(action, Forget):
                 self.file = None
             elif isinstance(action, Send):
@@ -159,9 +159,9 @@ class Machine:
         return f"req_{self._ids}"
 
 
-def granting(*grants: Lease) -> Answering:
+def granting(*grants: Allowance) -> Answering:
     """Answer with these grants, then with failures."""
-    given: Iterator[Lease] = iter(grants)
+    given: Iterator[Allowance] = iter(grants)
 
     def answer(call: Call) -> Outcome:
         granted = next(given, None)

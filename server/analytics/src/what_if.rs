@@ -64,7 +64,7 @@ pub fn avoided(history: &History, more: u32, hold: Span) -> Result<u64, Unreplay
     for event in &history.events {
         replay.release_until(event.at)?;
         match event.what {
-            What::Granted(no, holder) => replay.lease(event.at, no, holder)?,
+            What::Granted(no, holder) => replay.allowance(event.at, no, holder)?,
             What::Ended(no) => replay.end(event.at, no)?,
             What::Limit(limit) => replay.set_limit(event.at, limit)?,
             What::Refused(holder, Refusal::SeatLimit) => replay.ask_again(event.at, holder)?,
@@ -148,7 +148,7 @@ impl Replay {
             replay.apply(at, command)?;
         }
         for held in &history.opening {
-            replay.lease(at, held.no, held.holder)?;
+            replay.allowance(at, held.no, held.holder)?;
         }
         replay.set_limit(at, history.limit)?;
         Ok(replay)
@@ -196,14 +196,14 @@ impl Replay {
             client: None,
         });
         match self.apply(at, command)? {
-            Outcome::Granted(lease) => Ok(Some(lease.session)),
+            Outcome::Granted(allowance) => Ok(Some(allowance.session)),
             _ => Ok(None),
         }
     }
 
     /// Replays a recorded grant. It needs no free seat: in a license with more holders than seats, a replaced session
     /// passes its seat on, and the history shows that as an end and a grant.
-    fn lease(&mut self, at: At, no: SessionNo, holder: HolderKey) -> Result<(), Unreplayable> {
+    fn allowance(&mut self, at: At, no: SessionNo, holder: HolderKey) -> Result<(), Unreplayable> {
         let mut session = self.acquire(at, holder)?;
         if session.is_none() {
             let limit = self.limit;

@@ -1,6 +1,6 @@
 //! Signs session tokens for committed grants.
 //!
-//! Only the ledger's results are signed: a [`Lease`] exists only after its command is committed. User tokens are signed
+//! Only the ledger's results are signed: a [`Allowance`] exists only after its command is committed. User tokens are signed
 //! with the same key; only this cluster reads them.
 //!
 //! A site takes its certificates only from the grant in its ledger, so it never signs without the grant's limits.
@@ -10,7 +10,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use licensing::catalogue::{Entitlement, OfflineMode};
 use licensing::id::{PersonId, Seq};
 use licensing::merkle::Frontier;
-use licensing::outcome::Lease;
+use licensing::outcome::Allowance;
 use licensing::site::Site;
 use licensing::time::{At, Span};
 use trust::{
@@ -182,9 +182,9 @@ impl Signer {
     }
 
     /// When a token for this grant would expire, without signing one.
-    pub fn expires_at(&self, lease: &Lease, at: At) -> At {
+    pub fn expires_at(&self, allowance: &Allowance, at: At) -> At {
         self.certified().map_or(at, |certified| {
-            point(Ends::of(lease, at, certified.signer.certificate()).token)
+            point(Ends::of(allowance, at, certified.signer.certificate()).token)
         })
     }
 
@@ -235,25 +235,25 @@ impl Signer {
     }
 
     /// Signs a grant of the command with number `seq`, applied at `at`.
-    pub fn sign(&self, lease: &Lease, seq: Seq, at: At) -> Result<Signed, SignerError> {
+    pub fn sign(&self, allowance: &Allowance, seq: Seq, at: At) -> Result<Signed, SignerError> {
         let certified = self.certified().ok_or(SignerError::Uncertified)?;
         let certificate = certified.signer.certificate();
-        let ends = Ends::of(lease, at, certificate);
+        let ends = Ends::of(allowance, at, certificate);
         let claims = SessionClaims {
             cluster: certificate.cluster.clone(),
-            product: lease.product.parse()?,
-            license: lease.license.to_string().try_into()?,
-            customer: lease.customer.to_string().try_into()?,
-            plan: lease.plan.parse()?,
-            session: lease.hash.public().to_string().try_into()?,
+            product: allowance.product.parse()?,
+            license: allowance.license.to_string().try_into()?,
+            customer: allowance.customer.to_string().try_into()?,
+            plan: allowance.plan.parse()?,
+            session: allowance.hash.public().to_string().try_into()?,
             seq: trust::Seq::new(seq.get()),
             issued_at: seconds(at),
             expires_at: ends.token,
             grace_ends_at: ends.grace,
-            offline: offline(lease.offline),
-            heartbeat: Seconds::new(lease.heartbeat.secs_ceil()),
-            fingerprint: FingerprintHash::from_bytes(*lease.fingerprint.as_bytes()),
-            entitlements: lease
+            offline: offline(allowance.offline),
+            heartbeat: Seconds::new(allowance.heartbeat.secs_ceil()),
+            fingerprint: FingerprintHash::from_bytes(*allowance.fingerprint.as_bytes()),
+            entitlements: allowance
                 .entitlements
                 .iter()
                 .map(|(name, value)| (name.to_string(), entitlement(value)))
@@ -276,15 +276,15 @@ struct Ends {
 
 impl Ends {
     /// Limits the grant to the validity of the license and the certificate.
-    fn of(lease: &Lease, at: At, certificate: &IssuerClaims) -> Self {
+    fn of(allowance: &Allowance, at: At, certificate: &IssuerClaims) -> Self {
         let limits = &certificate.limits;
-        let license = lease.license_until.map(seconds);
+        let license = allowance.license_until.map(seconds);
         let grace = limits.grace_max.map(|grace_max| seconds(at).after(grace_max));
         let bound = [license, grace].into_iter().flatten().fold(limits.expires_at, Ord::min);
-        let token = seconds(lease.token_until).min(bound);
-        let grace = match lease.offline {
+        let token = seconds(allowance.token_until).min(bound);
+        let grace = match allowance.offline {
             OfflineMode::Strict => token,
-            OfflineMode::Lenient | OfflineMode::Reserved => seconds(lease.grace_until).min(bound).max(token),
+            OfflineMode::Lenient | OfflineMode::Reserved => seconds(allowance.grace_until).min(bound).max(token),
         };
         Self { token, grace }
     }
@@ -368,8 +368,8 @@ mod tests {
         )
     }
 
-    fn lease(offline: OfflineMode, license_until: Option<At>) -> Lease {
-        Lease {
+    fn allowance(offline: OfflineMode, license_until: Option<At>) -> Allowance {
+        Allowance {
             session: SessionNo::new(7),
             hash: SessionHash::from_bytes([3; 32]),
             license: LicenseId::from_bytes([4; 16]),
@@ -394,7 +394,7 @@ mod tests {
     fn a_token_verifies_from_the_root_and_lives_as_long_as_granted() {
         let (signer, roots) = certified(1_000_000, None);
         let token = signer
-            .sign(&lease(OfflineMode::Lenient, None), Seq::new(7), AT)
+            .sign(&allowance(OfflineMode::Lenient, None), Seq::new(7), AT)
             .unwrap();
         let session = verify_session(&token.token, &signer.chain(), &roots, &Expectations::at(seconds(AT))).unwrap();
         assert_eq!(token.life, Seconds::new(350));
@@ -412,7 +412,9 @@ mod tests {
     #[test]
     fn a_strict_plan_gives_no_grace() {
         let (signer, _) = certified(1_000_000, None);
-        let token = signer.sign(&lease(OfflineMode::Strict, None), Seq::new(7), AT).unwrap();
+        let token = signer
+            .sign(&allowance(OfflineMode::Strict, None), Seq::new(7), AT)
+            .unwrap();
         assert_eq!(token.grace_until, token.expires_at);
     }
 
@@ -421,13 +423,13 @@ mod tests {
         let license_end = AT.after(Span::from_secs(60));
         let (signer, _) = certified(1_000_000, None);
         let token = signer
-            .sign(&lease(OfflineMode::Lenient, Some(license_end)), Seq::new(7), AT)
+            .sign(&allowance(OfflineMode::Lenient, Some(license_end)), Seq::new(7), AT)
             .unwrap();
         assert_eq!((token.life, token.grace_until), (Seconds::new(60), token.expires_at));
 
         let (signer, _) = certified(100, None);
         let token = signer
-            .sign(&lease(OfflineMode::Lenient, None), Seq::new(7), AT)
+            .sign(&allowance(OfflineMode::Lenient, None), Seq::new(7), AT)
             .unwrap();
         assert_eq!(
             (token.life, token.grace_until),
@@ -439,7 +441,7 @@ mod tests {
     fn the_certificate_bounds_the_grace() {
         let (signer, _) = certified(1_000_000, Some(3_600));
         let token = signer
-            .sign(&lease(OfflineMode::Lenient, None), Seq::new(7), AT)
+            .sign(&allowance(OfflineMode::Lenient, None), Seq::new(7), AT)
             .unwrap();
         assert_eq!(token.grace_until.since(AT), Span::from_ms(3_600_000 - 700));
     }
@@ -448,10 +450,10 @@ mod tests {
     fn nothing_is_signed_after_the_certificate_has_expired() {
         let (signer, _) = certified(100, None);
         let later = AT.after(Span::from_secs(200));
-        let mut lease = lease(OfflineMode::Lenient, None);
-        lease.token_until = later.after(Span::from_secs(350));
+        let mut allowance = allowance(OfflineMode::Lenient, None);
+        allowance.token_until = later.after(Span::from_secs(350));
         assert!(matches!(
-            signer.sign(&lease, Seq::new(8), later),
+            signer.sign(&allowance, Seq::new(8), later),
             Err(SignerError::Sign(_))
         ));
     }
@@ -466,7 +468,7 @@ mod tests {
         assert_eq!(named.person.as_str(), person.to_string());
         assert_eq!(signer.verify_user(&token, end), Err(UserTokenError::Expired));
         let session = signer
-            .sign(&lease(OfflineMode::Lenient, None), Seq::new(7), AT)
+            .sign(&allowance(OfflineMode::Lenient, None), Seq::new(7), AT)
             .unwrap();
         assert!(signer.verify_user(&session.token, AT).is_err());
     }
@@ -480,9 +482,9 @@ mod tests {
         assert!(signer.renew(&renewed.chain(), &roots).unwrap());
         assert!(signer.certified_until() > before && *signer.chain() == *renewed.chain());
         let later = AT.after(Span::from_secs(200));
-        let mut lease = lease(OfflineMode::Lenient, None);
-        lease.token_until = later.after(Span::from_secs(350));
-        assert!(signer.sign(&lease, Seq::new(8), later).is_ok());
+        let mut allowance = allowance(OfflineMode::Lenient, None);
+        allowance.token_until = later.after(Span::from_secs(350));
+        assert!(signer.sign(&allowance, Seq::new(8), later).is_ok());
         assert!(signer.renew(&["not.a.certificate".to_owned()], &roots).is_err());
         assert!(*signer.chain() == *renewed.chain(), "an invalid one changes nothing");
     }

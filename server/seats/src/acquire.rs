@@ -133,9 +133,9 @@ async fn acquire(api: &SeatsApi, source: Source, request: AcquireRequest) -> Res
     let command = proposal.command.clone();
     let applied = api.propose(proposal).await?;
     match applied.outcome {
-        Outcome::Granted(lease) => {
-            confirm_key(api, &key, lease.session, applied.seq).await?;
-            seat(api, &call.session, &lease, applied.seq, applied.at)
+        Outcome::Granted(allowance) => {
+            confirm_key(api, &key, allowance.session, applied.seq).await?;
+            seat(api, &call.session, &allowance, applied.seq, applied.at)
         }
         Outcome::Rejected(ref rejection) => {
             let holder = api.cluster().ledger(|ledger| ledger.asker(&command));

@@ -4,7 +4,7 @@ use axum::Json as Answer;
 use axum::extract::State;
 use licensing::id::{Seq, SessionNo};
 use licensing::ledger::{Ledger, SessionState};
-use licensing::outcome::{Lease, Rejection};
+use licensing::outcome::{Allowance, Rejection};
 use licensing::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -116,7 +116,7 @@ async fn keep_all(
         let seq = tokens.then_some(beats.seq);
         let beat = answer
             .map_err(|rejection| soften(api, rejection.into()))
-            .and_then(|lease| kept(api, &lease, seq, beats.at));
+            .and_then(|allowance| kept(api, &allowance, seq, beats.at));
         results.push(beat.unwrap_or_else(|error| failed(api, &error)));
         if tokens && results.len().is_multiple_of(SIGNED_AT_A_TIME) {
             tokio::task::yield_now().await;
@@ -144,14 +144,14 @@ async fn find_all(api: &Api, secrets: &[SessionSecret]) -> Result<Vec<Option<Ses
 }
 
 /// The result for a renewed session. `token` is the number of the renewing command if a token was requested.
-fn kept(api: &Api, lease: &Lease, token: Option<Seq>, at: At) -> Result<Beat, ApiError> {
-    let signed = token.map(|seq| sign(api, lease, seq, at)).transpose()?;
+fn kept(api: &Api, allowance: &Allowance, token: Option<Seq>, at: At) -> Result<Beat, ApiError> {
+    let signed = token.map(|seq| sign(api, allowance, seq, at)).transpose()?;
     api.metrics().heartbeat("renewed");
     let expires_at = signed
         .as_ref()
-        .map_or_else(|| api.signer().expires_at(lease, at), |signed| signed.expires_at);
+        .map_or_else(|| api.signer().expires_at(allowance, at), |signed| signed.expires_at);
     Ok(Beat {
-        session: Some(Id(lease.hash.public())),
+        session: Some(Id(allowance.hash.public())),
         ok: true,
         expires_at: Some(Timestamp(expires_at)),
         signed_token: signed.map(|signed| signed.token),

@@ -66,7 +66,7 @@ async fn keep(api: &Api, secret: &SessionId) -> Result<Seat, ApiError> {
 pub(crate) async fn renew(api: &Api, secret: &SessionId, session: SessionNo) -> Result<Seat, ApiError> {
     let mut beats = api.heartbeat(vec![session]).await?;
     match beats.answers.pop() {
-        Some(Ok(lease)) => seat(api, secret, &lease, beats.seq, beats.at),
+        Some(Ok(allowance)) => seat(api, secret, &allowance, beats.seq, beats.at),
         Some(Err(rejection)) => Err(rejection.into()),
         None => Err(ApiError::internal("a heartbeat returned no result")),
     }

@@ -21,7 +21,7 @@ use std::sync::Arc;
 use licensing::catalogue::OfflineMode;
 use licensing::id::{Seq, SessionNo};
 use licensing::ledger::{Ledger, SessionState};
-use licensing::outcome::Lease;
+use licensing::outcome::Allowance;
 use licensing::time::{At, Span};
 use serde::Serialize;
 use usher_api::Api;
@@ -126,45 +126,45 @@ pub(crate) struct LicenseEnd {
 /// `Retry-After` while the certificate is expired: an operator must install a new one first.
 const CERTIFICATE_COMES_IN: Span = Span::from_secs(60);
 
-/// Signs the committed lease and creates the response for the client.
-fn seat(api: &Api, secret: &SessionId, lease: &Lease, seq: Seq, at: At) -> Result<Seat, ApiError> {
-    let signed = sign(api, lease, seq, at)?;
-    let grace_seconds = match lease.offline {
+/// Signs the committed allowance and creates the response for the client.
+fn seat(api: &Api, secret: &SessionId, allowance: &Allowance, seq: Seq, at: At) -> Result<Seat, ApiError> {
+    let signed = sign(api, allowance, seq, at)?;
+    let grace_seconds = match allowance.offline {
         OfflineMode::Strict => 0,
-        OfflineMode::Lenient | OfflineMode::Reserved => lease.grace.secs_ceil(),
+        OfflineMode::Lenient | OfflineMode::Reserved => allowance.grace.secs_ceil(),
     };
     Ok(Seat {
         session_id: secret.reveal(),
-        session: Id(lease.hash.public()),
+        session: Id(allowance.hash.public()),
         signed_token: signed.token,
         chain: api.signer().chain(),
         expires_at: Timestamp(signed.expires_at),
         ttl_seconds: signed.life.get(),
-        heartbeat_seconds: lease.heartbeat.secs_ceil(),
+        heartbeat_seconds: allowance.heartbeat.secs_ceil(),
         offline: Offline {
-            mode: lease.offline.into(),
+            mode: allowance.offline.into(),
             grace_seconds,
             until: Timestamp(signed.grace_until),
         },
         seats: SeatsInUse {
-            limit: lease.seats,
-            in_use: lease.in_use,
+            limit: allowance.seats,
+            in_use: allowance.in_use,
         },
-        entitlements: EntitlementsBody(Arc::clone(&lease.entitlements)),
+        entitlements: EntitlementsBody(Arc::clone(&allowance.entitlements)),
         plan: PlanName {
-            code: lease.plan.to_string(),
-            name: lease.plan_name.to_string(),
+            code: allowance.plan.to_string(),
+            name: allowance.plan_name.to_string(),
         },
         license: LicenseEnd {
-            id: Id(lease.license),
-            expires_at: lease.license_until.map(Timestamp),
+            id: Id(allowance.license),
+            expires_at: allowance.license_until.map(Timestamp),
         },
         server_time: Timestamp(at),
     })
 }
 
-fn sign(api: &Api, lease: &Lease, seq: Seq, at: At) -> Result<Signed, ApiError> {
-    let signed = api.signer().sign(lease, seq, at);
+fn sign(api: &Api, allowance: &Allowance, seq: Seq, at: At) -> Result<Signed, ApiError> {
+    let signed = api.signer().sign(allowance, seq, at);
     // The certificate may have expired between the check and the command.
     signed.map_err(|error| certificate_expired(api, at).unwrap_or_else(|| ApiError::internal(error)))
 }

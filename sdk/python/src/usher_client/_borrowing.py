@@ -13,12 +13,12 @@ from datetime import datetime
 from typing import List, Optional
 
 from . import _pasted
+from ._allowance import Allowance, Verifier, utc
 from ._api import PathArgument
 from ._clock import Clock, SystemClock
 from ._ed25519 import encode
 from ._errors import ClockTampered, ConfigurationError, UsherError
 from ._fingerprint import Grade
-from ._lease import Lease, Verifier, utc
 from ._http import Transport
 from ._loan_files import Codes, HeldLoan, LoanFiles
 from ._login import call_api
@@ -88,33 +88,33 @@ class Borrowing:
     def import_file(self, path: PathArgument) -> Loan:
         """Verify and store the token file that answers this machine's request. Importing it again changes nothing."""
         now, codes = self._clock.now(), self._files.codes()
-        lease = self._read(path)
+        allowance = self._read(path)
         loans = self._files.held(self._verifier, now)
         ended = {loan.code for loan in loans if loan.seconds_left(now) <= 0}
-        if any(loan.lease.claims.sid == lease.claims.sid and loan.code not in ended for loan in loans):
-            return _described(lease)
-        if lease.claims.sid in map(_session, codes.held):
+        if any(loan.allowance.claims.sid == allowance.claims.sid and loan.code not in ended for loan in loans):
+            return _described(allowance)
+        if allowance.claims.sid in map(_session, codes.held):
             raise ConfigurationError(
                 "The stored token of this loan is damaged or used up. Return it, and borrow again."
             )
         code = codes.requested
-        if code is None or _session(code) != lease.claims.sid:
+        if code is None or _session(code) != allowance.claims.sid:
             raise ConfigurationError(
                 "The token file does not answer an open request of this user on this machine. A loan that has ended or "
                 "was returned cannot be imported again: make a new request."
             )
-        self._files.save(HeldLoan(code, lease, Mark(max(now.wall, lease.claims.iat), now)))
+        self._files.save(HeldLoan(code, allowance, Mark(max(now.wall, allowance.claims.iat), now)))
         if self._files.load(code, self._verifier, now) is None:
             raise ConfigurationError("The token could not be stored. Check the free space in USHER_STATE_DIR.")
         # Codes of damaged tokens and of other products stay, so that they can still be returned.
         self._files.set_codes(Codes(None, [*(one for one in codes.held if one not in ended), code], codes.returned))
-        return _described(lease)
+        return _described(allowance)
 
     def current(self) -> Optional[Loan]:
         """Return the loan that is valid now, if there is one."""
         now = self._clock.now()
         loans = self._files.held(self._verifier, now)
-        return next((_described(loan.lease) for loan in loans if loan.seconds_left(now) > 0), None)
+        return next((_described(loan.allowance) for loan in loans if loan.seconds_left(now) > 0), None)
 
     def give_back(self) -> List[str]:
         """Give up all loans and the open request, and return their codes; if there are none, the last codes again.
@@ -144,7 +144,7 @@ class Borrowing:
                         raise
         return False
 
-    def _read(self, path: PathArgument) -> Lease:
+    def _read(self, path: PathArgument) -> Allowance:
         """Return the token of a file if it is genuine, for this machine, and valid now."""
         text = _pasted.document(_pasted.read_file(_pasted.path(os.fspath(path)), "The token file"))
         try:
@@ -153,21 +153,19 @@ class Borrowing:
         except (ValueError, TypeError, RecursionError) as error:
             raise ConfigurationError(f"{path} is not a token file, or it is incomplete. Copy it again.") from error
         now = self._clock.now().wall
-        lease = Lease.from_answer(answer, self._verifier, now)
-        if now < lease.claims.iat - BEHIND_SECONDS_MAX:
-            what = (
-                f"The file was made at {utc(lease.claims.iat):%Y-%m-%d %H:%M} UTC, so this machine's clock is behind."
-            )
+        allowance = Allowance.from_answer(answer, self._verifier, now)
+        if now < allowance.claims.iat - BEHIND_SECONDS_MAX:
+            what = f"The file was made at {utc(allowance.claims.iat):%Y-%m-%d %H:%M} UTC, so this machine's clock is behind."
             raise ClockTampered(what, remedy="Correct the clock.")
-        if now >= lease.claims.exp:
+        if now >= allowance.claims.exp:
             raise ConfigurationError(
-                f"The loan ended at {utc(lease.claims.exp):%Y-%m-%d %H:%M} UTC. Borrow a seat again."
+                f"The loan ended at {utc(allowance.claims.exp):%Y-%m-%d %H:%M} UTC. Borrow a seat again."
             )
-        return lease
+        return allowance
 
 
-def _described(lease: Lease) -> Loan:
-    return Loan(lease.claims.sid, lease.claims.aud, lease.claims.plan, utc(lease.claims.exp))
+def _described(allowance: Allowance) -> Loan:
+    return Loan(allowance.claims.sid, allowance.claims.aud, allowance.claims.plan, utc(allowance.claims.exp))
 
 
 def _return_hash(code: str) -> str:

@@ -17,10 +17,10 @@ from pathlib import Path
 from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional
 
 from . import _pasted
+from ._allowance import Verifier, parse_time, utc
 from ._clock import Reading, SystemClock
 from ._errors import ConnectionFailed, UsherError, from_problem
 from ._fingerprint import Fingerprint, Grade
-from ._lease import Verifier, parse_time, utc
 from ._http import CallFailed, Response, Server, Transport, proxy_for
 from ._log import redacted
 from ._machine import License, identify
@@ -188,7 +188,7 @@ def _kept_token(store: Store, path: Path, now: Reading, verifier: Verifier, foun
         remedy = "Delete it, or acquire a seat once while the server can be reached."
         return Finding("state file", WARN, f"{path} contains no valid token", remedy)
     found.cluster_time = record.mark.reached_by(now)
-    left = record.lease.claims.gex - found.cluster_time
+    left = record.allowance.claims.gex - found.cluster_time
     clock = "; this machine's clock was set back" if record.mark.set_back(now) else ""
     if left <= 0:
         return Finding("state file", WARN, f"{path}: the offline grace has ended{clock}", "Connect to the server once.")

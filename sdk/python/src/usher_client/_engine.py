@@ -189,7 +189,7 @@ class Engine:
             )
         elif isinstance(action, Save):
             self._last_saved = action
-            self._store.save(Record(action.lease, action.mark, self._instance))
+            self._store.save(Record(action.allowance, action.mark, self._instance))
         elif isinstance(action, Forget):
             self._store.forget()
         elif isinstance(action, Announce):
@@ -212,7 +212,7 @@ class Engine:
             saved = self._last_saved
             self._store.unseal()
             mark = saved.mark.advanced(self._clock.now()).covering(saved.mark.unsaved)
-            self._store.save(Record(saved.lease, mark, self._instance))
+            self._store.save(Record(saved.allowance, mark, self._instance))
 
     def _watch_clock(self) -> None:
         mark = self.protocol.standing.mark

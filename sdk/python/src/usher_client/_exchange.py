@@ -11,6 +11,7 @@ import json
 from dataclasses import dataclass, field
 from typing import Any, Callable, Dict, Mapping, Optional
 
+from ._allowance import Allowance, Verifier
 from ._clock import Clock
 from ._errors import (
     ConfigurationError,
@@ -22,7 +23,6 @@ from ._errors import (
     UserRequired,
     from_problem,
 )
-from ._lease import Lease, Verifier
 from ._http import CallFailed, Response, Transport, hints_at_tls
 from ._log import log
 from ._messages import Call, Denied, Done, Granted, Kind, Missed, Outcome
@@ -128,7 +128,7 @@ class Exchange:
                 return Done()
             return Missed(ConnectionFailed("The answer to the release is not from usher."), maybe_sent=True)
         try:
-            return Granted(Lease.from_answer(answer, self._verifier, self._clock.now().wall), leader)
+            return Granted(Allowance.from_answer(answer, self._verifier, self._clock.now().wall), leader)
         except SignatureInvalid as error:
             error.message = f"{self._transport.server(call.url)}: {error.message}"
             # A heartbeat's session is held already and stays held.

@@ -12,10 +12,10 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Iterator, List, Optional
 
+from ._allowance import Allowance, Verifier
 from ._clock import Reading
 from ._errors import ConfigurationError
 from ._files import BROKEN, read_private, replace_private
-from ._lease import Lease, Verifier
 from ._log import log
 from ._machine import License, prefix
 from ._mark import Mark
@@ -39,12 +39,12 @@ class HeldLoan:
     """A verified token, and how much of it is used."""
 
     code: str = field(repr=False)
-    lease: Lease
+    allowance: Allowance
     mark: Mark
 
     def seconds_left(self, now: Reading) -> float:
         """Return how long the token is still valid."""
-        return self.lease.claims.exp - self.mark.reached_by(now)
+        return self.allowance.claims.exp - self.mark.reached_by(now)
 
 
 class LoanFiles:
@@ -85,12 +85,12 @@ class LoanFiles:
         """Return the token of a code, if it is undamaged and verifies."""
         with self._store(code) as store:
             record = store.load(verifier, now)
-        return None if record is None else HeldLoan(code, record.lease, record.mark)
+        return None if record is None else HeldLoan(code, record.allowance, record.mark)
 
     def held(self, verifier: Verifier, now: Reading) -> List[HeldLoan]:
         """Return the held loans, starting with the one that ends last."""
         loans = filter(None, (self.load(code, verifier, now) for code in self.codes().held))
-        return sorted(loans, key=lambda loan: -loan.lease.claims.exp)
+        return sorted(loans, key=lambda loan: -loan.allowance.claims.exp)
 
     def latest(self, verifier: Verifier, now: Reading) -> Optional[HeldLoan]:
         """Return the loan that ends last, unless it ended long ago. An unreadable file counts as no loan."""
@@ -105,7 +105,7 @@ class LoanFiles:
     def save(self, loan: HeldLoan) -> None:
         """Store a token, unless another process is storing it at this moment."""
         with self._store(loan.code) as store:
-            store.save(Record(loan.lease, loan.mark, ""))
+            store.save(Record(loan.allowance, loan.mark, ""))
 
     def keep(self, loan: HeldLoan) -> bool:
         """Save the used time of a loan. Return False if it was returned; a failed read is not a return."""

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Callable, List, Optional
 
+from ._allowance import Verifier, utc
 from ._backoff import Chance
 from ._clock import Reading
 from ._errors import ClockTampered, ConnectionFailed, SeatLost, UsherError
-from ._lease import Verifier, utc
 from ._loan_files import HeldLoan, LoanFiles
 from ._messages import Action, Started
 from ._protocol import SAVE_SECONDS, UNSAVED_SECONDS, Kept, Pace, Protocol
@@ -69,7 +69,7 @@ class LoanProtocol(Protocol):
     def _extend(self, now: Reading) -> bool:
         """Continue with a later loan, if one was imported. The time that was counted stays used."""
         later = self._files.latest(self._verifier, now)
-        if later is None or later.lease.claims.exp <= self._loan.lease.claims.exp:
+        if later is None or later.allowance.claims.exp <= self._loan.allowance.claims.exp:
             return False
         self._loan = replace(later, mark=max(later.mark, self._loan.mark, key=lambda mark: mark.reached_by(now)))
         return self._count(now)
@@ -80,7 +80,7 @@ class LoanProtocol(Protocol):
         self._saved = now.boot
         if not self._files.keep(self._loan):
             return False
-        self.standing = Standing(Phase.HOLDING, self._loan.lease, self._loan.mark)
+        self.standing = Standing(Phase.HOLDING, self._loan.allowance, self._loan.mark)
         return True
 
     def _fail(self, error: UsherError) -> List[Action]:
@@ -89,6 +89,6 @@ class LoanProtocol(Protocol):
             error = ClockTampered(what, remedy="Correct the clock.")
         elif isinstance(error, ConnectionFailed):
             error.message += (
-                f" The borrowed seat was valid until {utc(self._loan.lease.claims.exp):%Y-%m-%d %H:%M} UTC."
+                f" The borrowed seat was valid until {utc(self._loan.allowance.claims.exp):%Y-%m-%d %H:%M} UTC."
             )
         return super()._fail(error)

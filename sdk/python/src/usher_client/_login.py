@@ -24,9 +24,9 @@ from datetime import datetime
 from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Sequence, Union
 from urllib.parse import parse_qs, urlsplit
 
+from ._allowance import parse_time
 from ._ed25519 import encode
 from ._errors import ConfigurationError, ConnectionFailed, UserRequired, UsherError, from_problem
-from ._lease import parse_time
 from ._http import CallFailed, Server, Transport
 from ._log import log
 from ._logins import store_login

@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 from enum import Enum
 from typing import Optional, Union
 
+from ._allowance import Allowance
 from ._errors import UsherError
-from ._lease import Lease
 from ._mark import Mark
 from ._state import StateChange
 
@@ -39,7 +39,7 @@ class Granted:
     `leader` is the server to which it forwarded the call, if that is one of the list.
     """
 
-    lease: Lease
+    allowance: Allowance
     leader: Optional[int] = None
 
 
@@ -88,7 +88,7 @@ class GiveBack:
 class Save:
     """Write the state file."""
 
-    lease: Lease
+    allowance: Allowance
     mark: Mark
 
 

@@ -16,6 +16,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Callable, Dict, List, Optional, Set
 
+from ._allowance import Allowance
 from ._backoff import CEILING_SECONDS, Chance, next_beat, pause, respect
 from ._clock import Reading
 from ._errors import (
@@ -29,7 +30,6 @@ from ._errors import (
     SignatureInvalid,
     UsherError,
 )
-from ._lease import Lease
 from ._mark import Mark
 from ._messages import (
     Action,
@@ -85,7 +85,7 @@ class Pace:
 class Kept:
     """The content of the state file at the start. `leftover` is the session of a process that has ended."""
 
-    lease: Optional[Lease] = None
+    allowance: Optional[Allowance] = None
     mark: Optional[Mark] = None
     leftover: Optional[str] = None
 
@@ -188,32 +188,32 @@ class Protocol:
     # Answers.
 
     def _granted(self, call: Call, sent: Reading, now: Reading, granted: Granted) -> List[Action]:
-        lease = granted.lease
-        why_stale = self._why_stale(lease)
+        allowance = granted.allowance
+        why_stale = self._why_stale(allowance)
         if why_stale:
             return self._missed(call, sent, now, Missed(SignatureInvalid(why_stale, reason="stale"), maybe_sent=True))
         # If an earlier attempt with this id reached the server, the session began then.
         begun = self._first_unknown if call.kind is Kind.ACQUIRE and self._first_unknown else sent
-        mark = Mark(float(lease.claims.iat), begun).advanced(now)
+        mark = Mark(float(allowance.claims.iat), begun).advanced(now)
         starting = self.standing.phase is Phase.STARTING
-        self.standing = Standing(Phase.HOLDING, lease, mark, answered_at=now.wall)
-        self._session = lease.session_id
+        self.standing = Standing(Phase.HOLDING, allowance, mark, answered_at=now.wall)
+        self._session = allowance.session_id
         self._kept = Kept()
         self._first_round()
         self._leader = None if granted.leader in self._avoided else granted.leader
         self._avoided = {url: grants - 1 for url, grants in self._avoided.items() if grants > 1}
-        self._due = now.boot + next_beat(lease.claims.hb, self.standing.life_left(now), self._chance)
+        self._due = now.boot + next_beat(allowance.claims.hb, self.standing.life_left(now), self._chance)
         return [*self._save(now), *([Started()] if starting else []), *self._settle(now)]
 
-    def _why_stale(self, lease: Lease) -> Optional[str]:
-        last = self.standing.lease or self._kept.lease
-        if last is None or last.claims.iss != lease.claims.iss:
+    def _why_stale(self, allowance: Allowance) -> Optional[str]:
+        last = self.standing.allowance or self._kept.allowance
+        if last is None or last.claims.iss != allowance.claims.iss:
             return None
-        if last.claims.seq >> EPOCH_SHIFT != lease.claims.seq >> EPOCH_SHIFT:
+        if last.claims.seq >> EPOCH_SHIFT != allowance.claims.seq >> EPOCH_SHIFT:
             return None
-        if last.claims.sid == lease.claims.sid and lease.claims.seq <= last.claims.seq:
-            return f"The token of {lease.claims.sid} is not newer than the last one (seq): it was replayed."
-        if lease.claims.iat < last.claims.iat - STALE_SECONDS:
+        if last.claims.sid == allowance.claims.sid and allowance.claims.seq <= last.claims.seq:
+            return f"The token of {allowance.claims.sid} is not newer than the last one (seq): it was replayed."
+        if allowance.claims.iat < last.claims.iat - STALE_SECONDS:
             return "The token is older than the last one from this cluster (iat): it was replayed."
         return None
 
@@ -300,8 +300,8 @@ class Protocol:
 
     def _left(self, now: Reading) -> float:
         """Return the remaining life of the current or stored token, or else of its grace."""
-        kept = Standing(lease=self._kept.lease, mark=self._kept.mark)
-        token = self.standing if self.standing.lease is not None else kept
+        kept = Standing(allowance=self._kept.allowance, mark=self._kept.mark)
+        token = self.standing if self.standing.allowance is not None else kept
         life = token.life_left(now)
         return life if life > 0 else token.grace_left(now)
 
@@ -309,7 +309,7 @@ class Protocol:
 
     def _start_failed(self, now: Reading, error: UsherError) -> List[Action]:
         tampered = self._kept.mark is not None and self._kept.mark.set_back(now)
-        cached = Standing(Phase.HOLDING, self._kept.lease, self._kept.mark, failing=True, error=error)
+        cached = Standing(Phase.HOLDING, self._kept.allowance, self._kept.mark, failing=True, error=error)
         usable = cached.state(now).entitled
         wait = self._next_round(now, START_CEILING_SECONDS)
         if usable and not tampered:
@@ -322,7 +322,7 @@ class Protocol:
             return []
         if usable:
             return self._fail(ClockTampered("No server can be reached, and this machine's clock was set back."))
-        if self._kept.lease is not None and isinstance(error, ConnectionFailed):
+        if self._kept.allowance is not None and isinstance(error, ConnectionFailed):
             error.message += " The offline grace has ended."
         return self._fail(error)
 
@@ -369,11 +369,11 @@ class Protocol:
             self.standing = replace(self.standing, mark=self.standing.mark.advanced(now))
 
     def _save(self, now: Reading) -> List[Action]:
-        lease, mark = self.standing.lease, self.standing.mark
-        if lease is None or mark is None:
+        allowance, mark = self.standing.allowance, self.standing.mark
+        if allowance is None or mark is None:
             return []
         self._saved = now.boot
-        return [Save(lease, mark.covering(max(self.standing.life_left(now), 0.0) + UNSAVED_SECONDS))]
+        return [Save(allowance, mark.covering(max(self.standing.life_left(now), 0.0) + UNSAVED_SECONDS))]
 
     def _settle(self, now: Reading) -> List[Action]:
         """Announce the state if it has changed."""

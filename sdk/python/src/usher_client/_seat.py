@@ -13,13 +13,13 @@ from types import MappingProxyType, TracebackType
 from typing import Any, Awaitable, Iterator, Mapping, Optional, Set, Type
 
 from . import _exit
+from ._allowance import Verifier, parse_time, utc
 from ._announcer import Announcer, Callback
 from ._claims import Entitlement
 from ._clock import Clock, SystemClock
 from ._engine import Engine, chance, new_request_id
 from ._errors import SeatLost, UsherError
 from ._exchange import Exchange, Identity
-from ._lease import Verifier, parse_time, utc
 from ._http import Transport
 from ._loan_files import LoanFiles
 from ._loan_protocol import LoanProtocol
@@ -73,8 +73,8 @@ class _Seat:
     @property
     def entitlements(self) -> Mapping[str, Entitlement]:
         """The license's features and limits; empty while no seat is held."""
-        lease = self._standing.lease
-        return lease.claims.ent if lease is not None and self.state.entitled else _NO_ENTITLEMENTS
+        allowance = self._standing.allowance
+        return allowance.claims.ent if allowance is not None and self.state.entitled else _NO_ENTITLEMENTS
 
     def entitlement(self, name: str, default: Optional[Entitlement] = None) -> Optional[Entitlement]:
         """Return one feature or limit: `True`, a number or a text; `default` if the license does not have it."""
@@ -83,14 +83,14 @@ class _Seat:
     @property
     def expires_at(self) -> Optional[datetime]:
         """When the current token ends, on the cluster's clock. Every heartbeat extends it."""
-        lease = self._standing.lease
-        return None if lease is None else utc(lease.claims.exp)
+        allowance = self._standing.allowance
+        return None if allowance is None else utc(allowance.claims.exp)
 
     @property
     def offline_until(self) -> Optional[datetime]:
         """Until when this seat may be used without a connection, on the cluster's clock."""
-        lease = self._standing.lease
-        return None if lease is None else utc(lease.claims.gex)
+        allowance = self._standing.allowance
+        return None if allowance is None else utc(allowance.claims.gex)
 
     @property
     def last_contact(self) -> Optional[datetime]:
@@ -101,10 +101,10 @@ class _Seat:
     @property
     def license(self) -> Optional[LicenseInfo]:
         """The seat's license; None before the first acquire."""
-        lease = self._standing.lease
-        if lease is None:
+        allowance = self._standing.allowance
+        if allowance is None:
             return None
-        claims, display = lease.claims, lease.display
+        claims, display = allowance.claims, allowance.display
         return LicenseInfo(
             claims.lic, claims.cus, claims.aud, claims.plan, display.plan_name, parse_time(display.license_expires_at)
         )
@@ -112,8 +112,8 @@ class _Seat:
     @property
     def session(self) -> Optional[str]:
         """The session's public name, which the operator sees too."""
-        lease = self._standing.lease
-        return None if lease is None else lease.claims.sid
+        allowance = self._standing.allowance
+        return None if allowance is None else allowance.claims.sid
 
     @property
     def hardware_id(self) -> str:
@@ -255,7 +255,7 @@ class _Seat:
 def _kept(record: Optional[Record], *, owner: bool) -> Kept:
     if record is None:
         return Kept()
-    return Kept(record.lease, record.mark, record.lease.session_id if owner else None)
+    return Kept(record.allowance, record.mark, record.allowance.session_id if owner else None)
 
 
 class Seat(_Seat):

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Optional
 
+from ._allowance import LENIENT, Allowance
 from ._clock import Reading
 from ._errors import UsherError
-from ._lease import LENIENT, Lease
 from ._mark import Mark
 
 
@@ -56,7 +56,7 @@ class Standing:
     """Everything that determines the state: an immutable value, which any thread may read."""
 
     phase: Phase = Phase.IDLE
-    lease: Optional[Lease] = None
+    allowance: Optional[Allowance] = None
     mark: Optional[Mark] = None
     failing: bool = False
     """Whether the last round of calls ended without an answer."""
@@ -81,15 +81,15 @@ class Standing:
 
     def _may_use_grace(self) -> bool:
         """Return whether grace applies. After a refusal, only a lenient client may use it; a strict token has none."""
-        return self.refusal is None or (self.lease is not None and self.lease.claims.off == LENIENT)
+        return self.refusal is None or (self.allowance is not None and self.allowance.claims.off == LENIENT)
 
     def life_left(self, now: Reading) -> float:
         """Return for how many seconds the token is still valid."""
-        return self.lease.claims.exp - self._reached(now) if self.lease else 0.0
+        return self.allowance.claims.exp - self._reached(now) if self.allowance else 0.0
 
     def grace_left(self, now: Reading) -> float:
         """Return how many seconds of offline grace are left. The token's life is a part of it."""
-        return self.lease.claims.gex - self._reached(now) if self.lease else 0.0
+        return self.allowance.claims.gex - self._reached(now) if self.allowance else 0.0
 
     def _reached(self, now: Reading) -> float:
         return self.mark.reached_by(now) if self.mark else float("inf")

@@ -26,9 +26,9 @@ from pathlib import Path
 from typing import Any, Dict, Iterator, Mapping, Optional, Sequence
 
 from . import _pasted
+from ._allowance import Allowance, Verifier
 from ._clock import Reading
 from ._files import AT_ONCE, BROKEN, read_private, replace_private
-from ._lease import Lease, Verifier
 from ._log import log
 from ._mark import Mark
 from ._variables import STATE_VARIABLES, find
@@ -40,7 +40,7 @@ VERSION = 1
 class Record:
     """The content of the file."""
 
-    lease: Lease
+    allowance: Allowance
     mark: Mark
     instance: str
 
@@ -137,8 +137,8 @@ class Store:
         try:
             body = _decoded(self._path, self._name)
             mark = _mark_from_json(body["mark"])
-            lease = Lease.from_json(body["grant"], verifier, mark.reached_by(now))
-            return Record(lease, mark, str(body["instance"]))
+            allowance = Allowance.from_json(body["grant"], verifier, mark.reached_by(now))
+            return Record(allowance, mark, str(body["instance"]))
         except FileNotFoundError:
             return None
         except BROKEN as error:
@@ -150,7 +150,11 @@ class Store:
         with self._guard:
             if self._path is None or self._sealed or not self._may_write():
                 return
-            body = {"grant": record.lease.to_json(), "mark": _mark_to_json(record.mark), "instance": record.instance}
+            body = {
+                "grant": record.allowance.to_json(),
+                "mark": _mark_to_json(record.mark),
+                "instance": record.instance,
+            }
             with self._quietly():
                 replace_private(self._path, _encoded(body, self._name))
 

@@ -144,8 +144,8 @@ class LicenseClient:
 
     def _held(self, what: str) -> Optional[str]:
         seat = self._seat
-        lease = None if seat is None else seat._standing.lease
-        return None if lease is None else str(getattr(lease, what))
+        allowance = None if seat is None else seat._standing.allowance
+        return None if allowance is None else str(getattr(allowance, what))
 
     def _asked_to_end(self, signum: signal.Signals) -> None:
         """Handle SIGINT or SIGTERM; runs on the watcher's thread."""

@@ -6,7 +6,7 @@ use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
-use licensing::outcome::{Lease, Outcome, Rejection};
+use licensing::outcome::{Allowance, Outcome, Rejection};
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -88,13 +88,15 @@ pub(super) async fn borrow_seat(
     let outcome = caller
         .decide(&api, &request.bytes, Command::Borrow(Box::new(borrow)))
         .await?;
-    let Outcome::Granted(lease) = outcome.map_err(refusal)? else {
+    let Outcome::Granted(allowance) = outcome.map_err(refusal)? else {
         return Err(ApiError::internal("a loan was neither granted nor rejected"));
     };
-    let loan = api.cluster().ledger(|ledger| Loan::of(ledger, &caller, lease.session));
+    let loan = api
+        .cluster()
+        .ledger(|ledger| Loan::of(ledger, &caller, allowance.session));
     Ok(Answer(Borrowed {
         loan: loan.ok_or_else(has_ended)?,
-        file: file(&api, &lease)?,
+        file: file(&api, &allowance)?,
     }))
 }
 
@@ -155,18 +157,18 @@ fn too_long(ledger: &Ledger, license: LicenseId, signs_until: At) -> String {
 }
 
 /// The file has the members of an acquire's response that clients and `usher verify` read.
-fn file(api: &Api, lease: &Lease) -> Result<String, ApiError> {
+fn file(api: &Api, allowance: &Allowance) -> Result<String, ApiError> {
     let (seq, at) = api.cluster().ledger(|ledger| (ledger.seq(), ledger.at()));
     let signed = api
         .signer()
-        .sign(lease, seq, at.min(lease.token_until))
+        .sign(allowance, seq, at.min(allowance.token_until))
         .map_err(ApiError::internal)?;
     let file = json!({
         "signed_token": signed.token,
         "chain": api.signer().chain(),
         "expires_at": Timestamp(signed.expires_at),
-        "plan": {"code": lease.plan, "name": lease.plan_name},
-        "license": {"id": lease.license.to_string(), "expires_at": lease.license_until.map(Timestamp)},
+        "plan": {"code": allowance.plan, "name": allowance.plan_name},
+        "license": {"id": allowance.license.to_string(), "expires_at": allowance.license_until.map(Timestamp)},
     });
     Ok(format!("{file:#}\n"))
 }

@@ -14,11 +14,11 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any, Deque, Dict, Iterator, List, Mapping, Optional, Tuple, Type
 
+from .._allowance import STRICT, utc
 from .._api import aseat, seat
 from .._claims import Entitlement
 from .._clock import Clock, SystemClock
 from .._errors import ConfigurationError
-from .._lease import STRICT, utc
 from .._pasted import license_key
 from .._seat import AsyncSeat, Seat
 from .._trust import fingerprint_hash

@@ -43,7 +43,7 @@ class Display:
 
 
 @dataclass(frozen=True)
-class Lease:
+class Allowance:
     """A verified answer to acquire or heartbeat."""
 
     claims: SessionClaims
@@ -53,7 +53,7 @@ class Lease:
     display: Display = Display()
 
     @classmethod
-    def from_answer(cls, answer: Mapping[str, Any], verifier: Verifier, now: float) -> Lease:
+    def from_answer(cls, answer: Mapping[str, Any], verifier: Verifier, now: float) -> Allowance:
         """Read and verify a 200 answer. Raise `SignatureInvalid` if it differs from docs/api.md."""
         token, session_id, chain = answer.get("signed_token"), answer.get("session_id"), answer.get("chain")
         if not (isinstance(token, str) and isinstance(session_id, str) and session_id):
@@ -64,7 +64,7 @@ class Lease:
         return cls(claims, session_id, token, tuple(chain), _display(answer))
 
     def to_json(self) -> Dict[str, Any]:
-        """Return the lease as the state file stores it."""
+        """Return the allowance as the state file stores it."""
         return {
             "session_id": self.session_id,
             "token": self.token,
@@ -73,8 +73,8 @@ class Lease:
         }
 
     @classmethod
-    def from_json(cls, kept: Mapping[str, Any], verifier: Verifier, now: float) -> Lease:
-        """Read and verify a lease from the state file."""
+    def from_json(cls, kept: Mapping[str, Any], verifier: Verifier, now: float) -> Allowance:
+        """Read and verify an allowance from the state file."""
         display = Display(**{name: kept["display"].get(name) for name in Display.__dataclass_fields__})
         token, chain = str(kept["token"]), tuple(str(certificate) for certificate in kept["chain"])
         return cls(verifier.verify(token, chain, now), str(kept["session_id"]), token, chain, display)
