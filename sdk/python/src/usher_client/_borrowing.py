@@ -155,7 +155,8 @@ class Borrowing:
         now = self._clock.now().wall
         allowance = Allowance.from_answer(answer, self._verifier, now)
         if now < allowance.claims.iat - BEHIND_SECONDS_MAX:
-            what = f"The file was made at {utc(allowance.claims.iat):%Y-%m-%d %H:%M} UTC, so this machine's clock is behind."
+            made = utc(allowance.claims.iat)
+            what = f"The file was made at {made:%Y-%m-%d %H:%M} UTC, so this machine's clock is behind."
             raise ClockTampered(what, remedy="Correct the clock.")
         if now >= allowance.claims.exp:
             raise ConfigurationError(

@@ -210,7 +210,7 @@ class Engine:
         """
         if ending is Ending.UNSENT and self._last_saved is not None:
             saved = self._last_saved
-            self._store.unseal()
+            self._store.reopen()
             mark = saved.mark.advanced(self._clock.now()).covering(saved.mark.unsaved)
             self._store.save(Record(saved.allowance, mark, self._instance))
 

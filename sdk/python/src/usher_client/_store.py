@@ -87,7 +87,7 @@ class Store:
         self._path = None if directory is None else directory / f"{name.stem}.json"
         self._guard = threading.RLock()
         self._lock: Optional[_FileLock] = None
-        self._sealed = False
+        self._is_closed = False
         self._closed = False
         self._warned = False
 
@@ -148,7 +148,7 @@ class Store:
     def save(self, record: Record) -> None:
         """Replace the file unless another process owns it. Only the first failure is logged."""
         with self._guard:
-            if self._path is None or self._sealed or not self._may_write():
+            if self._path is None or self._is_closed or not self._may_write():
                 return
             body = {
                 "grant": record.allowance.to_json(),
@@ -159,21 +159,21 @@ class Store:
                 replace_private(self._path, _encoded(body, self._name))
 
     def forget(self) -> None:
-        """Delete the token unless another process owns the file. Nothing is saved after this until `unseal`.
+        """Delete the token unless another process owns the file. Nothing is saved after this until `reopen`.
 
         Without locks the token may be another process's. That one saves it again at its next heartbeat, which is better
         than keeping a released one.
         """
         with self._guard:
-            self._sealed = True
+            self._is_closed = True
             if self._path is not None and self._lock is not None:
                 with self._quietly(), contextlib.suppress(FileNotFoundError):
                     self._path.unlink()
 
-    def unseal(self) -> None:
+    def reopen(self) -> None:
         """Allow saving again."""
         with self._guard:
-            self._sealed = False
+            self._is_closed = False
 
     def close(self) -> None:
         """Give up ownership; nothing is written or deleted after this."""
