@@ -1,9 +1,5 @@
 //! No entry is long because many things end at once, and nothing is kept for ever.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod random;
-
 use licensing::audit::{AuditEvent, AuditLeaf, LeafV1};
 use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
 use licensing::command::{Acquire, Actor, Command, CreateLicense, Entry, Request};
@@ -13,7 +9,8 @@ use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::row::Table;
 use licensing::time::{At, Span};
-use random::{START, catalogue, license_id, proposal};
+
+use crate::random::{START, catalogue, license_id, proposal};
 
 struct World {
     ledger: Ledger,

@@ -1,7 +1,5 @@
 //! How the vendor wants to be seen: set as a whole, by somebody who saw what was there.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
 use std::sync::Arc;
 
 use licensing::command::{Command, Entry, Proposal, SetBranding};

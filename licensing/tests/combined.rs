@@ -1,11 +1,5 @@
 //! All commands together, at every cluster version: features fail in combination.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-#[allow(dead_code, reason = "only the commands are needed here")]
-mod examples;
-mod random;
-
 use std::collections::BTreeSet;
 
 use licensing::command::{Actor, Command, Entry, Proposal};
@@ -16,7 +10,9 @@ use licensing::version::ClusterVersion;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
-use random::{Caller, Run, START, apply_checked, config, proposal, run};
+
+use crate::examples;
+use crate::random::{Caller, Run, START, apply_checked, config, proposal, run};
 
 /// Applies a run, checks every invariant, and returns the names of the commands that were accepted.
 fn check(run: Run) -> BTreeSet<&'static str> {

@@ -1,9 +1,5 @@
 //! Documents are written completely or not at all, and only by a writer who read their current revision.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod random;
-
 use std::collections::BTreeMap;
 
 use licensing::catalogue::LicenseStatus;
@@ -17,6 +13,8 @@ use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::version::ClusterVersion;
 use proptest::prelude::*;
+
+use crate::random;
 
 const COLLECTIONS: [Collection; 2] = [Collection::named("mail"), Collection::named("mails")];
 

@@ -1,7 +1,5 @@
 //! Identity providers, those who sign in by them, and seats that are counted by user.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
 use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};

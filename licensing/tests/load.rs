@@ -1,10 +1,5 @@
 //! What a ledger makes of rows that a disk has lost, doubled or changed, and how keys order.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-#[allow(dead_code, reason = "shared with the test of frozen bytes")]
-mod examples;
-
 use licensing::id::{
     ApiTokenId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, PlanId, ProductId, RequestId,
     SecretHash, SessionNo,
@@ -15,6 +10,8 @@ use licensing::row::{Row, RowError, RowKey, Table};
 use licensing::session::Session;
 use licensing::time::Hour;
 use proptest::prelude::*;
+
+use crate::examples;
 
 /// A row of each table that belong together: those that are frozen, less the ended session, which cannot be live too,
 /// and the ghost, whose holder has a session.

@@ -1,10 +1,6 @@
 //! Loans among random commands. The test keeps the tokens as machines without a network would, and compares them with
 //! the seats that the ledger counts.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod random;
-
 use std::collections::{BTreeMap, BTreeSet};
 
 use licensing::catalogue::{HolderPolicy, PlanTerms};
@@ -18,9 +14,10 @@ use licensing::time::{At, Span};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
-use random::cluster::raise;
-use random::licenses::{LOANS, grant};
-use random::{
+
+use crate::random::cluster::raise;
+use crate::random::licenses::{LOANS, grant};
+use crate::random::{
     Caller, Event, START, Vouched, apply_checked, commands, config, event, lending_catalogue, license_id, proposal,
     terms,
 };

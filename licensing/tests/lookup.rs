@@ -1,15 +1,12 @@
 //! What the edge finds, and by what.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-#[allow(dead_code, reason = "shared with the test of frozen bytes")]
-mod examples;
-
 use licensing::command::{Command, Entry, Proposal, UpdateLicense};
 use licensing::id::{HolderKey, LicenseId, ProductId, SecretHash, SessionHash, SessionNo};
 use licensing::ledger::{Ledger, SessionState};
 use licensing::row::Row;
 use licensing::time::Span;
+
+use crate::examples;
 
 /// The frozen examples as a ledger, with some changes.
 fn ledger(change: impl FnOnce(&mut Vec<Row>)) -> Ledger {

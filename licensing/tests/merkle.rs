@@ -1,7 +1,5 @@
 //! The audit tree's edge against RFC 6962's own definition and its published roots.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
 use licensing::consistency::{is_consistent, proof_ranges};
 use licensing::merkle::{Frontier, TreeHash};
 

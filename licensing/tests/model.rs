@@ -1,11 +1,6 @@
 //! The ledger against a model that is too simple to be wrong in the same way: random commands, time that jumps and
 //! stands still, requests sent again and late, terms that change under live sessions.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod naive;
-mod random;
-
 use std::collections::{BTreeMap, BTreeSet};
 
 use licensing::catalogue::{LicenseStatus, PlanTerms};
@@ -16,12 +11,14 @@ use licensing::ledger::{Ledger, Preview};
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::At;
 use licensing::usage::UsageHour;
-use naive::{Model, ModelLicense, ModelPlan};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
-use random::licenses::TEMPORARY;
-use random::{
+
+use crate::naive::{Model, ModelLicense, ModelPlan};
+use crate::random;
+use crate::random::licenses::TEMPORARY;
+use crate::random::{
     Caller, Event, LICENSES, PLANS, PRODUCT, START, apply_checked, catalogue, commands, config, customer_id, event,
     license_id, license_start, plan_code, plan_id, proposal, terms,
 };

@@ -1,10 +1,6 @@
 //! People, their logins and their links against the rules told once more, plainly: lists that are searched from end to
 //! end.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod random;
-
 use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, LeafV1};
@@ -19,7 +15,8 @@ use licensing::outcome::{Kind, Outcome, Rejection};
 use licensing::person::Role;
 use licensing::time::{At, Span};
 use proptest::prelude::*;
-use random::{START, config, proposal};
+
+use crate::random::{START, config, proposal};
 
 const PEOPLE: u8 = 4;
 

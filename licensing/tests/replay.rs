@@ -1,9 +1,5 @@
 //! A ledger that goes through rows, checkpoints and crashes is the ledger that stayed in memory.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod random;
-
 use std::collections::BTreeMap;
 
 use licensing::audit::{AuditLeaf, AuditRecord};
@@ -15,7 +11,8 @@ use licensing::outcome::Applied;
 use licensing::row::{Row, RowKey, Table};
 use licensing::usage::UsageHour;
 use proptest::prelude::*;
-use random::{Caller, Run, START, config, proposal, run};
+
+use crate::random::{Caller, Run, START, config, proposal, run};
 
 /// A disk: rows as bytes, and the history that is only appended to.
 #[derive(Clone, Default)]

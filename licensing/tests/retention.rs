@@ -1,7 +1,5 @@
 //! For how long history is kept: what is dropped when, against a model that reckons it from all that was said.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
 use licensing::audit::{AuditEvent, AuditLeaf};
 use licensing::command::{Command, Entry, Proposal, SetRetention};
 use licensing::invariant::{Before, Step, check_ledger, check_step};

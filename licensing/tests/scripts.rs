@@ -4,15 +4,11 @@
 //! two lines say the claim. After every command all laws are checked. `UPDATE_SCRIPTS=1 cargo test -p licensing --test
 //! scripts` writes what is printed now; read the difference before it is committed.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod script;
-
 use std::fs;
 use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 
-use script::{is_output, run};
+use crate::script::{is_output, run};
 
 #[test]
 fn every_script_prints_what_it_expects() {

@@ -1,9 +1,5 @@
 //! No sequence of commands takes a site beyond its grant.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod random;
-
 use licensing::catalogue::{Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
 use licensing::command::{Command, DocumentWrite, Proposal, WriteDocuments};
 use licensing::document::DocumentKey;
@@ -14,8 +10,10 @@ use licensing::outcome::{Kind, Outcome, Rejection};
 use licensing::site::{AT_SITE, InstallGrant};
 use licensing::time::{At, Span};
 use proptest::prelude::*;
-use random::licenses::{CATALOGUE, DOCUMENTS, GRANTS, LOANS, TEMPORARY};
-use random::{Caller, Change, Event, START, Vouched, apply_checked, commands, license_id, plan_id};
+
+use crate::random;
+use crate::random::licenses::{CATALOGUE, DOCUMENTS, GRANTS, LOANS, TEMPORARY};
+use crate::random::{Caller, Change, Event, START, Vouched, apply_checked, commands, license_id, plan_id};
 
 const DAY: Span = Span::from_secs(86_400);
 

@@ -1,7 +1,5 @@
 //! This crate decides the same on every node and in every replay, so nothing in it may depend on anything but its input.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
 use std::fs;
 use std::path::{Path, PathBuf};
 

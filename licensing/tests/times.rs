@@ -1,7 +1,5 @@
 //! The ledger's two times: the clock, which may be stepped, and session time, which is only ever measured.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
 use licensing::command::Entry;
 use licensing::ledger::Ledger;
 use licensing::time::{At, SESSION_TIME_STEP_MAX, SessionTime, Span};

@@ -4,7 +4,7 @@
 //! The recorder of releases compiles this module with a release's crate, so it uses only the public interface.
 
 // Each test that uses this module is a crate of its own and uses another part of it.
-#![allow(dead_code, unused_imports, reason = "shared by several tests")]
+#![allow(dead_code, unused_imports, reason = "the recorder of released logs uses only a part")]
 
 pub(crate) mod access;
 mod caller;

@@ -1,22 +1,20 @@
 //! The bytes of everything that is stored or sent, frozen: log entries, answers, rows, audit leaves.
 //!
 //! `frozen/*.hex` has a line for each variant: its name and the bytes of an example. A line is never changed or taken
-//! away, because a data directory somewhere has these bytes. `UPDATE_FROZEN=1 cargo test -p licensing --test frozen`
+//! away, because a data directory somewhere has these bytes. `UPDATE_FROZEN=1 cargo test --workspace --test ledger frozen`
 //! adds lines for variants that have none yet.
-
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-mod examples;
 
 use std::collections::BTreeMap;
 use std::fmt::{Debug, Write};
 use std::fs;
 use std::path::PathBuf;
 
-use examples::variant_name;
 use licensing::row::{Row, Table};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+
+use crate::examples;
+use crate::examples::variant_name;
 
 /// Examples by name, each with its bytes.
 type Examples = Vec<(String, Vec<u8>)>;

@@ -5,9 +5,7 @@
 //! build must decide as the release did, the texts of refusals included: they are hashed into the audit. A rule that
 //! changes asks [`Ledger::has_reached`] first. See `released/README.md`.
 
-#![allow(clippy::unwrap_used, reason = "tests may panic")]
-
-#[path = "released/recorder/format.rs"]
+#[path = "recorder/format.rs"]
 mod format;
 
 use std::fmt::Write;

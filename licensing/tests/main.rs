@@ -1,0 +1,27 @@
+//! The tests of the ledger. They are one program, so that the random commands and the examples are compiled once.
+
+#![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+mod bounds;
+mod branding;
+mod combined;
+mod documents;
+mod examples;
+mod frozen;
+mod identity;
+mod load;
+mod loans;
+mod lookup;
+mod merkle;
+mod model;
+mod naive;
+mod people;
+mod random;
+mod released;
+mod replay;
+mod retention;
+mod script;
+mod scripts;
+mod site;
+mod tidy;
+mod times;
