@@ -50,30 +50,12 @@ impl Validity {
         }
     }
 
-    /// The most seats at the end of those `hours` in which the license had started and was neither expired nor revoked.
-    /// `None` if the end that it had at `from` is no longer known.
-    pub fn seats(&self, from: At, hours: &[Peak]) -> Option<u32> {
+    /// The periods in which the license had started and was neither expired nor revoked. A renewal does not fill the
+    /// time between the old end and itself. `None` if the end that the license had at `from` is no longer known.
+    pub fn periods(&self, from: At) -> Option<Vec<Period>> {
         if !self.has_creation && self.ends.first().is_some_and(|(at, _)| *at >= from) {
             return None;
         }
-        let periods = self.periods();
-        let is_valid = |hour: &&Peak| {
-            let start = u64::from(hour.hour.get()) * HOUR_MS;
-            let overlaps = |valid: &Period| valid.from.ms().max(start) < valid.to.ms().min(start + HOUR_MS);
-            periods.iter().any(overlaps)
-        };
-        Some(
-            hours
-                .iter()
-                .filter(is_valid)
-                .map(|hour| hour.capacity)
-                .max()
-                .unwrap_or(0),
-        )
-    }
-
-    /// A renewal does not fill the time between the old end and itself.
-    fn periods(&self) -> Vec<Period> {
         let period = |set_at: At, end: Option<At>, replaced_at: Option<At>| {
             let from = set_at.max(self.starts_at);
             let to = [end, replaced_at, self.revoked_at].into_iter().flatten().min();
@@ -83,8 +65,19 @@ impl Validity {
         let earlier = self.ends.windows(2);
         let earlier = earlier.map(|pair| period(pair[0].0, pair[0].1, Some(pair[1].0)));
         let last_set_at = self.ends.last().map_or(self.starts_at, |(at, _)| *at);
-        earlier.chain([period(last_set_at, self.expires_at, None)]).collect()
+        Some(earlier.chain([period(last_set_at, self.expires_at, None)]).collect())
     }
+}
+
+/// The most seats at the end of those `hours` in which the license was `valid`.
+pub fn seats_while(valid: &[Period], hours: &[Peak]) -> u32 {
+    let is_valid = |hour: &&Peak| {
+        let start = u64::from(hour.hour.get()) * HOUR_MS;
+        let overlaps = |valid: &Period| valid.from.ms().max(start) < valid.to.ms().min(start + HOUR_MS);
+        valid.iter().any(overlaps)
+    };
+    let capacities = hours.iter().filter(is_valid).map(|hour| hour.capacity);
+    capacities.max().unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -121,7 +114,10 @@ mod tests {
             refused: 0,
             refusals: 0,
         };
-        validity.seats(hour(10), &[(10, 50), (19, 20)].map(row))
+        Some(seats_while(
+            &validity.periods(hour(10))?,
+            &[(10, 50), (19, 20)].map(row),
+        ))
     }
 
     #[test]

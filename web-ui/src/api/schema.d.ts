@@ -5351,6 +5351,12 @@ export interface components {
         Peaks: components["schemas"]["AboutFigure"] & {
             /** @description The hours of the period. */
             items: components["schemas"]["PeakHour"][];
+            /**
+             * Format: int32
+             * @description The seats for an invoice: the highest capacity of the hours in which the license had started and was neither
+             *     expired nor revoked. `null` if the history does not cover the period.
+             */
+            seats_while_valid: number | null;
         };
         /** @description A person with an account. */
         Person: {
@@ -6798,15 +6804,6 @@ export interface components {
         };
     };
     responses: {
-        /** @description `ALREADY_EXISTS`, `CONFLICT`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
-        "ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
-            headers: {
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
         /** @description `CONFLICT` */
         CONFLICT: {
             headers: {
@@ -6933,9 +6930,66 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `NOT_FOUND`, `LICENSE_NOT_FOUND` */
-        "NOT_FOUND-LICENSE_NOT_FOUND": {
+        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED` */
+        "NO_LEADER-OVERLOADED-NODE_SEALED": {
             headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `CERTIFICATE_EXPIRED` */
+        "NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED` */
+        "NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `NO_LICENSES_YET` */
+        "NO_LEADER-OVERLOADED-NODE_SEALED-NO_LICENSES_YET": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `PROVIDER_UNAVAILABLE`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NO_LICENSES_YET` */
+        "NO_LEADER-OVERLOADED-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `STRIPE_UNAVAILABLE` */
+        "NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
                 [name: string]: unknown;
             };
             content: {
@@ -6944,72 +6998,6 @@ export interface components {
         };
         /** @description `OUTCOME_UNKNOWN` */
         OUTCOME_UNKNOWN: {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED` */
-        "OVERLOADED-NO_LEADER-NODE_SEALED": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `CERTIFICATE_EXPIRED` */
-        "OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED` */
-        "OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `NO_LICENSES_YET` */
-        "OVERLOADED-NO_LEADER-NODE_SEALED-NO_LICENSES_YET": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `PROVIDER_UNAVAILABLE`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NO_LICENSES_YET` */
-        "OVERLOADED-NO_LEADER-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `OVERLOADED`, `NO_LEADER`, `NODE_SEALED`, `STRIPE_UNAVAILABLE` */
-        "OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -7030,17 +7018,6 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `RATE_LIMITED`, `RATE_LIMITED` */
-        "RATE_LIMITED-RATE_LIMITED": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
         /** @description `REQUEST_TOO_LATE` */
         REQUEST_TOO_LATE: {
             headers: {
@@ -7050,8 +7027,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `SEATS_ALL_ASSIGNED`, `ALREADY_EXISTS`, `CONFLICT`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
-        "SEATS_ALL_ASSIGNED-ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
+        /** @description `SEATS_ALL_ASSIGNED`, `CONFLICT`, `ALREADY_EXISTS`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
+        "SEATS_ALL_ASSIGNED-CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
             headers: {
                 [name: string]: unknown;
             };
@@ -7126,8 +7103,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `UNAUTHENTICATED` */
-        UNAUTHENTICATED: {
+        /** @description `TOKEN_INVALID`, `USER_REQUIRED` */
+        "TOKEN_INVALID-USER_REQUIRED": {
             headers: {
                 [name: string]: unknown;
             };
@@ -7135,8 +7112,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `USER_REQUIRED`, `TOKEN_INVALID` */
-        "USER_REQUIRED-TOKEN_INVALID": {
+        /** @description `UNAUTHENTICATED` */
+        UNAUTHENTICATED: {
             headers: {
                 [name: string]: unknown;
             };
@@ -7201,7 +7178,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_audit_checkpoint: {
@@ -7234,7 +7211,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7267,7 +7244,7 @@ export interface operations {
             409: components["responses"]["CONFLICT"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_sales_figures: {
@@ -7294,11 +7271,11 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     open_billing_portal: {
@@ -7329,14 +7306,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7361,11 +7338,11 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     start_purchase: {
@@ -7396,14 +7373,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7434,14 +7411,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7466,11 +7443,11 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     disconnect_stripe: {
@@ -7495,14 +7472,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7536,14 +7513,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7575,11 +7552,11 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     sync_with_stripe: {
@@ -7610,14 +7587,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7645,14 +7622,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7687,7 +7664,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7711,7 +7688,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     set_branding: {
@@ -7750,7 +7727,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7777,7 +7754,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_backups: {
@@ -7803,7 +7780,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_backup: {
@@ -7836,7 +7813,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7874,7 +7851,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7906,7 +7883,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_join_token: {
@@ -7943,7 +7920,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -7970,7 +7947,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_node: {
@@ -8000,7 +7977,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     remove_node: {
@@ -8037,7 +8014,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8068,7 +8045,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_service_levels: {
@@ -8094,7 +8071,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     transfer_lead: {
@@ -8131,7 +8108,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8158,7 +8135,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     finish_upgrade: {
@@ -8191,7 +8168,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8231,7 +8208,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_customer: {
@@ -8268,7 +8245,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8299,7 +8276,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     change_customer: {
@@ -8342,7 +8319,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8369,7 +8346,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     install_grant: {
@@ -8408,7 +8385,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8446,7 +8423,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8484,7 +8461,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8518,7 +8495,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8556,7 +8533,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8588,7 +8565,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_identity_provider: {
@@ -8625,7 +8602,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8656,7 +8633,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     remove_identity_provider: {
@@ -8691,7 +8668,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8735,7 +8712,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8764,9 +8741,9 @@ export interface operations {
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
             404: components["responses"]["LICENSE_NOT_FOUND"];
-            429: components["responses"]["RATE_LIMITED-RATE_LIMITED"];
+            429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-NO_LICENSES_YET"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-NO_LICENSES_YET"];
         };
     };
     import_table: {
@@ -8803,7 +8780,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8860,7 +8837,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_license: {
@@ -8906,7 +8883,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8933,7 +8910,7 @@ export interface operations {
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];
-            401: components["responses"]["USER_REQUIRED-TOKEN_INVALID"];
+            401: components["responses"]["TOKEN_INVALID-USER_REQUIRED"];
             403: components["responses"]["SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED"];
             404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
@@ -8943,7 +8920,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -8976,7 +8953,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-NO_LICENSES_YET"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-NO_LICENSES_YET"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9013,7 +8990,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9047,7 +9024,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9079,7 +9056,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9111,7 +9088,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9143,7 +9120,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9174,7 +9151,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     change_license: {
@@ -9217,7 +9194,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9256,7 +9233,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_forecast: {
@@ -9296,7 +9273,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_heat_map: {
@@ -9336,7 +9313,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_idle_seats: {
@@ -9374,7 +9351,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_peaks: {
@@ -9412,7 +9389,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_versions: {
@@ -9446,7 +9423,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_what_if: {
@@ -9491,7 +9468,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     assign_seat: {
@@ -9527,12 +9504,12 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["SEATS_ALL_ASSIGNED-ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["SEATS_ALL_ASSIGNED-CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9574,7 +9551,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_license_billing: {
@@ -9604,7 +9581,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     cancel_subscription: {
@@ -9634,14 +9611,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9676,14 +9653,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9711,11 +9688,11 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     pay_open_invoices: {
@@ -9745,14 +9722,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9787,14 +9764,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9825,14 +9802,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9874,7 +9851,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9912,7 +9889,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9950,7 +9927,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9992,7 +9969,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10034,7 +10011,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10070,7 +10047,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     list_loans: {
@@ -10105,7 +10082,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     reinstate_license: {
@@ -10142,7 +10119,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10184,7 +10161,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10226,7 +10203,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10264,7 +10241,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10306,7 +10283,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10346,7 +10323,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10386,7 +10363,7 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     list_logins: {
@@ -10412,7 +10389,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     sign_in: {
@@ -10446,7 +10423,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10478,7 +10455,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10510,7 +10487,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10546,7 +10523,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10584,7 +10561,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10611,7 +10588,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     set_mail_settings: {
@@ -10650,7 +10627,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10682,7 +10659,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10709,7 +10686,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_mail_template: {
@@ -10739,7 +10716,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     change_mail_template: {
@@ -10782,7 +10759,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10820,7 +10797,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10858,7 +10835,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_mail: {
@@ -10888,7 +10865,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     resend_mail: {
@@ -10925,7 +10902,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10952,7 +10929,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     change_me: {
@@ -10991,7 +10968,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11029,7 +11006,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11067,7 +11044,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11105,7 +11082,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11143,7 +11120,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11186,7 +11163,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11224,7 +11201,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11260,7 +11237,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11298,7 +11275,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11325,7 +11302,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_openapi: {
@@ -11348,7 +11325,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_password_reset: {
@@ -11371,7 +11348,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     start_password_reset: {
@@ -11403,7 +11380,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11432,13 +11409,13 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             403: components["responses"]["FORBIDDEN"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             410: components["responses"]["INVITATION_INVALID"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11471,7 +11448,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11513,7 +11490,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_person: {
@@ -11550,7 +11527,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11581,7 +11558,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     remove_person: {
@@ -11616,7 +11593,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11660,7 +11637,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11696,7 +11673,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11734,7 +11711,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11770,7 +11747,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11806,7 +11783,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_plan: {
@@ -11843,7 +11820,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11874,7 +11851,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     change_plan: {
@@ -11917,7 +11894,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11945,11 +11922,11 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     set_offer: {
@@ -11985,14 +11962,14 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
-            404: components["responses"]["NOT_FOUND-LICENSE_NOT_FOUND"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12026,7 +12003,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_product: {
@@ -12063,7 +12040,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12094,7 +12071,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     change_product: {
@@ -12137,7 +12114,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12181,7 +12158,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     explain_refusal: {
@@ -12213,7 +12190,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12244,7 +12221,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_retention: {
@@ -12270,7 +12247,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     set_retention: {
@@ -12309,7 +12286,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12336,7 +12313,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     list_sessions: {
@@ -12382,7 +12359,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     stream_sessions: {
@@ -12419,7 +12396,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_session: {
@@ -12449,7 +12426,7 @@ export interface operations {
             404: components["responses"]["SESSION_NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     revoke_session: {
@@ -12491,7 +12468,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12534,7 +12511,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12563,13 +12540,13 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             403: components["responses"]["FORBIDDEN"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             410: components["responses"]["INVITATION_INVALID"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12602,7 +12579,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12624,7 +12601,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     list_sign_in_providers: {
@@ -12647,7 +12624,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     start_sign_in: {
@@ -12674,7 +12651,7 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             404: components["responses"]["NOT_FOUND"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_sign_up: {
@@ -12697,7 +12674,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     start_sign_up: {
@@ -12730,7 +12707,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12759,13 +12736,13 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             403: components["responses"]["FORBIDDEN"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["ALREADY_EXISTS-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             410: components["responses"]["INVITATION_INVALID"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12798,7 +12775,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12830,7 +12807,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     issue_grant: {
@@ -12867,7 +12844,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12901,7 +12878,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12939,7 +12916,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12970,7 +12947,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     remove_site: {
@@ -13005,7 +12982,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13032,7 +13009,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     list_tokens: {
@@ -13063,7 +13040,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_token: {
@@ -13100,7 +13077,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13131,7 +13108,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     revoke_token: {
@@ -13168,7 +13145,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13202,7 +13179,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13238,7 +13215,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     get_webhook_delivery: {
@@ -13268,7 +13245,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     resend_webhook_delivery: {
@@ -13305,7 +13282,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13332,7 +13309,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     create_webhook: {
@@ -13369,7 +13346,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13400,7 +13377,7 @@ export interface operations {
             404: components["responses"]["NOT_FOUND"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     remove_webhook: {
@@ -13435,7 +13412,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13479,7 +13456,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13521,7 +13498,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13563,7 +13540,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13601,7 +13578,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["OVERLOADED-NO_LEADER-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };

@@ -8,7 +8,14 @@ import { api, body, Problem } from '../api/client';
 import { type Customer, type License, readAll } from '../api/queries';
 import { codeFor } from '../format/code';
 import { csv } from '../format/csv';
-import { invoiceColumns, invoiceRows, type LicenseUsage, latestMonths, monthBounds, monthName } from '../format/invoice';
+import {
+  invoiceColumns,
+  invoiceRows,
+  type LicenseUsage,
+  latestMonths,
+  monthBounds,
+  monthName,
+} from '../format/invoice';
 import { dateText } from '../format/time';
 import { download } from './download';
 

@@ -276,6 +276,7 @@ impl Life {
             events,
             complete: true,
             kept_from: None,
+            valid: None,
         }
     }
 

@@ -15,6 +15,7 @@ use usher_analytics::forecast::{days, forecast};
 use usher_analytics::heat::heat;
 use usher_analytics::history::History;
 use usher_analytics::peaks::peaks;
+use usher_analytics::validity::seats_while;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Query};
 use usher_api::http::id::Id;
@@ -24,7 +25,7 @@ use usher_licenses::licenses::view::named;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::history::license_history::{figures, validity};
+use crate::history::license_history::figures;
 use crate::state::ReportsApi;
 use body::{AboutFigure, Curve, ForecastBody, HeatMap, Idle, Peaks, Versions, WhatIf};
 use query::{FormatQuery, HoldSeconds, LocalQuery, MinutesAhead, MoreSeats, PeriodQuery, WhatIfQuery};
@@ -78,10 +79,11 @@ pub(crate) async fn get_peaks(
     InPath(text): InPath<true>,
     Query(query): Query<PeriodQuery>,
 ) -> Result<Report<Peaks>, ApiError> {
-    let make = |history: &History| (peaks(history), history.complete.then_some(history.period.from));
-    let (about, (rows, complete_from)) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
-    let validity = validity(&api, named(&api, &caller, &text).await?).await?;
-    let seats = complete_from.and_then(|from| validity.seats(from, &rows));
+    let make = |history: &History| {
+        let rows = peaks(history);
+        (history.valid.as_ref().map(|valid| seats_while(valid, &rows)), rows)
+    };
+    let (about, (seats, rows)) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
     Ok(Report::of(query.format, Peaks::of(about, &rows, seats)))
 }
 

@@ -73,6 +73,7 @@ struct LedgerFacts {
     audit_size: u64,
     created_at: At,
     limit: u32,
+    validity: Validity,
     live: Vec<Held>,
 }
 
@@ -155,6 +156,7 @@ fn ledger_facts(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) 
             let counts = hour.grants + hour.releases + hour.expiries + hour.revocations;
             (hour.hour.get(), counts + hour.refusals.values().sum::<u64>())
         });
+        let is_revoked = matches!(row.status, LicenseStatus::Revoked { .. });
         Some(LedgerFacts {
             key: Key {
                 license,
@@ -169,6 +171,7 @@ fn ledger_facts(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) 
             audit_size: ledger.audit_size(),
             created_at: row.created_at,
             limit: ledger.seats(license)?.limit,
+            validity: Validity::new(license, row.starts_at, row.expires_at, is_revoked),
             live: live(ledger, license),
         })
     };
@@ -208,7 +211,8 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
     let complete = has_rest && kept.from == wanted;
     let PeriodRecords { mut events, opening } =
         PeriodRecords::read(file, license, period, (facts.audit_size, &facts.live), BOUNDS).await?;
-    let (limit, limits) = limits(file, license, period, facts).await?;
+    let (plans, validity) = plans_and_validity(file, facts).await?;
+    let (limit, limits) = limits(file, plans, period, facts).await?;
     events.retain(|(_, event)| event.at < period.to);
     events.extend(limits);
     events.sort_unstable_by_key(|(index, _)| *index);
@@ -222,6 +226,7 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
         events,
         complete,
         kept_from: Some(kept_from).filter(|from| *from > At::default()),
+        valid: validity.periods(period.from).filter(|_| complete),
     })
 }
 
@@ -278,16 +283,29 @@ pub(super) async fn opening(
     Ok(open_before(since, live, |no| grants.get(&no).copied()))
 }
 
+/// All plans that the license has had, and the changes of its dates.
+async fn plans_and_validity(file: &StateFile, facts: &LedgerFacts) -> Result<(BTreeSet<PlanId>, Validity), ApiError> {
+    let (mut plans, mut validity) = (BTreeSet::new(), facts.validity.clone());
+    let follow = |_, leaf: &LeafV1| {
+        if let AuditEvent::Changed { command } = &leaf.event {
+            plans.extend(plan(command));
+            validity.take(leaf.at, command);
+        }
+    };
+    scan_changes(file, vec![Topic::License(facts.key.license)], facts.audit_size, follow).await?;
+    Ok((plans, validity))
+}
+
 /// The seat limit at the start of a period, and its changes during the period.
 async fn limits(
     file: &StateFile,
-    license: LicenseId,
+    plans: BTreeSet<PlanId>,
     period: Period,
     facts: &LedgerFacts,
 ) -> Result<(u32, Vec<(u64, Event)>), ApiError> {
+    let license = facts.key.license;
     let mut topics = BTreeSet::from([Topic::License(license)]);
-    let find_plans = |_, leaf: &LeafV1| topics.extend(plan(leaf).map(Topic::Plan));
-    scan_changes(file, vec![Topic::License(license)], facts.audit_size, find_plans).await?;
+    topics.extend(plans.into_iter().map(Topic::Plan));
     let (mut limits, mut before, mut events) = (Limits::default(), None, Vec::new());
     let follow = |index, leaf: &LeafV1| {
         let AuditEvent::Changed { command } = &leaf.event else {
@@ -313,33 +331,10 @@ async fn limits(
     Ok((before.or(first).unwrap_or(facts.limit), events))
 }
 
-/// The dates of a license, with their recorded changes.
-pub(crate) async fn validity(api: &Api, license: LicenseId) -> Result<Validity, ApiError> {
-    let look = |ledger: &Ledger| {
-        let row = ledger.license(license)?;
-        let is_revoked = matches!(row.status, LicenseStatus::Revoked { .. });
-        let validity = Validity::new(license, row.starts_at, row.expires_at, is_revoked);
-        Some((validity, ledger.audit_size()))
-    };
-    let (mut validity, audit_size) = api.cluster().ledger(look).ok_or_else(|| not_found(Kind::License))?;
-    let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
-    let follow = |_, leaf: &LeafV1| {
-        if let AuditEvent::Changed { command } = &leaf.event {
-            validity.take(leaf.at, command);
-        }
-    };
-    scan_changes(file, vec![Topic::License(license)], audit_size, follow).await?;
-    Ok(validity)
-}
-
-fn plan(leaf: &LeafV1) -> Option<PlanId> {
-    match &leaf.event {
-        AuditEvent::Changed {
-            command: Command::CreateLicense(create),
-        } => Some(create.plan),
-        AuditEvent::Changed {
-            command: Command::UpdateLicense(update),
-        } => update.plan,
+fn plan(command: &Command) -> Option<PlanId> {
+    match command {
+        Command::CreateLicense(create) => Some(create.plan),
+        Command::UpdateLicense(update) => update.plan,
         _ => None,
     }
 }
