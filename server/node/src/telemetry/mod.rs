@@ -45,22 +45,27 @@ pub fn start(level: LogLevel, format: LogFormat) -> Result<(), ParseError> {
     Ok(())
 }
 
-/// Up to 0.2.0, every module of the server was below `usher`. Repeats each directive for one of them with its new places.
+/// Up to 0.2.0, every module of the server was below `usher`. These are the beginnings of their paths there, each with
+/// the beginnings that they can have now.
+const MOVED: [(&str, &str); 6] = [
+    ("api::people", "usher_people::accounts"),
+    ("api::billing", "usher_billing::api"),
+    ("api::sites", "usher_sites::api"),
+    ("api::", "usher_ usher_api:: usher_people:: usher_reports::"),
+    (
+        "api=",
+        "usher_api= usher_billing::api= usher_licenses= usher_people= usher_reports= usher_seats= usher_sites=",
+    ),
+    ("", "usher_ usher_node:: usher_notices:: usher_people:: usher_reports::"),
+];
+
+/// Repeats each directive for a module of an earlier release with its new places.
 fn with_moved_modules(filter: &str) -> String {
-    let old = filter
-        .split(',')
-        .filter_map(|directive| directive.trim().strip_prefix("usher::"));
-    let moved = old.flat_map(|rest| {
-        let new = [
-            "usher_",
-            "usher_node::",
-            "usher_notices::",
-            "usher_people::",
-            "usher_reports::",
-        ];
-        new.map(|prefix| format!(",{prefix}{rest}"))
-    });
-    filter.to_owned() + &moved.collect::<String>()
+    let directives = filter.split(',').map(str::trim);
+    let old = directives.filter_map(|directive| directive.strip_prefix("usher::"));
+    let new = old.filter_map(|old| MOVED.iter().find_map(|(from, to)| Some((to, old.strip_prefix(from)?))));
+    let added = new.flat_map(|(to, rest)| to.split(' ').map(move |start| format!(",{start}{rest}")));
+    filter.to_owned() + &added.collect::<String>()
 }
 
 #[cfg(test)]
@@ -72,15 +77,15 @@ mod tests {
 
     #[test]
     fn a_filter_for_a_module_of_an_earlier_release_still_selects_it() {
-        let filter = with_moved_modules("info,usher::billing=debug,usher::backups::schedule=debug,usher::mail=debug");
-        let targets: Targets = filter.parse().expect("it is valid");
-        let is_selected = |target| targets.would_enable(target, &Level::DEBUG);
-        let moved = [
-            "usher_billing::worker",
-            "usher_node::backups::schedule",
-            "usher_notices::mail::sender",
-        ];
-        assert!(moved.into_iter().all(is_selected));
-        assert!(!is_selected("usher_node::backups::create") && !is_selected("usher_notices::webhooks"));
+        let selects = |old: &str, new: &str| {
+            let targets: Targets = with_moved_modules(&format!("info,usher::{old}=debug")).parse().unwrap();
+            targets.would_enable(new, &Level::DEBUG)
+        };
+        assert!(selects("billing", "usher_billing::worker") && selects("mail", "usher_notices::mail::sender"));
+        assert!(selects("backups::schedule", "usher_node::backups::schedule"));
+        assert!(selects("api", "usher_seats::batch") && selects("api::seats", "usher_seats::batch"));
+        assert!(selects("api::people::sign_in", "usher_people::accounts::sign_in"));
+        assert!(!selects("backups::schedule", "usher_node::backups::create"));
+        assert!(!selects("api", "usher_billing::worker"));
     }
 }
