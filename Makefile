@@ -72,7 +72,7 @@ BROWSER := $(WEB) export USHER=$(USHER) PYTHON=$(CURDIR)/$(PYTHON) &&
 CAN_INSTALL := [ "$$(id -u)" = 0 ] && command -v apt-get > /dev/null
 APT_INSTALL := apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -qq
 create_venv = test -x $(1)/bin/python || python3 -m venv $(1) || { $(APT_INSTALL) python3-venv && python3 -m venv $(1); }
-RUN_TIER = @python3 tests/runner/run.py tests/runner/tiers.toml $@ $(TARGET)
+RUN_TIER = @$(PYTHON) tests/runner/run.py tests/runner/tiers.toml $@ $(TARGET)
 
 help: ## List all targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
@@ -92,13 +92,13 @@ $(DEMO_VENV)/.installed: sdk/python/pyproject.toml tests/kit/pyproject.toml
 	$(DEMO_VENV)/bin/python $(PIP_INSTALL) --editable sdk/python --editable tests/kit
 	touch $@
 
-test-quick: ## Run the lints and the fast tests
+test-quick: $(VENV)/.installed ## Run the lints and the fast tests
 	$(RUN_TIER)
 
-test: $(if $(CI),outdated) ## Run the lints, then the tests that every commit must pass, as in CI
+test: $(VENV)/.installed $(if $(CI),outdated) ## Run the lints, then the tests that every commit must pass, as in CI
 	$(RUN_TIER)
 
-test-all: $(if $(CI),outdated) ## Run `test`, then the tests that take hours or need root
+test-all: $(VENV)/.installed $(if $(CI),outdated) ## Run `test`, then the tests that take hours or need root
 	$(RUN_TIER)
 
 runner-test: $(VENV)/.installed

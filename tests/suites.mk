@@ -8,6 +8,7 @@ ONLY ?=
 CHOSEN = $(if $(ONLY),-k '$(ONLY)')
 
 $(KIT): tests/kit/pyproject.toml $(VENV)/.installed
+	@if ! command -v ip > /dev/null && $(CAN_INSTALL); then $(APT_INSTALL) iproute2 > /dev/null; fi
 	$(PYTHON) $(PIP_INSTALL) --editable tests/kit
 	@touch $@
 

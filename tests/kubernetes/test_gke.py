@@ -33,10 +33,11 @@ def run_in(home: Path, *command: str | Path) -> str:
     return run(*command, "-no-color", cwd=home, env={"HOME": str(home), "CHECKPOINT_DISABLE": "1"})
 
 
-@pytest.mark.parametrize("program", [TOFU, shutil.which("terraform")], ids=["tofu", "terraform"])
-def test_the_example_of_the_manual_is_valid(home: Path, program: str | Path | None) -> None:
-    if program is None:
-        pytest.skip("Terraform is not installed")
+# `make` installs OpenTofu. Terraform is not free software, so it is used only where it is installed.
+@pytest.mark.parametrize(
+    "program", [TOFU, *filter(None, [shutil.which("terraform")])], ids=lambda path: Path(path).name
+)
+def test_the_example_of_the_manual_is_valid(home: Path, program: str | Path) -> None:
     run_in(home, program, "fmt", "-check", "-recursive")
     run_in(home, program, "get")
     run_in(home, program, "validate")
