@@ -13,11 +13,9 @@ const WITHIN: Duration = Duration::from_secs(20);
 /// An operator with a token.
 #[derive(Debug, Clone)]
 pub struct Admin {
-    /// The HTTP client.
     pub http: reqwest::Client,
     /// The nodes' API addresses.
     pub urls: Vec<String>,
-    /// The admin token.
     pub token: String,
 }
 

@@ -94,7 +94,6 @@ impl Client {
             .await
     }
 
-    /// Releases a session.
     pub async fn release(&self, session: &str, within: Duration) -> Told {
         let asked = Asked::Release {
             session: session.to_owned(),

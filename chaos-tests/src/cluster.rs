@@ -196,7 +196,6 @@ impl Cluster {
         self.nodes.is_empty()
     }
 
-    /// The data directory of a node.
     pub fn data_directory(&self, node: usize) -> Result<PathBuf> {
         let directory = self.demo.data_dir.join(format!("demo-{}", node + 1)).join("data");
         if !directory.join("raft-log.redb").exists() {

@@ -23,7 +23,6 @@ pub struct Call {
 pub enum Asked {
     /// Acquire a seat for a holder, with a request id.
     Acquire {
-        /// The holder.
         holder: String,
         /// The `request_id`.
         request: String,
@@ -52,7 +51,6 @@ pub enum Told {
         /// The second since 1970 for which the token was signed.
         at: u64,
     },
-    /// It is released.
     Released {
         /// Whether this call released it.
         by_this: bool,
@@ -83,7 +81,6 @@ pub struct History {
 /// The known facts about one session.
 #[derive(Debug, Clone)]
 pub struct SessionLife {
-    /// The holder.
     pub holder: String,
     /// When the first answer that granted it arrived.
     pub granted: Us,

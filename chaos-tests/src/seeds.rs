@@ -16,7 +16,6 @@ use serde_json::json;
 /// The result of one seed, as passed between processes.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Told {
-    /// The seed.
     pub seed: u64,
     /// Violated guarantees.
     pub broken: Vec<String>,

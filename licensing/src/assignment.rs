@@ -15,7 +15,6 @@ pub const UNASSIGNED: &str = "the seat is no longer assigned to its user";
 /// [`NamedUser`](crate::catalogue::HolderPolicy::NamedUser); otherwise it is kept without effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Assignment {
-    /// The license.
     pub license: LicenseId,
     /// The holder for this address under this license.
     pub holder: HolderKey,

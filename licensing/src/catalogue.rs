@@ -11,7 +11,6 @@ use crate::time::{At, Span};
 /// A product.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Product {
-    /// Its id.
     pub id: ProductId,
     /// Its code in tokens and commands, such as `coditect`; unique in the cluster.
     pub code: Arc<str>,
@@ -118,15 +117,12 @@ pub struct PlanTerms {
 /// A plan: a variant of a product.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Plan {
-    /// Its id.
     pub id: PlanId,
-    /// The product.
     pub product: ProductId,
     /// Its code, such as `pro`; unique within the product.
     pub code: Arc<str>,
     /// Its display name.
     pub name: Arc<str>,
-    /// Its terms.
     pub terms: PlanTerms,
     /// When it was created.
     pub created_at: At,
@@ -137,7 +133,6 @@ pub struct Plan {
 /// A customer: the organisation or person that holds licenses.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Customer {
-    /// Its id.
     pub id: CustomerId,
     /// Its display name.
     pub name: Arc<str>,
@@ -179,11 +174,8 @@ impl LicenseStatus {
 /// A license: the right to use N seats of a plan until a date.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct License {
-    /// Its id.
     pub id: LicenseId,
-    /// The plan.
     pub plan: PlanId,
-    /// The customer.
     pub customer: CustomerId,
     /// The keyed hash of its license key; unique.
     pub key: SecretHash,
@@ -195,7 +187,6 @@ pub struct License {
     pub starts_at: At,
     /// When it expires; `None`: never.
     pub expires_at: Option<At>,
-    /// Its status.
     pub status: LicenseStatus,
     /// Entitlements that override or extend those of the plan, by name.
     pub entitlements: Entitlements,

@@ -17,7 +17,6 @@ pub struct Node {
     pub name: Arc<str>,
     /// Its address for peers, `host:port`.
     pub peer_address: Arc<str>,
-    /// The URL of its API.
     pub api_url: Arc<str>,
     /// SHA-256 of its certificate's public key (SPKI), which peers check.
     pub spki: SecretHash,
@@ -32,7 +31,6 @@ pub struct Node {
 /// A one-time token that admits one node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoinToken {
-    /// Its id.
     pub id: JoinTokenId,
     /// The keyed hash of its secret.
     pub secret: SecretHash,
@@ -58,7 +56,6 @@ pub enum Scope {
 /// An API token for a program or an operator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApiToken {
-    /// Its id.
     pub id: ApiTokenId,
     /// Its display name.
     pub name: Arc<str>,

@@ -40,7 +40,6 @@ impl fmt::Debug for Collection {
 /// The key of a document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct DocumentKey {
-    /// Its collection.
     pub collection: Collection,
     /// Its id within the collection.
     pub id: DocumentId,
@@ -49,7 +48,6 @@ pub struct DocumentKey {
 /// A stored document.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Document {
-    /// Its key.
     pub key: DocumentKey,
     /// The number of the command that last wrote it. It differs even after the document was deleted and created again.
     pub revision: Seq,

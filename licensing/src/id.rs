@@ -142,22 +142,13 @@ id!(
     /// An epoch of a cluster.
     EpochId, "epo", 16
 );
-id!(
-    /// A product.
-    ProductId, "prd", 16
-);
+id!(ProductId, "prd", 16);
 id!(
     /// A plan of a product.
     PlanId, "pln", 16
 );
-id!(
-    /// A customer.
-    CustomerId, "cus", 16
-);
-id!(
-    /// A license.
-    LicenseId, "lic", 16
-);
+id!(CustomerId, "cus", 16);
+id!(LicenseId, "lic", 16);
 id!(
     /// An API token of an operator or a program.
     ApiTokenId, "tok", 10

@@ -30,7 +30,6 @@ pub enum ProviderKind {
 /// An identity provider.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IdentityProvider {
-    /// Its id.
     pub id: ProviderId,
     /// Its name for people; unique.
     pub name: Arc<str>,
@@ -83,9 +82,7 @@ pub struct ProviderTerms {
 pub struct Identity {
     /// The keyed hash of provider and account.
     pub subject: SubjectHash,
-    /// The provider.
     pub provider: ProviderId,
-    /// The person.
     pub person: PersonId,
     /// The account's id at the provider, which is never reused.
     pub account: Arc<str>,
@@ -111,8 +108,6 @@ pub struct User {
 /// The user of a live session, if a token verified one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionUser {
-    /// The session.
     pub session: SessionNo,
-    /// The user.
     pub user: Arc<User>,
 }

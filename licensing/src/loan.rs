@@ -31,9 +31,7 @@ pub fn days_max(entitlements: &Entitlements) -> u64 {
 /// Marks a live session as borrowed. The loan ends at the session's `grace_until`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Loan {
-    /// The session.
     pub session: SessionNo,
-    /// Its license.
     pub license: LicenseId,
     /// Who borrowed the seat.
     pub by: Actor,
@@ -42,7 +40,6 @@ pub struct Loan {
 /// Borrow a seat for one machine.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Borrow {
-    /// The license.
     pub license: LicenseId,
     /// The session's hash, which the API derived from the machine's request.
     pub session: SessionHash,

@@ -16,7 +16,6 @@ impl TreeHash {
         Self(bytes)
     }
 
-    /// The bytes of the hash.
     pub const fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }
@@ -26,7 +25,6 @@ impl TreeHash {
         Self(Sha256::digest([]).into())
     }
 
-    /// The hash of a leaf.
     pub fn leaf(bytes: &[u8]) -> Self {
         Self(Sha256::new().chain_update([0]).chain_update(bytes).finalize().into())
     }
@@ -70,7 +68,6 @@ impl Frontier {
         self.size
     }
 
-    /// Appends a leaf.
     pub fn append(&mut self, leaf: &[u8]) {
         self.append_subtree(0, TreeHash::leaf(leaf));
     }

@@ -36,10 +36,7 @@ pub enum Outcome {
         by_this: bool,
     },
     /// A row was created or changed.
-    Changed {
-        /// Its new version.
-        version: u32,
-    },
+    Changed { version: u32 },
     /// A node was admitted.
     Admitted {
         /// Its number.
@@ -56,9 +53,7 @@ pub struct Allowance {
     pub session: SessionNo,
     /// The hash of its secret id.
     pub hash: SessionHash,
-    /// The license.
     pub license: LicenseId,
-    /// The customer.
     pub customer: CustomerId,
     /// The product's code, which is the audience of the token.
     pub product: Arc<str>,
@@ -91,29 +86,18 @@ pub struct Allowance {
 /// A kind of row, in rejections and lists.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
-    /// A product.
     Product,
-    /// A plan.
     Plan,
-    /// A customer.
     Customer,
-    /// A license.
     License,
-    /// A session.
     Session,
-    /// A node.
     Node,
-    /// A join token.
     JoinToken,
-    /// An API token.
     ApiToken,
-    /// A person.
     Person,
-    /// A login.
     Login,
     /// The vendor's branding.
     Branding,
-    /// An identity provider.
     IdentityProvider,
     /// A named seat.
     Assignment,
@@ -217,10 +201,7 @@ pub enum Rejection {
     SessionExpired,
     /// An operator ended the session, or its license ended it.
     #[error("the session was revoked: {reason}")]
-    SessionRevoked {
-        /// The reason.
-        reason: Arc<str>,
-    },
+    SessionRevoked { reason: Arc<str> },
     /// The session was released.
     #[error("the session was released")]
     SessionReleased,

@@ -64,13 +64,11 @@ impl Role {
 /// A person who may sign in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
-    /// Their id.
     pub id: PersonId,
     /// The address with which they sign in, in lower case; unique in the cluster.
     pub email: Arc<str>,
     /// Their display name.
     pub name: Arc<str>,
-    /// Their role.
     pub role: Role,
     /// The argon2id hash of their password, as a PHC string; `None` until they have chosen one.
     pub password: Option<Arc<str>>,
@@ -110,11 +108,9 @@ pub struct Totp {
 /// A web login of a person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Login {
-    /// Its id.
     pub id: LoginId,
     /// The keyed hash of its secret; unique.
     pub secret: SecretHash,
-    /// The person.
     pub person: PersonId,
     /// When they signed in.
     pub created_at: At,
@@ -144,7 +140,6 @@ pub struct Invitation {
 /// Additional data of an API token. It is a separate row, because the layout of the token's row was already fixed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TokenUse {
-    /// The token.
     pub token: ApiTokenId,
     /// Who created it, if known.
     pub created_by: Option<Actor>,

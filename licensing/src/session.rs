@@ -31,7 +31,6 @@ pub struct Session {
     pub no: SessionNo,
     /// The hash of its secret id; unique.
     pub hash: SessionHash,
-    /// The license.
     pub license: LicenseId,
     /// The holder that the seat is counted for.
     pub holder: HolderKey,
@@ -75,7 +74,6 @@ pub struct EndedSession {
     pub no: SessionNo,
     /// The hash of its secret id.
     pub hash: SessionHash,
-    /// Its license.
     pub license: LicenseId,
     /// The holder that its seat was counted for.
     pub holder: HolderKey,
@@ -93,7 +91,6 @@ pub struct EndedSession {
 pub struct Ghost {
     /// The license that it may still be using.
     pub license: LicenseId,
-    /// The holder.
     pub holder: HolderKey,
     /// The last expired session.
     pub session: SessionNo,

@@ -13,7 +13,6 @@ pub const KEY_REPLACED: &str = "the license key was replaced; ask for the new on
 /// Seats that a license has in addition to its own or its plan's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExtraSeats {
-    /// The license.
     pub license: LicenseId,
     /// Their number.
     pub seats: u32,
@@ -24,7 +23,6 @@ pub struct ExtraSeats {
 /// A key that was replaced and still works. A license has at most one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PreviousKey {
-    /// The license.
     pub license: LicenseId,
     /// The keyed hash of the key; unique among current and previous keys.
     pub key: SecretHash,
@@ -37,7 +35,6 @@ pub struct PreviousKey {
 /// Give a license a new key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplaceKey {
-    /// The license.
     pub license: LicenseId,
     /// The version that the caller read; the command is rejected if it has changed.
     pub if_version: Option<u32>,

@@ -103,7 +103,6 @@ impl fmt::Display for Span {
 pub struct Hour(u32);
 
 impl Hour {
-    /// The hour of `at`.
     pub fn of(at: At) -> Self {
         Self(u32::try_from(at.ms() / 3_600_000).unwrap_or(u32::MAX))
     }

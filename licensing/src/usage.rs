@@ -11,9 +11,7 @@ use crate::time::Hour;
 /// One hour of a license. During the hour it is a row; afterwards it is part of the history and no longer in memory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UsageHour {
-    /// The license.
     pub license: LicenseId,
-    /// The hour.
     pub hour: Hour,
     /// The maximum number of seats in use at any moment of the hour, including those held since the hour before.
     pub peak: u32,

@@ -40,7 +40,6 @@ pub(crate) struct ClusterClock {
 pub(crate) struct Reached {
     /// The ledger's time.
     pub(crate) at: At,
-    /// Its session time.
     pub(crate) session_time: SessionTime,
 }
 

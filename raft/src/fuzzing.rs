@@ -31,7 +31,6 @@ use crate::wire::{
 pub enum Message {
     /// The first message of a connection.
     Hello,
-    /// A request.
     Request,
     /// The answer to a request.
     Reply,
@@ -99,11 +98,9 @@ pub fn certificate(cluster: ClusterId, node: NodeId, der: &[u8]) -> (Option<Secr
 pub enum Stored {
     /// An entry of the log.
     Entry,
-    /// The vote.
     Vote,
     /// A position in the log.
     LogId,
-    /// The membership.
     Membership,
 }
 

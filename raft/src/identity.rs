@@ -61,7 +61,6 @@ impl fmt::Debug for Authority {
 /// A node's identity as stored in its key file.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Identity {
-    /// The cluster.
     pub cluster: ClusterId,
     /// The node's number.
     pub node: NodeId,
@@ -149,7 +148,6 @@ fn authority_params(cluster: ClusterId) -> Result<CertificateParams, IdentityErr
 }
 
 impl Authority {
-    /// Creates the authority of a new cluster.
     pub fn generate(cluster: ClusterId) -> Result<Self, IdentityError> {
         let key =
             KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(because("the cluster CA's key cannot be made"))?;

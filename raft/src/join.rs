@@ -33,11 +33,8 @@ const ASK_AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// key of the node that it admitted.
 #[derive(Clone, PartialEq, Eq)]
 pub struct JoinToken {
-    /// The cluster.
     pub cluster: ClusterId,
-    /// The token's id.
     pub id: JoinTokenId,
-    /// The token's secret.
     pub secret: [u8; 16],
     /// SHA-256 of the cluster's CA certificate, by which the joining node recognises the cluster.
     pub ca_hash: [u8; 32],
@@ -212,7 +209,6 @@ pub enum JoinError {
     /// The cluster was not reached, or is not the one in the token.
     #[error("the cluster at {address} cannot be reached: {source}")]
     Unreachable {
-        /// The address.
         address: String,
         /// The cause.
         #[source]
@@ -232,13 +228,10 @@ pub enum JoinError {
 /// How a new node describes itself.
 #[derive(Debug, Clone)]
 pub struct Joiner {
-    /// Its name.
     pub name: String,
     /// The address of its peer port, as other nodes reach it.
     pub peer_address: String,
-    /// The URL of its API.
     pub api_url: String,
-    /// The node that it replaces.
     pub replaces: Option<NodeId>,
 }
 

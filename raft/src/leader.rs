@@ -87,7 +87,6 @@ impl Leadership {
         self.write(entry, stamp).await
     }
 
-    /// This node.
     pub(crate) fn me(&self) -> NodeId {
         self.peers.me
     }

@@ -40,9 +40,7 @@ const WALL_ROUND_TRIP_MAX_MS: u64 = 500;
 
 /// A node's peers: what it knows about them, and how it reaches them.
 pub(crate) struct Peers {
-    /// The cluster.
     pub cluster: ClusterId,
-    /// This node.
     pub me: NodeId,
     /// Which processes belong to the cluster.
     pub fence: Fence,

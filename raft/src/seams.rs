@@ -68,13 +68,11 @@ pub trait Listener: Send + Sync + 'static {
 /// The complete environment of a node.
 #[derive(Clone)]
 pub struct Seams {
-    /// Its clocks.
     pub clock: Arc<dyn Clock>,
     /// Its random numbers.
     pub entropy: Arc<dyn Entropy>,
     /// Its network.
     pub net: Arc<dyn Net>,
-    /// Its disk.
     pub disk: Arc<dyn Disk>,
 }
 

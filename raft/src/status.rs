@@ -28,7 +28,6 @@ pub struct ClusterStatus {
     pub applied: u64,
     /// The newest entry its snapshot covers.
     pub snapshot: u64,
-    /// The members of the cluster.
     pub member_list: MemberList,
     /// The nodes whose ledger may be wrong. The node that answers can be one of them.
     pub suspects: BTreeSet<NodeId>,

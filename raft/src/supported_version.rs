@@ -14,7 +14,6 @@ impl SupportedVersion {
     /// What this release supports.
     pub const OURS: Self = Self(ClusterVersion::NEWEST);
 
-    /// The version.
     pub const fn version(self) -> ClusterVersion {
         self.0
     }

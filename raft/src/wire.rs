@@ -57,7 +57,6 @@ fn if_present<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(from: D)
 pub(crate) enum Request {
     /// Replicates entries, or is a heartbeat.
     Append(AppendEntriesRequest<TypeConfig>),
-    /// Requests a vote.
     Vote(VoteRequest<TypeConfig>),
     /// Asks whether the peer would vote for the sender.
     PreVote(VoteRequest<TypeConfig>),
@@ -93,7 +92,6 @@ pub(crate) enum Request {
 pub(crate) struct Reply {
     /// The replier's wall clock, milliseconds since 1970.
     pub wall_ms: u64,
-    /// The answer.
     pub answer: Answer,
     /// Whether the wall clock is synchronised.
     pub synchronised: Synchronised,
@@ -158,17 +156,14 @@ pub struct NodeFacts {
 /// The answer to a [`Request`].
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Answer {
-    /// To `Append`.
     Append(AppendEntriesResponse<TypeConfig>),
     /// To `Vote` and `PreVote`.
     Vote(VoteResponse<TypeConfig>),
-    /// To `Transfer`.
     Transfer(TransferLeaderResponse<TypeConfig>),
     /// To `SnapshotBegin` and `SnapshotChunk`: continue. To `SnapshotEnd`: the installation is in progress, ask again.
     GoOn,
     /// To `SnapshotEnd`.
     Snapshot(SnapshotResponse<TypeConfig>),
-    /// To `Propose`.
     Proposed(Result<Vec<Applied>, ProposeRefusal>),
     /// To `ReadIndex`: the index to wait for; `None` from a node that does not lead.
     ReadIndex(Option<u64>),
@@ -178,7 +173,6 @@ pub(crate) enum Answer {
     Stopped,
     /// To `MemberList`; `None` from a node that does not lead.
     MemberList(Option<MemberList>),
-    /// To `Facts`.
     Facts(NodeFacts),
     /// To `HandOver`: success, or the reason for a failure.
     HandedOver(Result<(), String>),
@@ -202,7 +196,6 @@ pub(crate) enum ProposeRefusal {
 pub(crate) struct JoinRequest {
     /// The sender's [`PROTOCOL`].
     pub protocol: u16,
-    /// The id of the join token.
     pub token: JoinTokenId,
     /// The token's secret.
     pub secret: [u8; 16],
@@ -210,11 +203,9 @@ pub(crate) struct JoinRequest {
     pub name: String,
     /// The address of its peer port.
     pub peer_address: String,
-    /// The URL of its API.
     pub api_url: String,
     /// Its public key, a P-256 point.
     pub public_key: Vec<u8>,
-    /// The node that it replaces.
     pub replaces: Option<NodeId>,
     /// The newest cluster version that it supports.
     pub supports: SupportedVersion,
@@ -237,7 +228,6 @@ pub(crate) enum JoinReply {
     Admitted {
         /// Its number.
         node: NodeId,
-        /// The cluster.
         cluster: ClusterId,
         /// The cluster's certificate authority.
         authority: Authority,

@@ -297,8 +297,6 @@ fn decision_in(target: &str, state: &str) -> Option<Decision> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[test]

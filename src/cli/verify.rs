@@ -262,8 +262,6 @@ fn read_text(path: &Path) -> anyhow::Result<Zeroizing<String>> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[test]

@@ -139,8 +139,6 @@ impl Place {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use usher_node::config::{FileSource, Sources};
 
     use super::*;

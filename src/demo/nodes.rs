@@ -456,8 +456,6 @@ fn start_server(config_file: &Path, log_file: &Path) -> Result<Process> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     /// This executable is a test without `init`, so every start fails after the first files were written.

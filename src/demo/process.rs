@@ -20,7 +20,6 @@ pub(crate) struct Process {
     pub(crate) pid: u32,
     /// The start time in the kernel's clock ticks.
     started: u64,
-    /// The executable.
     executable: PathBuf,
 }
 
@@ -97,8 +96,6 @@ fn started(pid: u32) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[tokio::test]

@@ -80,7 +80,6 @@ impl Directory {
         self.store
     }
 
-    /// Its path.
     pub fn path(&self) -> &Path {
         &self.path
     }

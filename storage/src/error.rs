@@ -105,7 +105,6 @@ pub enum Error {
     /// Another process uses the directory.
     #[error("{directory} is in use{}: stop that process first, or choose another directory", owner(*.pid))]
     Locked {
-        /// The directory.
         directory: PathBuf,
         /// The process, if it could be read.
         pid: Option<u32>,

@@ -31,7 +31,6 @@ impl StoreId {
         Self(bytes)
     }
 
-    /// The id's bytes.
     pub const fn as_bytes(&self) -> &[u8; 16] {
         &self.0
     }

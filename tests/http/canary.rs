@@ -70,7 +70,6 @@ impl Secrets {
         self.forms.entry(probe).or_default().push((form.to_vec(), what));
     }
 
-    /// The secrets found in `haystack`.
     fn found_in(&self, haystack: &[u8]) -> Option<&'static str> {
         let at = |place: usize| {
             let rest = &haystack[place..];

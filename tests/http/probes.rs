@@ -23,7 +23,6 @@ struct Customer {
 /// A caller.
 struct Caller {
     role: &'static str,
-    /// Their customer.
     customer: Option<usize>,
     shows: Shows,
 }

@@ -11,6 +11,8 @@
 //!
 //! `trust/tests/vectors/session-v1.json` contains artefacts with the expected result, for SDKs in other languages.
 
+#![warn(missing_docs)]
+
 mod audit;
 mod base64url;
 mod chain;

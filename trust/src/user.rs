@@ -107,8 +107,6 @@ impl UserClaims {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use zeroize::Zeroizing;
 
     use super::*;

@@ -23,7 +23,6 @@ const TRY_AGAIN_AFTER: Duration = Duration::from_millis(10);
 /// Sends heartbeats for the given sessions in batches.
 #[derive(Debug, Clone)]
 pub struct Batch {
-    /// The nodes.
     pub nodes: Arc<Nodes>,
     /// A token of scope `heartbeats` or `admin`.
     pub token: String,
@@ -33,7 +32,6 @@ pub struct Batch {
     pub per_call: usize,
     /// The number of concurrent clients. Each has its own sessions.
     pub clients: usize,
-    /// The duration.
     pub duration: Duration,
     /// The metrics of the nodes, to measure their resource usage.
     pub used: Option<Used>,

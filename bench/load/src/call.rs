@@ -10,7 +10,6 @@ pub enum Kind {
     Acquire,
     /// Renew it.
     Heartbeat,
-    /// Release it.
     Release,
     /// Acquire a seat of a full license and be refused.
     Refused,
@@ -19,7 +18,6 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Acquire => "acquire",

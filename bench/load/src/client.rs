@@ -102,7 +102,6 @@ impl VirtualClient {
         self.measure = Arc::clone(measure);
     }
 
-    /// Its number.
     pub(crate) const fn number(&self) -> usize {
         self.number
     }

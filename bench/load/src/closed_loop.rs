@@ -19,7 +19,6 @@ use crate::{Mix, run_name};
 /// The settings of a measurement.
 #[derive(Debug, Clone)]
 pub struct Seats {
-    /// The nodes.
     pub nodes: Arc<Nodes>,
     /// The license, with one seat for each client.
     pub license_key: String,
@@ -27,9 +26,7 @@ pub struct Seats {
     pub clients: usize,
     /// The calls of each client.
     pub mix: Mix,
-    /// The warm-up.
     pub warm_up: Duration,
-    /// The duration.
     pub duration: Duration,
     /// Stops after this many calls.
     pub calls_max: Option<u64>,

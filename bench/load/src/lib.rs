@@ -6,7 +6,6 @@
 //! results, `timeline` periods without answers, `series` values over time, and `resource_usage` the CPU time and memory
 //! of the nodes. `report` contains the results, and `plot` and `document` draw them. `sessions`, `batch`, `load` and
 //! `failover` are other kinds of measurements.
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 mod batch;
 mod call;

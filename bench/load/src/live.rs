@@ -37,7 +37,6 @@ const TRY_AGAIN_AFTER: Duration = Duration::from_millis(200);
 /// The settings for live sessions.
 #[derive(Debug, Clone)]
 pub struct Live {
-    /// The nodes.
     pub nodes: Arc<Nodes>,
     /// The license, with one seat for each session.
     pub license_key: String,

@@ -18,7 +18,6 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// This machine.
     pub fn this() -> Self {
         let read = |path: &str| std::fs::read_to_string(path).unwrap_or_default();
         let system = rustix::system::uname();

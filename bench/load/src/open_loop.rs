@@ -31,7 +31,6 @@ const PREPARED_WITHIN: Duration = Duration::from_secs(5);
 /// The settings of an open loop.
 #[derive(Debug, Clone)]
 pub struct OpenLoop {
-    /// The nodes.
     pub nodes: Arc<Nodes>,
     /// The license, with one seat for each client.
     pub license_key: String,
@@ -45,9 +44,7 @@ pub struct OpenLoop {
     pub arrivals: Arrivals,
     /// The random seed.
     pub seed: u64,
-    /// The warm-up.
     pub warm_up: Duration,
-    /// The duration.
     pub duration: Duration,
     /// The metrics of the nodes, to measure their resource usage.
     pub used: Option<Used>,

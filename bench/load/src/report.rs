@@ -18,7 +18,6 @@ use crate::timeline::Gap;
 pub struct Report {
     /// The number of clients.
     pub clients: usize,
-    /// The duration.
     pub measured: Duration,
     /// The types of successful calls.
     pub calls: Vec<CallReport>,
@@ -62,7 +61,6 @@ pub struct CallReport {
 /// One node.
 #[derive(Debug, Clone)]
 pub struct NodeReport {
-    /// The URL.
     pub url: String,
     /// The number of successful calls.
     pub answers: u64,
@@ -133,7 +131,6 @@ impl Report {
         self.errors.values().sum()
     }
 
-    /// The report as JSON.
     pub fn to_json(&self) -> Value {
         let calls: Map<_, _> = self
             .calls

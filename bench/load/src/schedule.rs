@@ -63,7 +63,6 @@ pub enum Arrivals {
 pub struct ParseArrivalsError;
 
 impl Arrivals {
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Poisson => "poisson",

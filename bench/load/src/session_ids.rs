@@ -36,7 +36,6 @@ impl SessionIds {
         self.text.get(begin..begin + self.each).filter(|id| !id.is_empty())
     }
 
-    /// All ids.
     pub fn iter(&self) -> impl Iterator<Item = &str> {
         (0..self.len()).filter_map(|at| self.get(at))
     }

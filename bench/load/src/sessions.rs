@@ -22,7 +22,6 @@ const WATCHED: Duration = Duration::from_secs(3_600);
 /// Acquires sessions for different holders and does not release them.
 #[derive(Debug, Clone)]
 pub struct Sessions {
-    /// The nodes.
     pub nodes: Arc<Nodes>,
     /// The license, with one seat for each session.
     pub license_key: String,

@@ -24,7 +24,6 @@ pub struct Gap {
 }
 
 impl Gap {
-    /// Its length.
     pub fn length(&self) -> Duration {
         Duration::from_millis(self.to_unix_ms - self.from_unix_ms)
     }

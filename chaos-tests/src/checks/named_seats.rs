@@ -22,7 +22,6 @@ pub struct Change {
 /// The answer to a [`Change`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Reply {
-    /// It is done.
     Done,
     /// All seats are assigned to other addresses.
     AllAssigned,

@@ -38,7 +38,6 @@ pub(super) const STORE: StoreId = StoreId::from_bytes([7; 16]);
 pub(super) struct Machine {
     /// The current disk; replaced after a power failure.
     pub(super) disk: FaultyDisk,
-    /// Its clocks.
     pub(super) clock: Arc<SimulatedClock>,
     /// The keys of its node, once it was admitted.
     pub(super) keys: Option<Keys>,

@@ -32,7 +32,6 @@ const ASKED_WITHIN: Duration = Duration::from_secs(6);
 pub(super) struct Operator {
     /// The simulated world.
     pub(super) world: Arc<World>,
-    /// The machines.
     pub(super) machines: Machines,
     /// Their names.
     pub(super) nodes: Vec<String>,

@@ -10,7 +10,6 @@ pub(super) type Traces = Vec<(String, u64)>;
 /// The result of a run.
 #[derive(Debug)]
 pub struct Outcome {
-    /// The seed.
     pub seed: u64,
     /// Violated guarantees and other failures; empty if the run succeeded.
     pub broken: Vec<String>,

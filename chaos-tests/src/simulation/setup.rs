@@ -32,7 +32,6 @@ pub(super) struct Sold {
 /// What the operator created.
 #[derive(Debug, Clone)]
 pub(super) struct Made {
-    /// The admin token.
     pub(super) admin_token: String,
     /// The key of each license, in the order of creation.
     pub(super) license_keys: Vec<String>,

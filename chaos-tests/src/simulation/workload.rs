@@ -28,11 +28,9 @@ pub(super) struct Workload {
     pub(super) history: Rc<RefCell<History>>,
     /// The machines' names.
     pub(super) nodes: Vec<String>,
-    /// Its name.
     pub(super) name: String,
     /// Its device.
     pub(super) holder: String,
-    /// The license key.
     pub(super) license_key: String,
 }
 

@@ -32,7 +32,6 @@ struct State {
 }
 
 impl World {
-    /// The world of `seed`.
     pub(super) fn new(seed: u64, loud: bool) -> Arc<Self> {
         let state = State {
             random: seed ^ 0x7573_6865_7221,

@@ -31,7 +31,6 @@ pub(super) struct Planned {
     pub(super) target: Target,
     /// Its start, relative to the start of its round.
     pub(super) after: Duration,
-    /// Its duration.
     pub(super) span: Duration,
     /// A random number in [0, 1) for its details.
     pub(super) chance: f64,

@@ -193,7 +193,6 @@ impl Tally {
         Ok(())
     }
 
-    /// The duration.
     pub(super) fn took(&mut self, took: Duration) {
         self.minutes = took.as_secs_f64() / 60.0;
         self.acquire_percent = self.applications.acquire_percent();

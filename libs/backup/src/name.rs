@@ -31,7 +31,6 @@ impl Name {
         (name.to_string() == file).then_some(name)
     }
 
-    /// The name of its receipt.
     pub(crate) fn receipt(&self) -> String {
         format!("{self}.json")
     }

@@ -35,7 +35,6 @@ pub struct Store {
 /// A backup in a folder.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Listed {
-    /// Its name.
     pub name: Name,
     /// Its size.
     pub bytes: u64,

@@ -17,7 +17,6 @@ pub enum FileError {
     /// The system cannot open or read it.
     #[error("{} cannot be read: {source}", path.display())]
     Unreadable {
-        /// The file.
         path: PathBuf,
         /// The error.
         #[source]
@@ -25,12 +24,7 @@ pub enum FileError {
     },
     /// It has other contents than expected.
     #[error("{} {fault}", path.display())]
-    Content {
-        /// The file.
-        path: PathBuf,
-        /// The fault.
-        fault: Fault,
-    },
+    Content { path: PathBuf, fault: Fault },
 }
 
 impl FileError {

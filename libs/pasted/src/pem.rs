@@ -12,7 +12,6 @@ use super::file::{FileError, decode, read_bytes};
 /// The expected contents of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Wanted {
-    /// Certificates.
     Certificate,
     /// A private key without a passphrase.
     Key,

@@ -26,7 +26,6 @@ pub enum Fault {
     TwoColumns {
         /// The row of the headings.
         row: u64,
-        /// The column.
         column: &'static str,
     },
     /// A row has a value without a heading, usually because a value contains the separator.
@@ -34,7 +33,6 @@ pub enum Fault {
         "row {row}: \"{value}\" is in a column without a heading; a value that contains a {separator} needs quotes"
     )]
     NoHeading {
-        /// The row.
         row: u64,
         /// The beginning of the value.
         value: String,
@@ -43,16 +41,11 @@ pub enum Fault {
     },
     /// A quoted value does not end, so it would swallow the rows below it.
     #[error("row {row}: a value begins with a quote (\") that is not closed; remove the quote, or close it")]
-    OpenQuote {
-        /// The row.
-        row: u64,
-    },
+    OpenQuote { row: u64 },
     /// A value is not what its column expects.
     #[error("row {row}, column {column}: {problem}")]
     Value {
-        /// The row.
         row: u64,
-        /// The column.
         column: &'static str,
         /// What is wrong and what is expected.
         problem: String,

@@ -64,7 +64,6 @@ impl Ledger {
         })
     }
 
-    /// The borrowed sessions of a holder.
     pub(super) fn borrowed_by(&self, license: LicenseId, holder: HolderKey) -> impl Iterator<Item = &Session> {
         let loans = self
             .sessions

@@ -55,7 +55,6 @@ pub struct LeafV1 {
     pub at: At,
     /// Who sent the command; the cluster itself for example when a session expires.
     pub actor: Actor,
-    /// The event.
     pub event: AuditEvent,
 }
 
@@ -64,7 +63,6 @@ pub struct LeafV1 {
 pub enum AuditEvent {
     /// A new session was granted.
     Granted {
-        /// The license.
         license: LicenseId,
         /// The session's public name.
         session: SessionName,
@@ -77,13 +75,11 @@ pub enum AuditEvent {
     },
     /// A session ended.
     Ended {
-        /// The license.
         license: LicenseId,
         /// The session's public name.
         session: SessionName,
         /// Its number.
         no: SessionNo,
-        /// The cause.
         cause: EndCause,
     },
     /// The catalogue or the cluster was changed by this command.
@@ -101,18 +97,15 @@ pub enum AuditEvent {
         /// The holder that the plan counts, as in `Granted`. If there is none, the user, or else the machine. The first
         /// builds always stored the machine.
         holder: Option<HolderKey>,
-        /// The rejection.
         rejection: Rejection,
     },
     /// The session in the previous `Granted` leaf belongs to a user whose token was verified.
     Identified {
-        /// The license.
         license: LicenseId,
         /// The session's public name.
         session: SessionName,
         /// Its number.
         no: SessionNo,
-        /// The user.
         user: Arc<User>,
     },
     /// History was deleted at the end of its retention time.
@@ -124,9 +117,7 @@ pub enum AuditEvent {
     },
     /// An account at an identity provider was linked to a person, by the sign-in in the next leaf.
     Linked {
-        /// The provider.
         provider: ProviderId,
-        /// The person.
         person: PersonId,
         /// The customer, if both were created by the sign-in.
         customer: Option<CustomerId>,

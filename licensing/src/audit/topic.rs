@@ -39,7 +39,6 @@ impl Topic {
         bytes
     }
 
-    /// The topics of an event.
     pub fn of(event: &AuditEvent) -> Vec<Self> {
         match event {
             AuditEvent::Granted { license, .. } | AuditEvent::Ended { license, .. } => vec![Self::Seats(*license)],

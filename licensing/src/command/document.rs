@@ -23,7 +23,6 @@ pub struct WriteDocuments {
 /// The change of one document.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DocumentWrite {
-    /// The document.
     pub key: DocumentKey,
     /// The revision that the caller read; `None` if the document did not exist.
     pub if_revision: Option<Seq>,
@@ -49,7 +48,6 @@ pub enum LicenseChange {
     Update(UpdateLicense),
     /// Change its state or end.
     Act {
-        /// The license.
         license: LicenseId,
         /// The version that the caller read; the command is rejected if it has changed.
         if_version: u32,

@@ -38,7 +38,6 @@ pub struct Proposal {
     pub request: Option<Request>,
     /// The command is rejected after this time, so that a delayed duplicate changes nothing.
     pub not_after: Option<At>,
-    /// The command.
     pub command: Command,
 }
 

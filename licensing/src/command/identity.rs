@@ -30,13 +30,10 @@ pub struct CreateIdentityProvider {
 /// Change an identity provider; `None` leaves a field unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UpdateIdentityProvider {
-    /// The id.
     pub id: ProviderId,
     /// The version that the caller read; the command is rejected if it has changed.
     pub if_version: Option<u32>,
-    /// The new name.
     pub name: Option<Arc<str>>,
-    /// The new terms.
     pub terms: Option<ProviderTerms>,
     /// The new encrypted client secret; `Some(None)` removes it.
     pub client_secret: Option<Option<Arc<[u8]>>>,
@@ -49,7 +46,6 @@ pub struct SignInByProvider {
     pub login: LoginId,
     /// The keyed hash of its secret.
     pub secret: SecretHash,
-    /// The provider.
     pub provider: ProviderId,
     /// The keyed hash of provider and account.
     pub subject: SubjectHash,
@@ -78,7 +74,6 @@ pub struct AcquireByUser {
     pub by_user: HolderKey,
     /// The holder if counted by user and fingerprint.
     pub by_user_and_fingerprint: HolderKey,
-    /// The user.
     pub user: Arc<User>,
 }
 

@@ -63,44 +63,35 @@ pub enum Command {
         /// The operator's reason.
         reason: Arc<str>,
     },
-    /// Create a product.
     CreateProduct(CreateProduct),
     /// Change a product.
     UpdateProduct(UpdateProduct),
-    /// Create a plan.
     CreatePlan(CreatePlan),
     /// Change a plan.
     UpdatePlan(UpdatePlan),
-    /// Create a customer.
     CreateCustomer(CreateCustomer),
     /// Change a customer.
     UpdateCustomer(UpdateCustomer),
-    /// Create a license.
     CreateLicense(CreateLicense),
     /// Change a license's plan, seats, entitlements or key.
     UpdateLicense(UpdateLicense),
-    /// Suspend a license.
     SuspendLicense {
-        /// The id.
         license: LicenseId,
         /// The operator's reason.
         reason: Arc<str>,
     },
     /// Reinstate a suspended license.
     ReinstateLicense {
-        /// The id.
         license: LicenseId,
     },
     /// Revoke a license permanently.
     RevokeLicense {
-        /// The id.
         license: LicenseId,
         /// The operator's reason.
         reason: Arc<str>,
     },
     /// Change a license's end.
     ExtendLicense {
-        /// The id.
         license: LicenseId,
         /// The new end; `None`: never.
         expires_at: Option<At>,
@@ -112,9 +103,7 @@ pub enum Command {
         /// The first node.
         node: NewNode,
     },
-    /// Create a join token.
     CreateJoinToken {
-        /// Its id.
         id: JoinTokenId,
         /// The keyed hash of its secret.
         secret: SecretHash,
@@ -127,28 +116,21 @@ pub enum Command {
         token: JoinTokenId,
         /// The keyed hash of the token's secret.
         secret: SecretHash,
-        /// The node.
         node: NewNode,
         /// A node that this one replaces: it is removed when this one becomes a voter.
         replaces: Option<NodeId>,
     },
     /// Change a node's addresses.
     UpdateNode {
-        /// The id.
         node: NodeId,
-        /// Its new address for peers.
         peer_address: Arc<str>,
-        /// The new URL of its API.
         api_url: Arc<str>,
     },
     /// Remove a node permanently; its number is not used again.
     RemoveNode {
-        /// The id.
         node: NodeId,
     },
-    /// Create an API token.
     CreateApiToken {
-        /// Its id.
         id: ApiTokenId,
         /// Its display name.
         name: Arc<str>,
@@ -159,9 +141,7 @@ pub enum Command {
         /// When it expires.
         expires_at: Option<At>,
     },
-    /// Revoke an API token.
     RevokeApiToken {
-        /// The id.
         id: ApiTokenId,
     },
     /// The cluster's clock was moved forward by more than a minute, with the agreement of a majority of voters.
@@ -188,7 +168,6 @@ pub enum Command {
     UpdatePerson(UpdatePerson),
     /// Remove a person, with all their logins and links.
     RemovePerson {
-        /// The person's id.
         id: PersonId,
         /// The version that the caller read; the command is rejected if it has changed.
         if_version: Option<u32>,
@@ -206,7 +185,6 @@ pub enum Command {
     AcceptInvitation(AcceptInvitation),
     /// Change one's own password, which ends all other logins.
     SetPassword {
-        /// The person.
         person: PersonId,
         /// The version whose password was checked; the command is rejected if it has changed.
         if_version: u32,
@@ -217,35 +195,28 @@ pub enum Command {
     },
     /// Set up or remove one's own second factor.
     SetTotp {
-        /// The person.
         person: PersonId,
         /// The version whose password was checked; the command is rejected if it has changed.
         if_version: u32,
         /// The encrypted secret and the time step of the code that confirmed it; `None` removes the second factor.
         totp: Option<(Arc<[u8]>, u64)>,
     },
-    /// Sign in.
     SignIn(SignIn),
     /// End a login.
     SignOut {
-        /// The id.
         login: LoginId,
     },
     /// End all logins of a person.
     SignOutEverywhere {
-        /// The person.
         person: PersonId,
     },
     /// Record that these were used recently. This is not written to the audit log.
     NoteUse {
-        /// Logins.
         logins: Vec<LoginId>,
-        /// API tokens.
         tokens: Vec<ApiTokenId>,
     },
     /// Create an API token and store who created it and when it is used.
     IssueApiToken {
-        /// Its id.
         id: ApiTokenId,
         /// Its display name.
         name: Arc<str>,
@@ -264,7 +235,6 @@ pub enum Command {
     UpdateIdentityProvider(UpdateIdentityProvider),
     /// Remove an identity provider and the links to its accounts.
     RemoveIdentityProvider {
-        /// The id.
         id: ProviderId,
         /// The version that the caller read; the command is rejected if it has changed.
         if_version: Option<u32>,
@@ -273,7 +243,6 @@ pub enum Command {
     SignInByProvider(SignInByProvider),
     /// Remove a person's links to accounts at identity providers.
     UnlinkIdentities {
-        /// The person.
         person: PersonId,
         /// The version that the caller read; the command is rejected if it has changed.
         if_version: Option<u32>,
@@ -284,7 +253,6 @@ pub enum Command {
     AcquireByAddress(AcquireByAddress),
     /// Assign a seat of a license to an e-mail address. Assigning it again changes nothing.
     AssignSeat {
-        /// The license.
         license: LicenseId,
         /// The holder for the address.
         holder: HolderKey,
@@ -293,7 +261,6 @@ pub enum Command {
     },
     /// Unassign a seat, which ends its sessions.
     UnassignSeat {
-        /// The license.
         license: LicenseId,
         /// The holder for the address.
         holder: HolderKey,
@@ -308,21 +275,18 @@ pub enum Command {
     BeginEpochFrom(BeginEpoch),
     /// Give a license extra seats until a date, instead of those that it has.
     SetExtraSeats {
-        /// The seats.
         extra: ExtraSeats,
         /// The license's version that the caller read; the command is rejected if it has changed.
         if_version: Option<u32>,
     },
     /// End a license's extra seats.
     EndExtraSeats {
-        /// The license.
         license: LicenseId,
     },
     /// Replace a license's key, with an overlap or together with its sessions.
     ReplaceKey(ReplaceKey),
     /// End the overlap of a license's previous key.
     EndPreviousKey {
-        /// The license.
         license: LicenseId,
     },
     /// Write documents, and perhaps change a license with them.
@@ -350,7 +314,6 @@ pub enum Command {
 /// Take a seat.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Acquire {
-    /// The license.
     pub license: LicenseId,
     /// The hash of the session id, which the API derived from license, holder and request.
     pub session: SessionHash,
@@ -397,7 +360,6 @@ pub struct NewNode {
     pub name: Arc<str>,
     /// Its address for peers, `host:port`.
     pub peer_address: Arc<str>,
-    /// The URL of its API.
     pub api_url: Arc<str>,
     /// SHA-256 of its certificate's public key.
     pub spki: SecretHash,

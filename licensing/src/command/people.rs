@@ -17,7 +17,6 @@ pub struct CreatePerson {
     pub email: Arc<str>,
     /// Their display name.
     pub name: Arc<str>,
-    /// Their role.
     pub role: Role,
     /// The link with which they choose a password.
     pub invitation: NewInvitation,
@@ -26,15 +25,12 @@ pub struct CreatePerson {
 /// Change a person; `None` leaves a field unchanged.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UpdatePerson {
-    /// The person's id.
     pub id: PersonId,
     /// The version that the caller read; the command is rejected if it has changed.
     pub if_version: Option<u32>,
     /// The new address, in lower case.
     pub email: Option<Arc<str>>,
-    /// The new name.
     pub name: Option<Arc<str>>,
-    /// The new role.
     pub role: Option<Role>,
     /// Whether they are disabled; `true` ends all their logins and links.
     pub disabled: Option<bool>,
@@ -73,7 +69,6 @@ pub struct SignIn {
     pub login: LoginId,
     /// The keyed hash of its secret.
     pub secret: SecretHash,
-    /// The person.
     pub person: PersonId,
     /// The version whose password and second factor were checked; the command is rejected if it has changed.
     pub version: u32,
@@ -90,7 +85,6 @@ pub struct SignIn {
 /// Allow a user token for a person or their program.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AllowUserToken {
-    /// The person.
     pub person: PersonId,
     /// The way in which it is issued.
     pub step: UserTokenStep,

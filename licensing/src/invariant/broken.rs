@@ -6,7 +6,6 @@
 pub struct Broken {
     /// The invariant.
     pub law: &'static str,
-    /// The details.
     pub detail: String,
 }
 

@@ -94,11 +94,9 @@ pub struct Step<'a> {
     pub at: At,
     /// Session time of the entry.
     pub session_time: SessionTime,
-    /// The proposal.
     pub proposal: &'a Proposal,
     /// The result.
     pub applied: &'a Applied,
-    /// The ledger after.
     pub after: &'a Ledger,
 }
 

@@ -7,7 +7,6 @@ use crate::id::DocumentId;
 use crate::ledger::Ledger;
 
 impl Ledger {
-    /// A document.
     pub fn document(&self, key: DocumentKey) -> Option<&Document> {
         self.documents.get(key)
     }

@@ -98,7 +98,6 @@ impl Ledger {
         &self.meta.audit
     }
 
-    /// The root of the audit tree.
     pub fn audit_root(&self) -> TreeHash {
         self.meta.audit.root()
     }
@@ -106,12 +105,10 @@ impl Ledger {
 
 /// Products, plans and customers.
 impl Ledger {
-    /// A product.
     pub fn product(&self, id: ProductId) -> Option<&Product> {
         self.catalogue.products.get(id)
     }
 
-    /// A product by its code.
     pub fn product_by_code(&self, code: &str) -> Option<&Product> {
         self.catalogue.product_by_code(code)
     }
@@ -121,7 +118,6 @@ impl Ledger {
         rows_after(&self.catalogue.products, after)
     }
 
-    /// A plan.
     pub fn plan(&self, id: PlanId) -> Option<&Plan> {
         self.catalogue.plans.get(id)
     }
@@ -136,7 +132,6 @@ impl Ledger {
         rows_after(&self.catalogue.plans, after)
     }
 
-    /// A customer.
     pub fn customer(&self, id: CustomerId) -> Option<&Customer> {
         self.catalogue.customers.get(id)
     }
@@ -154,7 +149,6 @@ impl Ledger {
 
 /// Licenses and their seats.
 impl Ledger {
-    /// A license.
     pub fn license(&self, id: LicenseId) -> Option<&License> {
         self.catalogue.licenses.get(id)
     }

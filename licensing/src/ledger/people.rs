@@ -67,12 +67,10 @@ impl Ledger {
 
 /// Identity providers and their users.
 impl Ledger {
-    /// An identity provider.
     pub fn identity_provider(&self, id: ProviderId) -> Option<&IdentityProvider> {
         self.identities.providers.get(id)
     }
 
-    /// The identity provider with this name.
     pub fn identity_provider_by_name(&self, name: &str) -> Option<&IdentityProvider> {
         self.identities.provider_by_name(name)
     }

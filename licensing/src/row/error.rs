@@ -11,20 +11,13 @@ pub(super) const ROW_VERSION: u8 = 1;
 pub enum RowError {
     /// A key of the wrong length.
     #[error("a key in table {table} has the wrong length")]
-    Key {
-        /// The table.
-        table: Table,
-    },
+    Key { table: Table },
     /// The row has no bytes.
     #[error("a row in table {table} is empty")]
-    Empty {
-        /// The table.
-        table: Table,
-    },
+    Empty { table: Table },
     /// The layout is unknown to this release.
     #[error("a row in table {table} has layout version {version}; this release reads version {ROW_VERSION}")]
     Version {
-        /// The table.
         table: Table,
         /// The version in the row.
         version: u8,
@@ -32,7 +25,6 @@ pub enum RowError {
     /// There are extra bytes after the row.
     #[error("a row in table {table} is followed by {extra} bytes that belong to nothing")]
     TrailingBytes {
-        /// The table.
         table: Table,
         /// The number of extra bytes.
         extra: usize,
@@ -40,7 +32,6 @@ pub enum RowError {
     /// The bytes cannot be decoded.
     #[error("a row in table {table} cannot be read")]
     Malformed {
-        /// The table.
         table: Table,
         /// The decoding error.
         #[source]

@@ -82,7 +82,6 @@ macro_rules! rows {
                 }
             }
 
-            /// Decodes a row of `table`.
             pub fn decode(table: Table, bytes: &[u8]) -> Result<Self, RowError> {
                 match table {
                     Table::Meta => decode(table, bytes).map(Self::Meta),

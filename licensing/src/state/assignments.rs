@@ -35,7 +35,6 @@ impl Assignments {
             .take_while(move |assignment| assignment.license == license)
     }
 
-    /// Adds a new assignment.
     pub(crate) fn add(&mut self, assignment: Assignment) {
         *self.counts.entry(assignment.license).or_default() += 1;
         self.rows.put(assignment);

@@ -30,7 +30,6 @@ impl Ghosts {
         self.index.counts.get(&license).copied().unwrap_or(0)
     }
 
-    /// The ghost of a holder.
     pub(crate) fn get(&self, license: LicenseId, holder: HolderKey) -> Option<&Ghost> {
         self.rows.get((license, holder))
     }

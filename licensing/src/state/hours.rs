@@ -46,7 +46,6 @@ pub(crate) struct Hours {
 }
 
 impl Hours {
-    /// The open hour of a license.
     pub(crate) fn open_of(&self, license: LicenseId) -> Option<&UsageHour> {
         self.rows
             .range((license, Hour::default())..)

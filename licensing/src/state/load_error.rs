@@ -17,26 +17,11 @@ pub enum LoadError {
     NoMeta,
     /// A row refers to one that does not exist.
     #[error("the row {row:?} refers to {missing:?}, which is missing; restore this node from its peers or a backup")]
-    Dangling {
-        /// The row.
-        row: RowKey,
-        /// The missing row.
-        missing: RowKey,
-    },
+    Dangling { row: RowKey, missing: RowKey },
     /// Two rows have the same value where it must be unique.
     #[error("two rows of table {table} have the same {field}; restore this node from its peers or a backup")]
-    Clash {
-        /// The table.
-        table: Table,
-        /// The field.
-        field: &'static str,
-    },
+    Clash { table: Table, field: &'static str },
     /// A row has contradictory contents.
     #[error("the row {row:?} cannot be: {problem}; restore this node from its peers or a backup")]
-    Impossible {
-        /// The row.
-        row: RowKey,
-        /// The problem.
-        problem: &'static str,
-    },
+    Impossible { row: RowKey, problem: &'static str },
 }

@@ -20,7 +20,6 @@ pub(crate) struct Members {
 }
 
 impl Members {
-    /// The API token with this secret.
     pub(crate) fn api_token_by_secret(&self, secret: &SecretHash) -> Option<&ApiToken> {
         self.api_tokens.get(*self.by_secret.get(secret)?)
     }

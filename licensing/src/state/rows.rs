@@ -78,7 +78,6 @@ impl<R: Record> Rows<R> {
         }
     }
 
-    /// Removes a row.
     pub(crate) fn remove(&mut self, key: R::Key) -> Option<R> {
         let slot = self.slots.remove(&key)?;
         if !slot.changed {

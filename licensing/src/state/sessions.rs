@@ -16,7 +16,6 @@ use crate::time::{At, SessionTime};
 /// A session that was found by its secret or its public name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SessionState<'a> {
-    /// It is live.
     Live(&'a Session),
     /// It has ended and is still stored.
     Ended(&'a EndedSession),

@@ -22,7 +22,6 @@ const ASK_EVERY: Duration = Duration::from_millis(500);
 pub struct EmptyNode<'a> {
     /// Its environment.
     pub seams: &'a Seams,
-    /// Its name.
     pub name: &'a str,
     /// The address of its peer port.
     pub listen: &'a str,

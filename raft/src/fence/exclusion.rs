@@ -26,7 +26,6 @@ pub enum Exclusion {
          as a new node with `usher join --replace {node}`"
     )]
     SetBack {
-        /// This node.
         node: NodeId,
         /// What its peers know.
         acknowledged: u64,
@@ -81,7 +80,6 @@ impl Exclusion {
 pub enum Notice {
     /// A node of another epoch is running.
     OtherEpoch {
-        /// The node.
         node: NodeId,
         /// The number of its epoch.
         epoch: u16,

@@ -63,7 +63,6 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// This node.
     pub fn me(&self) -> NodeId {
         self.me
     }

@@ -43,7 +43,6 @@ impl Default for Tuning {
 /// The configuration of a node.
 #[derive(Debug)]
 pub struct NodeConfig {
-    /// Its identity.
     pub identity: Identity,
     /// The address of its peer port, `host:port`.
     pub listen: String,

@@ -51,7 +51,6 @@ pub enum StartError {
     /// The peer port cannot be opened.
     #[error("the peer port {address} cannot be opened: {source}")]
     Listen {
-        /// The address.
         address: String,
         /// The cause.
         #[source]

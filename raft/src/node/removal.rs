@@ -25,10 +25,7 @@ pub enum RemovalError {
         "node {node} is the only node that votes, so the cluster would stop permanently without it. First add \
          another node with `usher join`, and wait until it votes"
     )]
-    OnlyVoter {
-        /// The node.
-        node: NodeId,
-    },
+    OnlyVoter { node: NodeId },
     /// There is no majority of the remaining voters that answers.
     #[error(
         "the cluster would stop answering without node {node}: {} of {remaining} voters that would remain answer now, \
@@ -37,7 +34,6 @@ pub enum RemovalError {
         names(silent)
     )]
     NoMajority {
-        /// The node.
         node: NodeId,
         /// How many voters would remain.
         remaining: usize,

@@ -63,20 +63,21 @@ impl Event {
 pub enum What {
     /// A session was granted.
     Granted(SessionNo, HolderKey),
-    /// A session ended.
     Ended(SessionNo),
     /// An acquire was refused.
     Refused(HolderKey, Refusal),
     /// The seat limit changed to this.
     Limit(u32),
     /// A site reported that it used this many seats from now on, and refused this many acquires.
-    AtSite { in_use: u32, refused: u32 },
+    AtSite {
+        in_use: u32,
+        refused: u32,
+    },
 }
 
 /// A license's history in a period.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct History {
-    /// The period.
     pub period: Period,
     /// The seat limit at its beginning.
     pub limit: u32,

@@ -4,7 +4,6 @@
 //! not a sample. The crate `usher_reports` reads the history. docs/analytics.md defines each figure.
 //!
 //! Reading order: [`history`], `steps` (seats held over time), then one file per figure.
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 #![allow(clippy::cast_precision_loss, reason = "the figures are displayed with a few digits")]
 
 pub mod duration;

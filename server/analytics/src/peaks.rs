@@ -10,7 +10,6 @@ use crate::retries::fold_events;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[allow(clippy::struct_field_names, reason = "`peak` is the name of the figure")]
 pub struct Peak {
-    /// The hour.
     pub hour: Hour,
     /// The maximum number of seats held at any moment of the hour, including those held since the hour before.
     pub peak: u32,

@@ -16,7 +16,6 @@ pub const RETRY_WITHIN: Span = Span::from_secs(600);
 pub(crate) struct Folded {
     /// The refused holder.
     pub(crate) holder: HolderKey,
-    /// The reason.
     pub(crate) reason: Refusal,
     /// The time of the first refusal.
     pub(crate) first: At,

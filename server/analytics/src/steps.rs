@@ -34,7 +34,6 @@ impl Holders {
         }
     }
 
-    /// A session ends.
     pub(crate) fn end(&mut self, no: SessionNo) {
         if let Some(holder) = self.sessions.remove(&no)
             && let Some(sessions) = self.holders.get_mut(&holder)

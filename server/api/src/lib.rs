@@ -4,7 +4,6 @@
 //! response. It must never decide about seats. This crate has no routes.
 //!
 //! Reading order: [`Api`], [`http`] (requests and responses), [`auth`] (who may do what).
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 pub mod auth;
 pub mod http;

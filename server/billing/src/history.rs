@@ -53,7 +53,6 @@ pub(crate) struct Summary {
     pub(crate) id: String,
     /// Whether it belongs to live mode.
     pub(crate) live: bool,
-    /// Its license.
     pub(crate) license: Option<LicenseId>,
     /// Who has paid, and for what; `None` without a payment.
     pub(crate) buyer: Option<(CustomerId, ProductId)>,

@@ -7,7 +7,6 @@
 //! into transactions; both are pure. `sync` runs them against Stripe and the cluster, and `worker` does so for each job
 //! in the `queue`, which `intake` and [`compare`] fill. [`offer`], [`record`] and [`settings`] define what is
 //! stored. [`figures`] are calculated from the [`history`].
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 pub mod api;
 pub mod compare;

@@ -73,7 +73,6 @@ impl Price {
 /// The conditions on which a plan is sold.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Offer {
-    /// The plan.
     pub(crate) plan: PlanId,
     /// How it is sold.
     pub(crate) kind: OfferKind,
@@ -144,7 +143,6 @@ impl Offer {
 /// The plan that a price buys, stored under the price's id. It outlives the offer, because subscriptions keep their price.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Mapping {
-    /// The plan.
     pub plan: PlanId,
 }
 

@@ -27,7 +27,6 @@ pub struct Run {
     pub id: u64,
     /// The revision of the subscription's record, read before anything was fetched.
     pub began_at: Option<Seq>,
-    /// The subscription.
     pub subscription: Subscription,
     /// Its invoices, oldest first. They are not fetched if no price is mapped.
     pub bills: Option<Vec<Bill>>,

@@ -62,7 +62,6 @@ pub struct Record {
     pub license: Option<LicenseId>,
     /// The id of the item that buys the plan.
     pub item: String,
-    /// The plan.
     pub plan: Option<PlanId>,
     /// The item's price.
     pub(crate) price: Option<Price>,
@@ -115,7 +114,6 @@ impl Document for Record {
 }
 
 impl Record {
-    /// The record of a subscription.
     pub fn of(ledger: &Ledger, subscription: &str) -> Option<Stored<Self>> {
         documents::get(ledger, id_of(&[subscription]))
     }
@@ -223,7 +221,6 @@ pub(crate) enum LicenseSource {
 /// What billing last set on a license. It sets a value again only when Stripe's changes, so a person's edit lasts until then.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Sale {
-    /// The license.
     pub(crate) license: LicenseId,
     /// How the license was created.
     pub(crate) origin: LicenseSource,

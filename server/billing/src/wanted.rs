@@ -44,7 +44,6 @@ pub enum Funding {
 pub struct Bill {
     /// When it was created.
     pub created: At,
-    /// The end of the period.
     pub period_end: At,
     /// The quantity that it charges for.
     pub seats: Option<u32>,
@@ -115,7 +114,6 @@ fn begins_period(bills: &[Bill], at: usize) -> bool {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 #[schema(as = SubscriptionState)]
-#[allow(missing_docs, reason = "`explanation` describes each state")]
 pub enum State {
     #[default]
     Waiting,

@@ -1,7 +1,6 @@
 //! What a vendor sells, and who uses it: products, plans, customers, licenses and sessions.
 //!
 //! Reading order: [`catalogue`], [`licenses`], [`sessions`], [`import`].
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 pub mod catalogue;
 pub mod import;

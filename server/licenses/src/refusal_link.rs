@@ -32,7 +32,6 @@ pub struct LinkFacts {
     pub seq: Seq,
     /// The time of the refusal.
     pub at: At,
-    /// The reason.
     pub reason: Reason,
     /// The limit that was reached. If no seat was assigned to the user: the number of seats.
     pub limit: u32,
@@ -165,8 +164,6 @@ fn reason_of(number: u8) -> Option<Reason> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     fn facts() -> LinkFacts {

@@ -38,9 +38,7 @@ pub trait Document: Serialize + DeserializeOwned {
 /// A document as it was read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stored<T> {
-    /// Its id.
     pub id: DocumentId,
-    /// Its revision.
     pub revision: Seq,
     /// Its content.
     pub value: T,
@@ -167,7 +165,6 @@ impl Transaction {
         self.put(changed.id, Some(changed.revision), &changed.value)
     }
 
-    /// Deletes a document.
     pub fn delete<T: Document>(&mut self, read: &Stored<T>) -> &mut Self {
         self.write::<T>(read.id, Some(read.revision), None)
     }

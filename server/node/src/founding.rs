@@ -36,7 +36,6 @@ pub struct Founding {
     pub name: String,
     /// The address for its peers, `host:port`.
     pub peer_address: String,
-    /// The URL of its API.
     pub api_url: String,
     /// The vendor's root key file; without it a new root is created.
     pub root_key: Option<PathBuf>,

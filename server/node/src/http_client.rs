@@ -265,8 +265,6 @@ pub fn no_answer(address: &Address, error: &reqwest::Error) -> CallFailed {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[test]

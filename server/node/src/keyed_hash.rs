@@ -71,7 +71,6 @@ impl std::fmt::Debug for SessionId {
 }
 
 impl LookupKey {
-    /// Creates a key from its bytes.
     pub fn from_bytes(bytes: [u8; 32]) -> Self {
         Self(Zeroizing::new(bytes))
     }
@@ -86,12 +85,10 @@ impl LookupKey {
         SecretHash::from_bytes(self.mac(b"license key", &[key.as_bytes()]))
     }
 
-    /// An API token's hash.
     pub fn api_token(&self, token: &str) -> SecretHash {
         SecretHash::from_bytes(self.mac(b"api token", &[token.as_bytes()]))
     }
 
-    /// The hash of a login's secret.
     pub fn login(&self, secret: &str) -> SecretHash {
         SecretHash::from_bytes(self.mac(b"login", &[secret.as_bytes()]))
     }

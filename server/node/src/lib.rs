@@ -5,7 +5,6 @@
 //! Reading order: [`config`]; [`keys`], [`keyed_hash`] and [`signer`] handle secrets, and [`sealing`] protects the key
 //! file; [`founding`] and [`joining`] create a node, and [`bootstrap`] does so without a command; [`documents`] and
 //! [`outbox`] keep the state of subjects in the ledger, and [`workers`] supervises their tasks.
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 pub mod backups;
 pub mod bootstrap;

@@ -23,7 +23,6 @@ const LIFE: Span = Span::from_secs(86_400);
 /// The new token, with the members that the API uses.
 #[derive(Serialize, Deserialize)]
 pub struct RecoveredToken {
-    /// Its id.
     pub id: String,
     /// Its name, which the audit log shows.
     pub name: String,

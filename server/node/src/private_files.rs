@@ -161,8 +161,6 @@ fn parent(path: &Path) -> &Path {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use std::os::unix::fs::PermissionsExt;
 
     use super::*;

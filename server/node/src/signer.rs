@@ -331,8 +331,6 @@ pub fn entitlement(value: &Entitlement) -> EntitlementValue {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use licensing::id::{CustomerId, FingerprintHash, LicenseId, SessionHash, SessionNo};
     use licensing::time::Span;
     use trust::{Expectations, IssuerLimits, PathLength, issue_certificate, verify_session};

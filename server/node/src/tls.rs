@@ -239,8 +239,6 @@ fn provider() -> Arc<CryptoProvider> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use rcgen::{CertifiedKey as Made, generate_simple_self_signed};
 
     use super::*;

@@ -93,8 +93,6 @@ pub fn write(directory: &Path, roots: &RootSet, key: Option<&RootKeyFile>) -> Re
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     fn root(seed: u8) -> (RootSet, RootKeyFile) {

@@ -1,7 +1,6 @@
 //! What the leader sends from its outboxes: [`mail`] to customers, and [`webhooks`] to the vendor's systems.
 //!
 //! Other subjects queue them in the transaction that causes them, and never send anything themselves.
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 pub mod mail;
 pub mod webhooks;

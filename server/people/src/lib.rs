@@ -1,7 +1,6 @@
 //! People: their accounts, and how they sign in and sign up.
 //!
 //! Reading order: [`identity`] (passwords, second factors and providers), [`accounts`] (the calls), [`sign_up`].
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 pub mod accounts;
 pub mod identity;

@@ -2,7 +2,6 @@
 //!
 //! Reading order: [`history`] reads the audit log, and [`figures`] shows what the crate `usher_analytics` calculates from
 //! it; [`refusals`] lists and explains refusals; [`audit`] and [`audit_export`] show the log itself.
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 pub mod audit;
 pub mod audit_export;

@@ -1,6 +1,5 @@
 //! Acquire, renew and release seats. These calls need no API token: the license key, and then the secret session id,
 //! authorise them.
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 mod acquire;
 mod admission;

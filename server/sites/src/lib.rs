@@ -3,7 +3,6 @@
 //! The files are defined in `trust`, and `licensing` enforces the limits. At the site, `request` proves how the audit log
 //! has continued, and `expiry` warns of the end. At the vendor, `lineage` checks that proof, `issue` signs the grant, and
 //! `record` remembers it; [`offline`] does the same without a cluster.
-#![allow(missing_docs, reason = "its items are public only to other crates of usher")]
 
 pub mod api;
 pub mod expiry;

@@ -90,8 +90,6 @@ impl Request {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use trust::{AuditHash, Continuation, SigningKey, sign_request};
 
     use super::*;

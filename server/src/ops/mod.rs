@@ -30,7 +30,6 @@ pub use probes::Draining;
 
 /// The state behind the ops listener.
 pub struct Ops {
-    /// The cluster.
     pub cluster: Cluster,
     /// The node's environment; the probes check its disk.
     pub seams: Seams,

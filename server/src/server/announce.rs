@@ -123,8 +123,6 @@ impl Announcer {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use raft::Tuning;
     use raft::seams::Seams;
     use storage::MemoryDisk;

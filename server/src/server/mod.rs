@@ -110,7 +110,6 @@ impl Server {
         })
     }
 
-    /// The node.
     pub fn node(&self) -> &Node {
         &self.node
     }

@@ -136,8 +136,6 @@ root_file = "/etc/usher/vendor-root.json"
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     fn listed(text: &str) -> Result<Vec<String>> {

@@ -32,9 +32,7 @@ type TopicKey = [u8; Topic::BYTES];
 /// The order of a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Order {
-    /// Oldest first.
     OldestFirst,
-    /// Newest first.
     NewestFirst,
 }
 

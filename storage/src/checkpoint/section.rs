@@ -51,7 +51,6 @@ impl Section {
         }
     }
 
-    /// The section with this number.
     pub(crate) fn from_number(number: u8) -> Option<Self> {
         Self::all().find(|section| section.number() == number)
     }

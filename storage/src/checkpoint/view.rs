@@ -119,7 +119,6 @@ impl View {
             .collect()
     }
 
-    /// All rows of the ledger.
     pub(super) fn ledger_rows(&self) -> Result<impl Iterator<Item = Result<Row, Error>>, Error> {
         let mut rows = Vec::new();
         for section in Section::all().filter(|section| matches!(section, Section::Ledger(_))) {

@@ -13,7 +13,6 @@ use bytes::again;
 /// A kind of stored value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Value {
-    /// An entry of the log.
     LogEntry,
     /// The purged position of the log.
     Purged,
@@ -23,7 +22,6 @@ pub enum Value {
     AuditExtent,
     /// The first frame of a snapshot.
     SnapshotHeader,
-    /// Rows of a snapshot.
     SnapshotRows,
     /// A row of the ledger, with the number of its section before its key.
     Row,

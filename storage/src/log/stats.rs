@@ -38,7 +38,6 @@ pub struct LogStats {
     pub entry_bytes: u64,
     /// Fsyncs that succeeded.
     pub fsyncs: u64,
-    /// Their total duration.
     pub fsync_total: Duration,
     /// The duration of the longest one.
     pub fsync_max: Duration,

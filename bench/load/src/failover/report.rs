@@ -84,7 +84,6 @@ impl FailoverReport {
         sum
     }
 
-    /// The report as JSON.
     pub fn to_json(&self) -> Value {
         let kill = |kill: &Kill| {
             json!({

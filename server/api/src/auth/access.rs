@@ -24,7 +24,6 @@ pub enum Vendor {
 /// The lowest customer role that may make a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Team {
-    /// All members.
     Member,
     /// Members who manage the customer's members and seats.
     Admin,
@@ -309,8 +308,6 @@ pub fn access_table() -> Vec<(&'static str, &'static str, [bool; 6])> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[test]

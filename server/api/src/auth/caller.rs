@@ -38,9 +38,7 @@ const SECRET_BYTES_MAX: usize = 128;
 /// The identity of the caller.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Who {
-    /// An API token.
     Token(ApiTokenId),
-    /// A person with their login.
     Person(PersonId, LoginId),
 }
 
@@ -136,7 +134,6 @@ impl Caller {
         self.who
     }
 
-    /// The caller's role.
     pub const fn role(&self) -> Role {
         self.role
     }

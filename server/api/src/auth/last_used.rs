@@ -21,9 +21,7 @@ const REMEMBERED_MAX: usize = 10_000;
 /// A login or an API token that was used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Used {
-    /// A login.
     Login(LoginId),
-    /// An API token.
     Token(ApiTokenId),
 }
 

@@ -79,8 +79,6 @@ fn refused() -> ApiError {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use axum::http::Request;
 
     use super::*;

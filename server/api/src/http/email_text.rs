@@ -98,8 +98,6 @@ impl ToSchema for Email {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     fn read(text: &str) -> Result<Email, String> {

@@ -339,8 +339,6 @@ fn echo_long(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[derive(Debug, Deserialize)]

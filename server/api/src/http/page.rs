@@ -138,10 +138,8 @@ impl<K: Copy, T> Filling<K, T> {
 
 /// A row of the ledger that is listed in id order.
 pub trait Listed: Sized + 'static {
-    /// The type of its id.
     type Id: Copy + Ord + Display;
 
-    /// Its id.
     fn id(&self) -> Self::Id;
 
     /// Finds a row by its id.
@@ -298,8 +296,6 @@ pub fn contains(text: &str, part: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[test]

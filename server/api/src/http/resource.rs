@@ -30,7 +30,6 @@ impl<T> Resource<T> {
         }
     }
 
-    /// A resource with its version.
     pub fn at_version(body: T, version: u32) -> Self {
         Self {
             body,
@@ -156,8 +155,6 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for Edit<T> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[test]

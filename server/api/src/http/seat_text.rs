@@ -173,8 +173,6 @@ impl ToSchema for UserToken {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
     use crate::http::text::Instance;
 

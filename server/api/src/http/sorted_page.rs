@@ -91,7 +91,6 @@ impl SortKey {
         self.len < KEY_BYTES_MAX
     }
 
-    /// The key of a number.
     pub fn number(number: impl Into<u64>) -> Self {
         Self::of(&number.into().to_be_bytes())
     }
@@ -213,7 +212,6 @@ impl<K: Copy + Ord> Best<K> {
 
 /// A field by which the rows of a list can be sorted.
 pub trait SortBy<R>: Copy {
-    /// The sort key of a row.
     fn key(self, ledger: &Ledger, row: &R) -> SortKey;
 }
 
@@ -333,8 +331,6 @@ pub async fn sorted_by<K: Copy + Ord + Display, T>(
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     /// All pages of a list with these keys, as ids.

@@ -1,6 +1,5 @@
 //! Stripe's objects in the pinned API version. Unknown members are ignored. Members that decide about a license are
 //! required, so that a moved one is an error and not an empty value.
-#![allow(missing_docs, reason = "Stripe's API reference describes the members")]
 
 use std::collections::BTreeMap;
 use std::str::FromStr;

@@ -188,8 +188,6 @@ impl ToSchema for EntitlementsBody {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     fn read(text: &str) -> Result<EntitlementsBody, serde_json::Error> {

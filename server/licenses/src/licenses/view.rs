@@ -203,7 +203,6 @@ impl License {
         })
     }
 
-    /// The version.
     pub fn version(&self) -> u32 {
         self.version
     }

@@ -117,7 +117,6 @@ enum Verdict {
 }
 
 impl<'a> SessionFilter<'a> {
-    /// Creates a filter.
     pub(crate) fn new(
         caller: &Caller,
         license: Option<id::LicenseId>,

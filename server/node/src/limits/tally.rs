@@ -77,7 +77,6 @@ pub enum Subject {
 /// The calls that one limit applied to in one hour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Count {
-    /// The limit.
     pub limit: Limit,
     /// The reason, if they were refusals.
     pub reason: Option<Refusal>,

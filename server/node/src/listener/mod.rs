@@ -114,7 +114,6 @@ pub enum ServeError {
 
 /// What answers the requests of a listener.
 pub trait Routes: Send + Sync + 'static {
-    /// The response to `request`.
     fn answer(&self, request: Request<Body>) -> BoxFuture<'static, Response<Body>>;
 }
 

@@ -72,8 +72,6 @@ fn parameter(element: &str) -> Option<IpAddr> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use std::str::FromStr;
 
     use super::*;

@@ -83,7 +83,6 @@ impl Failure {
 /// A stored mail. Its text is made when it is sent or read.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Message {
-    /// Its kind.
     pub kind: Kind,
     /// The recipient.
     pub to: Option<String>,
@@ -101,7 +100,6 @@ pub struct Message {
     pub same_key: bool,
     /// Whether it is a test with example data, which is not retried.
     pub is_test: bool,
-    /// Its state.
     pub state: MailState,
     /// When it was first queued.
     pub created_at: At,

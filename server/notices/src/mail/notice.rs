@@ -43,7 +43,6 @@ pub enum Notice {
         /// The start of the next period.
         renews_at: At,
     },
-    /// A payment failed.
     PaymentFailed {
         /// The end of the license without a payment.
         usable_until: At,

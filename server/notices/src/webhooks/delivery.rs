@@ -60,17 +60,14 @@ pub(crate) struct Attempt {
 /// A stored delivery.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Delivery {
-    /// The endpoint.
     pub(crate) endpoint: DocumentId,
     /// The header `webhook-id`.
     pub(crate) event_id: String,
-    /// The event's type.
     pub(crate) kind: EventType,
     /// The body, which is the same in every attempt.
     pub(crate) payload: String,
     /// When the event happened.
     pub(crate) created_at: At,
-    /// Its state.
     pub(crate) state: DeliveryState,
     /// The time of the next attempt, or of the last one if it is finished.
     pub(crate) attempt_at: At,

@@ -63,7 +63,6 @@ pub enum EventType {
 /// An event for the vendor's systems.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Event {
-    /// Its type.
     pub kind: EventType,
     /// The id of what caused it.
     pub object: String,

@@ -235,7 +235,6 @@ impl PeopleApi {
         self.passwords.matches(password, known).await.map_err(failed)
     }
 
-    /// The hash of a new password.
     pub(crate) async fn hash_password(&self, password: Typed) -> Result<Arc<str>, ApiError> {
         self.passwords.hash(password, self.draw()).await.map_err(failed)
     }

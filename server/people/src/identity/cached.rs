@@ -149,8 +149,6 @@ fn within(now_ms: u64, then_ms: u64, span: Span) -> bool {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
     use super::*;

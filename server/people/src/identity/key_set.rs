@@ -107,8 +107,6 @@ fn verifying(mut written: Value) -> Option<Key> {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use serde_json::json;
 
     use super::*;

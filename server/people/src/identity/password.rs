@@ -97,8 +97,6 @@ fn internal(error: impl std::fmt::Display) -> Failed {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     fn passwords(key: u8) -> Passwords {

@@ -24,7 +24,6 @@ impl Resets {
         Self::stored(ledger, person).map_or(0, |stored| stored.value.count)
     }
 
-    /// Adds a reset to a transaction.
     pub(crate) fn add(ledger: &Ledger, transaction: &mut Transaction, person: PersonId) {
         let count = Self::of(ledger, person).saturating_add(1);
         let read = Self::stored(ledger, person).map(|stored| stored.revision);

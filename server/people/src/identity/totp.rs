@@ -99,8 +99,6 @@ fn cipher(lookup: &LookupKey) -> Cipher {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     fn secret() -> Secret {

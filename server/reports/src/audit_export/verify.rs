@@ -23,7 +23,6 @@ const LINE_BYTES_MAX: u64 = 1 << 20;
 pub struct Verified {
     /// The cluster that signed it.
     pub cluster: ClusterId,
-    /// Its checkpoint.
     pub checkpoint: TreeHead,
     /// The number of records of which only hashes remain.
     pub deleted: u64,
@@ -44,7 +43,6 @@ pub enum Invalid {
 
 /// What is wrong with a line or a checkpoint.
 #[derive(Debug, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages describe the variants")]
 pub enum Fault {
     #[error("it cannot be read: {0}")]
     Read(#[from] io::Error),

@@ -85,8 +85,6 @@ impl Earlier {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use std::sync::Arc;
 
     use licensing::command::{

@@ -305,7 +305,6 @@ impl SeatsNow {
         })
     }
 
-    /// Free seats.
     fn free(self) -> u32 {
         self.limit.saturating_sub(self.in_use)
     }
@@ -313,8 +312,6 @@ impl SeatsNow {
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use super::*;
 
     #[test]

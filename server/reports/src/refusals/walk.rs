@@ -246,8 +246,6 @@ pub(super) async fn read(
 
 #[cfg(test)]
 mod tests {
-    #![allow(clippy::unwrap_used, reason = "tests may panic")]
-
     use licensing::id::{HolderKey, LicenseId};
     use licensing::outcome::Rejection;
     use licensing::time::Span;
