@@ -216,8 +216,8 @@ $(VENV)/.installed: sdk/python/pyproject.toml sdk/python/src/usher_client/_versi
 	$(PYTHON) $(PIP_INSTALL) --editable 'sdk/python[test]'
 	@touch $@
 
-include chaos-tests/chaos.mk
 include tests/suites.mk
+include chaos-tests/chaos.mk
 include bench/benchmarks.mk
 include packaging/kubernetes.mk
 include packaging/packages.mk

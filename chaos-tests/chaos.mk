@@ -41,7 +41,7 @@ bootstraps: build ## Run seeds in which three empty nodes are started, wiped and
 planted: $(VENV)/.installed ## Plant deliberate bugs and count the seeds until each is found (one hour)
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --jobs $(JOBS) $(if $(TABLE),--table $(TABLE))
 
-processes: build chaos-tools $(VENV)/.installed ## Run short fault tests on real processes
+processes: build chaos-tools $(KIT) ## Run short fault tests on real processes
 	$(PYTHON) -m pytest --quiet -p no:cacheprovider chaos-tests/test_applications.py
 	$(CHAOS) --usher $(USHER) rush --rounds $(RUSH_ROUNDS)
 	$(CHAOS) --usher $(USHER) kill-all --rounds $(KILL_ROUNDS)

@@ -2,20 +2,11 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable
-
 import pytest
 from applications import JOB_SECONDS, Application
 from usher_client import State
 from usher_client.testing import FakeUsher
-
-
-def wait_for(condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
+from usher_kit import until
 
 
 def test_replacing_a_stored_token_is_no_loss_but_an_expired_session_is(capsys: pytest.CaptureFixture[str]) -> None:
@@ -28,12 +19,12 @@ def test_replacing_a_stored_token_is_no_loss_but_an_expired_session_is(capsys: p
             application.begin(seat)
             stored = seat.session
             server.start_node(0)
-            wait_for(lambda: seat.state is State.ACTIVE and seat.session != stored)
+            until(lambda: seat.state is State.ACTIVE and seat.session != stored)
             application.look(seat)
             assert "lapsed" not in capsys.readouterr().out
 
             granted = seat.session
             server.refuse("SESSION_EXPIRED", "heartbeat", times=1)
-            wait_for(lambda: seat.state is State.ACTIVE and seat.session != granted)
+            until(lambda: seat.state is State.ACTIVE and seat.session != granted)
             application.look(seat)
             assert "lapsed" in capsys.readouterr().out

@@ -13,7 +13,6 @@ CONDA_s3 := minio-server=2025.01
 # The OCI archive that `pods-test` runs. Default: one with the debug build.
 PODS_IMAGE ?=
 
-
 chart-tools: $(KUBERNETES_VENV)/clients.installed $(KUBERNETES_VENV)/tofu.installed
 
 chart: build chart-tools ## Check the Helm chart, the plain manifests and the GKE module
@@ -32,7 +31,7 @@ pods-test: build web-ui/node_modules/.installed $(KUBERNETES_VENV)/clients.insta
 	$(KUBERNETES_ENV) $(ISOLATED) $(KUBERNETES_PYTHON) -u tests/kubernetes/pods.py $(USHER) $(or $(PODS_IMAGE),$(TARGET)/pods-image.tar)
 
 $(KUBERNETES_VENV)/.installed: tests/kubernetes/requirements.txt tests/kit/pyproject.toml | $(VENV)/.installed
-	@test -x $(KUBERNETES_PYTHON) || python3 -m venv $(KUBERNETES_VENV)
+	@$(call create_venv,$(KUBERNETES_VENV))
 	$(KUBERNETES_PYTHON) $(PIP_INSTALL) --requirement $< --editable sdk/python --editable tests/kit
 	@touch $@
 

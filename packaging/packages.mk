@@ -1,6 +1,5 @@
 # The files of a release, and the tests that install them. Included by the Makefile; docs/install.md has the variables.
 
-BINARY ?=
 SIGNING_KEY ?=
 # The systems for which the bundle has the SDK's dependencies.
 WHEEL_PYTHONS ?= 3.9.2 3.10 3.11 3.12 3.13 3.14
@@ -13,7 +12,6 @@ PACKAGED := $(TARGET)/packaged/usher
 PACKAGE_VERSION = $(word 2,$(shell $(PACKAGED) --version))
 PACKAGE_ARCHITECTURE = $(shell dpkg --print-architecture)
 PACKAGE_IMAGE = dist/usher-$(PACKAGE_VERSION)-image-$(PACKAGE_ARCHITECTURE).tar
-
 
 # The date of the commit, so that the same binary gives the same packages.
 packages bundle: export SOURCE_DATE_EPOCH ?= $(shell git log -1 --format=%ct 2> /dev/null || date +%s)
@@ -54,6 +52,6 @@ cargo-install-test: $(PACKAGES_VENV)/.installed ## Test `cargo install --git` of
 	$(if $(QUICK),CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off) $(PACKAGES_PYTHON) -m pytest --verbose tests/install/cargo_install.py
 
 $(PACKAGES_VENV)/.installed: packaging/requirements.txt tests/kit/pyproject.toml
-	@test -x $(PACKAGES_PYTHON) || python3 -m venv $(PACKAGES_VENV)
+	@$(call create_venv,$(PACKAGES_VENV))
 	$(PACKAGES_PYTHON) -m pip install --quiet --requirement $< --editable tests/kit
 	@touch $@

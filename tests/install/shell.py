@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import subprocess
-import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
+
+from usher_kit import until
 
 T = TypeVar("T")
 BASH = ("bash", "-e", "-o", "pipefail", "-c")
@@ -24,14 +25,10 @@ def sh(script: str, folder: Path | None = None, timeout: float = 600) -> str:
 
 def eventually(attempt: Callable[[], T | None], seconds: float = 60) -> T:
     """Repeats an attempt until its commands succeed and it returns neither None nor False."""
-    deadline = time.monotonic() + seconds
-    while True:
-        try:
-            result = attempt()
-            if result is None or result is False:
-                raise RuntimeError(f"the condition is not met after {seconds} s")
-            return result
-        except RuntimeError:
-            if time.monotonic() > deadline:
-                raise
-        time.sleep(0.5)
+
+    def boxed() -> list[T]:
+        # The empty output of a command is a success.
+        result = attempt()
+        return [] if result is None or result is False else [result]
+
+    return until(boxed, within=seconds, every=0.5, despite=(RuntimeError,))[0]

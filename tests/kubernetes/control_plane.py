@@ -3,33 +3,23 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import http.client
 import json
 import os
 import secrets
 import ssl
 import subprocess
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
+import usher_kit
 from chart import Object, run
-from usher_kit import Failed
 
 CONTROLLERS = "statefulset,serviceaccount,pvc-protection,garbagecollector,disruption"
 
 
-def until(condition: Callable[[], object], what: str, seconds: float = 180) -> None:
-    """Waits for a condition. One that fails is tried again."""
-    deadline, last = time.monotonic() + seconds, ""
-    while time.monotonic() < deadline:
-        try:
-            if condition():
-                return
-        except (OSError, Failed) as error:
-            last = f": {error}"
-        time.sleep(0.5)
-    raise Failed(f"waited {seconds} s for {what}{last}")
+until = functools.partial(usher_kit.until, within=180, every=0.5, despite=(OSError, usher_kit.Failed))
 
 
 def self_signed(stem: Path, names: str) -> tuple[Path, Path]:
@@ -57,7 +47,7 @@ class Kubernetes:
             if answer.status in (404, 409):
                 return {}
             if answer.status >= 300:
-                raise Failed(f"{method} {path}: {answer.read().decode()}")
+                raise usher_kit.Failed(f"{method} {path}: {answer.read().decode()}")
             return dict(json.load(answer))
 
     def all(self, resource: str) -> dict[str, Object]:

@@ -28,13 +28,24 @@ def expect_in(output: str, *texts: str) -> None:
 
 
 def until(
-    reached: Callable[[], T | None], what: str = "a condition", within: float = WITHIN, every: float | None = None
+    reached: Callable[[], T | None],
+    what: str = "a condition",
+    within: float = WITHIN,
+    every: float | None = None,
+    despite: tuple[type[Exception], ...] = (),
 ) -> T:
-    """Returns the first result that is true. Unless `every` is given, the pauses grow from 20 to 200 ms."""
-    begun = time.monotonic()
-    while not (result := reached()):
+    """Returns the first result that is true. An error of a type in `despite` counts as a false result.
+
+    Unless `every` is given, the pauses grow from 20 to 200 ms.
+    """
+    begun, last = time.monotonic(), None
+    while True:
+        try:
+            if result := reached():
+                return result
+        except despite as error:
+            last = error
         waited = time.monotonic() - begun
         if waited > within:
-            raise Failed(f"waited {within:.0f} s for: {what}")
+            raise Failed(f"waited {within:.0f} s for: {what}") from last
         time.sleep(every or min(max(waited / 5, 0.02), 0.2))
-    return result
