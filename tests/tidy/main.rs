@@ -172,7 +172,9 @@ fn the_command_line_reads_only_members_that_exist() {
     // Of JSON that is not an answer of the API.
     let own = "value hours peaks what_if idle forecast node_id api admin_token pid x good";
     let exists = |name: &str| openapi.contains(&format!("\"{name}\":")) || own.split(' ').any(|other| other == name);
-    let found = lines(&sources(&root().join("src/cli"), &[".rs"]), |line| {
+    // This file makes no calls, and its tests read vectors.
+    let files = without(sources(&root().join("src/cli"), &[".rs"]), &["run/machine/mod.rs"]);
+    let found = lines(&files, |line| {
         line.match_indices("[\"").any(|(at, _)| {
             let is_index = line[..at].ends_with(|last: char| last.is_alphanumeric() || "])".contains(last));
             let name = line[at + 2..].split_once("\"]").map(|(name, _)| name);

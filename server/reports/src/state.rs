@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use usher_api::Api;
 
-use crate::history::license_history::HistoryCache;
+use crate::history::cache::HistoryCache;
 use crate::history::past_hours::PastHours;
 
 /// The shared [`Api`] with the state of this subject. Clones are handles to the same state.

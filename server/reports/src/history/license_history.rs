@@ -4,7 +4,7 @@
 //! whose session ended after `t`, minus those whose session was granted after `t`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, LeafV1, Topic};
 use licensing::catalogue::LicenseStatus;
@@ -21,6 +21,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_node::limits::turns::Turn;
 
+use super::cache::{Key, RECORDS_MAX};
 use super::period_records::{Bounds, PeriodRecords, too_many};
 use super::scan::{decode, scan};
 use super::site_usage as usage;
@@ -32,39 +33,11 @@ pub const PERIOD_MAX: Span = Span::from_secs(366 * 86_400);
 /// The default period.
 const PERIOD_DEFAULT: Span = Span::from_secs(30 * 86_400);
 
-/// The maximum number of records that a call keeps in memory.
-pub(crate) const RECORDS_MAX: usize = 500_000;
-
 /// Records after a period are read but not kept, so there may be more of them.
 const BOUNDS: Bounds = Bounds {
     within: RECORDS_MAX,
     later: 10 * RECORDS_MAX,
 };
-
-/// How many histories are cached, so that all figures of a console page use the same one.
-const KEPT_MAX: usize = 8;
-
-/// Caches the latest histories.
-#[derive(Debug, Default)]
-pub(crate) struct HistoryCache {
-    kept: Mutex<Vec<(Key, Arc<History>)>>,
-}
-
-/// The cache key of a history. It changes with every change of the license's history.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Key {
-    license: LicenseId,
-    asked: (Option<At>, Option<At>),
-    /// The current hour, and the number of records about the license in it.
-    activity: (u32, u64),
-    /// The hour of the reading, for periods that end now.
-    hour: u32,
-    versions: (u32, u32),
-    /// The start of the stored history.
-    kept_from: At,
-    /// The number of records that this node has yet to copy from others.
-    audit_missing: u64,
-}
 
 /// A consistent snapshot of the ledger's data for a reading.
 struct LedgerFacts {
@@ -75,29 +48,6 @@ struct LedgerFacts {
     limit: u32,
     validity: Validity,
     live: Vec<Held>,
-}
-
-impl HistoryCache {
-    fn find(&self, key: &Key) -> Option<Arc<History>> {
-        let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
-        kept.iter()
-            .find(|(other, _)| other == key)
-            .map(|(_, history)| Arc::clone(history))
-    }
-
-    fn keep(&self, key: Key, history: &Arc<History>) {
-        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
-        kept.retain(|(other, _)| (other.license, other.asked) != (key.license, key.asked));
-        kept.push((key, Arc::clone(history)));
-        // Keeps the newest histories. Their total size is limited to the maximum of one reading.
-        let mut records = 0;
-        let fits = kept.iter().rev().take_while(|(_, history)| {
-            records += history.opening.len() + history.events.len();
-            records <= RECORDS_MAX
-        });
-        let over = kept.len() - fits.count().clamp(1, KEPT_MAX);
-        kept.drain(..over);
-    }
 }
 
 /// Calculates figures from a license's history, on a separate thread pool.

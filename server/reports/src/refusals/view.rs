@@ -25,7 +25,8 @@ use usher_licenses::licenses::recorded_hosts::recorded_hosts;
 use utoipa::ToSchema;
 
 use super::{Refusal, RefusalNo, Refused, SeatsNow, host, is_person, walk};
-use crate::history::license_history::{RECORDS_MAX, held_at};
+use crate::history::cache::RECORDS_MAX;
+use crate::history::license_history::held_at;
 
 /// Why an acquire was refused, as far as the history contains it.
 #[derive(Debug, Serialize, ToSchema)]

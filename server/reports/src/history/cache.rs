@@ -1,0 +1,57 @@
+//! The latest histories that a node has read.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use licensing::id::LicenseId;
+use licensing::time::At;
+use usher_analytics::history::History;
+
+/// The maximum number of records that a call keeps in memory.
+pub(crate) const RECORDS_MAX: usize = 500_000;
+
+/// How many histories are cached, so that all figures of a console page use the same one.
+const KEPT_MAX: usize = 8;
+
+#[derive(Debug, Default)]
+pub(crate) struct HistoryCache {
+    kept: Mutex<Vec<(Key, Arc<History>)>>,
+}
+
+/// The cache key of a history. It changes with every change of the license's history.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Key {
+    pub(super) license: LicenseId,
+    pub(super) asked: (Option<At>, Option<At>),
+    /// The current hour, and the number of records about the license in it.
+    pub(super) activity: (u32, u64),
+    /// The hour of the reading, for periods that end now.
+    pub(super) hour: u32,
+    pub(super) versions: (u32, u32),
+    /// The start of the stored history.
+    pub(super) kept_from: At,
+    /// The number of records that this node has yet to copy from others.
+    pub(super) audit_missing: u64,
+}
+
+impl HistoryCache {
+    pub(super) fn find(&self, key: &Key) -> Option<Arc<History>> {
+        let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        kept.iter()
+            .find(|(other, _)| other == key)
+            .map(|(_, history)| Arc::clone(history))
+    }
+
+    pub(super) fn keep(&self, key: Key, history: &Arc<History>) {
+        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        kept.retain(|(other, _)| (other.license, other.asked) != (key.license, key.asked));
+        kept.push((key, Arc::clone(history)));
+        // Keeps the newest histories. Their total size is limited to the maximum of one reading.
+        let mut records = 0;
+        let fits = kept.iter().rev().take_while(|(_, history)| {
+            records += history.opening.len() + history.events.len();
+            records <= RECORDS_MAX
+        });
+        let over = kept.len() - fits.count().clamp(1, KEPT_MAX);
+        kept.drain(..over);
+    }
+}
