@@ -20,6 +20,7 @@ use licensing::id::{ClusterId, SessionNo, encode_base32};
 use licensing::ledger::Ledger;
 use licensing::outcome::Applied;
 use licensing::time::{At, Span};
+use licensing::version::ClusterVersion;
 use raft::seams::Seams;
 use raft::{Authority, Beats, Cluster, ProposeError};
 use tokio::sync::watch;
@@ -202,6 +203,17 @@ impl Api {
         }
         self.cluster().barrier().await?;
         Ok(self.cluster().ledger(look))
+    }
+
+    /// Refuses a `field` that nodes of an earlier cluster version would drop, until all nodes have been upgraded.
+    pub fn require_version(&self, version: ClusterVersion, field: &'static str) -> Result<(), ApiError> {
+        if self.cluster().ledger(|ledger| ledger.has_reached(version)) {
+            return Ok(());
+        }
+        Err(ApiError::field(
+            field,
+            "available after the upgrade is finished; see `usher cluster upgrade status`",
+        ))
     }
 
     /// Random bytes.

@@ -307,17 +307,14 @@ fn issuer(kind: IdentityProviderKind, given: Option<IssuerUrl>) -> Result<Arc<st
 
 /// The protocol of a new provider.
 fn protocol(api: &Api, new: &NewIdentityProvider) -> Result<ProviderKind, ApiError> {
-    let problem = match (new.trust_email, new.kind) {
-        (false, kind) => return Ok(kind.into()),
-        (true, IdentityProviderKind::Oidc) if api.cluster().ledger(|ledger| ledger.has_reached(ClusterVersion::V2)) => {
-            return Ok(ProviderKind::OidcWithTrustedEmail);
-        }
+    match (new.trust_email, new.kind) {
+        (false, kind) => Ok(kind.into()),
         (true, IdentityProviderKind::Oidc) => {
-            "available after the upgrade is finished; see `usher cluster upgrade status`"
+            api.require_version(ClusterVersion::V2, "trust_email")?;
+            Ok(ProviderKind::OidcWithTrustedEmail)
         }
-        (true, _) => "only for the kind `oidc`",
-    };
-    Err(ApiError::field("trust_email", problem))
+        (true, _) => Err(ApiError::field("trust_email", "only for the kind `oidc`")),
+    }
 }
 
 fn default_scopes(kind: IdentityProviderKind) -> Vec<Arc<str>> {
