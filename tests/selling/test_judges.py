@@ -43,7 +43,7 @@ def has_parameter(annotation: Any, path: list[str]) -> bool:
 
 def test_the_python_sdk_has_every_route_and_parameter() -> None:
     for route in ROUTES:
-        package, _, kind = f"stripe.params.{route.kind}".rpartition(".")
+        package, _, kind = f"stripe.params.{route.kind.replace('invoiceitem', 'invoice_item')}".rpartition(".")
         name = f"{kind}_{route.action}_params"
         module = importlib.import_module(f"{package}._{name}")
         parameters = getattr(module, class_name(name))
@@ -61,12 +61,17 @@ def test_every_object_has_the_types_of_the_node_sdk(stripe: Stripe, tmp_path: Pa
     stripe.set_card(account.id, works=False)
     account.change_seats(5)
     stripe.advance(50 * DAY)
+    account.v1.test_helpers.test_clocks.create({"frozen_time": stripe.store.now})
+    account.v1.webhook_endpoints.create({"url": "http://127.0.0.1:1/", "enabled_events": ["account.updated"]})
+    stripe.add_schedule(account.id)
     objects = public(list(stripe.store.objects.values()))
     assert {each["object"] for each in objects} == set(PREFIXES)
 
     def type_of(each: Json) -> str:
         is_event = each["object"] == "event"
-        return class_name(f"{each['type'].replace('.', '_')}_event" if is_event else each["object"])
+        return class_name(
+            f"{each['type'].replace('.', '_')}_event" if is_event else each["object"].replace("item", "_item")
+        )
 
     lines = [
         "import type Stripe from 'stripe';",

@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from functools import partial
 from typing import Any, NamedTuple
 
-from . import catalog, charges, invoices, sessions, subscriptions
+from . import catalog, charges, clock, endpoints, invoices, payment_methods, sessions, subscriptions
 from .form import Form, Json, Refused
 from .store import Store, listed, member, public
 
@@ -26,6 +26,8 @@ class Route(NamedTuple):
             "retrieve": ("GET", r"/(\w+)"),
             "modify": ("POST", r"/(\w+)"),
             "cancel": ("DELETE", r"/(\w+)"),
+            "delete": ("DELETE", r"/(\w+)"),
+            "list_lines": ("GET", r"/(\w+)/lines"),
         }.get(self.action, ("POST", rf"/(\w+)/{self.action.removesuffix('_invoice')}"))
         return f"{method} {path_of(self.kind)}{suffix}"
 
@@ -39,24 +41,41 @@ def _matches(found: Json, form: Form) -> bool:
         return False
     if (types := form.below("types")) and not any(fnmatchcase(found["type"], each) for each in types.values()):
         return False
+    if "price" in form and all(item["price"]["id"] != form["price"] for item in found["items"]["data"]):
+        return False
     for name in FILTERS[found["object"]].split():
-        if name in form and name != "created.gte" and (name, form[name]) != ("status", "all"):
+        if name in form and name not in ("created.gte", "price") and (name, form[name]) != ("status", "all"):
             value = found[f"_{name}"] if f"_{name}" in found else member(found, name)
             if value != (form.flag(name) if isinstance(value, bool) else form[name]):
                 return False
-    return bool(found["created"] >= form.number("created.gte", 0))
+    return bool(found.get("created", 0) >= form.number("created.gte", 0))
+
+
+def _page(found: list[Json], form: Form, url: str, matches: Callable[[Json], bool] = bool) -> Json:
+    limit = form.number("limit", 10)
+    if not 1 <= limit <= 100:
+        raise Refused("The limit must be between 1 and 100.", param="limit")
+    if "starting_after" in form:
+        ids = [each["id"] for each in found]
+        if form["starting_after"] not in ids:
+            raise Refused(f"No such object: '{form['starting_after']}'", code="resource_missing")
+        found = found[ids.index(form["starting_after"]) + 1 :]
+    found = [each for each in found if matches(each)]
+    return listed(found[:limit], url, len(found) > limit)
 
 
 def _list(kind: str, store: Store, form: Form) -> Json:
-    limit, found = form.number("limit", 10), store.all(kind)
-    if not 1 <= limit <= 100:
-        raise Refused("The limit must be between 1 and 100.", param="limit")
     if len(form.below("types")) > 20:
         raise Refused("At most 20 types can be given.", param="types")
-    if "starting_after" in form:
-        found = found[found.index(store.get(kind, form["starting_after"])) + 1 :]
-    found = [each for each in found if _matches(each, form)]
-    return listed(found[:limit], path_of(kind), len(found) > limit)
+    return _page(store.all(kind), form, path_of(kind), lambda each: _matches(each, form))
+
+
+def _list_lines(_: Store, invoice: Json, form: Form) -> Json:
+    return _page(invoice["lines"]["_all"], form, f"/v1/invoices/{invoice['id']}/lines")
+
+
+def _list_items(store: Store, form: Form) -> Json:
+    return _page(store.get("subscription", form["subscription"])["items"]["data"], form, "/v1/subscription_items")
 
 
 FILTERS = {
@@ -68,10 +87,12 @@ FILTERS = {
     "event": "created.gte type types.*",
     "invoice": "customer status subscription",
     "invoice_payment": "invoice payment.type payment.payment_intent",
+    "invoiceitem": "customer pending",
     "price": "active product type",
     "product": "active",
     "refund": "charge payment_intent",
-    "subscription": "customer status",
+    "subscription": "customer price status",
+    "webhook_endpoint": "",
 }
 CHANGE = "items.0.id items.0.price items.0.quantity proration_behavior proration_date"
 ROUTES = [
@@ -84,10 +105,12 @@ ROUTES = [
         sessions.create_checkout,
         "mode customer client_reference_id line_items.0.price line_items.0.quantity success_url cancel_url metadata.* "
         "subscription_data.metadata.* subscription_data.trial_period_days allow_promotion_codes automatic_tax.enabled "
-        "tax_id_collection.enabled customer_update.address customer_update.name",
+        "tax_id_collection.enabled customer_update.address customer_update.name currency billing_address_collection "
+        "consent_collection.terms_of_service managed_payments.enabled",
     ),
     Route("checkout.session", "expire", sessions.expire_checkout),
-    Route("customer", "create", catalog.create_customer, "name email metadata.*"),
+    Route("customer", "create", catalog.create_customer, "name email metadata.* test_clock"),
+    Route("customer", "delete", catalog.delete),
     Route("customer", "modify", catalog.update_customer, "name email metadata.*"),
     Route(
         "invoice",
@@ -96,33 +119,47 @@ ROUTES = [
         " ".join(["customer subscription", *(f"subscription_details.{name}" for name in CHANGE.split())]),
     ),
     Route("invoice", "finalize_invoice", invoices.finalize),
-    Route("invoice", "pay", invoices.pay, "paid_out_of_band"),
+    Route("invoice", "pay", invoices.pay, "paid_out_of_band payment_method"),
+    Route("invoice", "list_lines", _list_lines, "limit starting_after"),
     Route("invoice", "void_invoice", invoices.void),
+    Route("payment_method", "attach", payment_methods.attach, "customer"),
     Route(
         "price",
         "create",
         catalog.create_price,
-        "product currency unit_amount nickname recurring.interval recurring.interval_count",
+        "product currency unit_amount nickname recurring.interval recurring.interval_count billing_scheme tiers_mode "
+        "tiers.*.up_to tiers.*.unit_amount tiers.*.flat_amount currency_options.*.unit_amount",
     ),
     Route("price", "modify", catalog.update_price, "active"),
-    Route("product", "create", catalog.create_product, "name"),
+    Route("product", "create", catalog.create_product, "name id"),
+    Route("product", "modify", catalog.update_product, "active tax_code"),
     Route("refund", "create", charges.refund, "charge amount"),
     Route(
         "subscription",
         "create",
         subscriptions.create,
         "customer items.0.price items.0.quantity collection_method days_until_due trial_period_days metadata.* "
-        "automatic_tax.enabled",
+        "automatic_tax.enabled currency default_payment_method backdate_start_date proration_behavior",
     ),
     Route(
         "subscription",
         "modify",
         subscriptions.update,
-        f"{CHANGE} payment_behavior cancel_at cancel_at_period_end metadata.*",
+        f"{CHANGE} payment_behavior cancel_at cancel_at_period_end metadata.* collection_method "
+        "default_payment_method pause_collection pause_collection.behavior",
     ),
-    Route("subscription", "cancel", subscriptions.cancel),
-    Route("subscription", "pause", subscriptions.pause),
+    Route("subscription", "cancel", subscriptions.cancel, "prorate invoice_now"),
+    Route("subscription", "pause", subscriptions.pause, "bill_for.unused_time_from.type"),
     Route("subscription", "resume", subscriptions.resume),
+    Route("subscription_item", "list", _list_items, "limit starting_after subscription"),
+    Route("subscription_schedule", "release", subscriptions.release_schedule),
+    Route("test_helpers.test_clock", "create", clock.create_test_clock, "frozen_time name"),
+    Route("test_helpers.test_clock", "advance", clock.advance_test_clock, "frozen_time"),
+    Route("test_helpers.test_clock", "retrieve", clock.read_test_clock),
+    Route("test_helpers.test_clock", "delete", catalog.delete),
+    Route("webhook_endpoint", "create", endpoints.create, "url api_version description enabled_events.* metadata.*"),
+    Route("webhook_endpoint", "modify", endpoints.update, "disabled enabled_events.* metadata.*"),
+    Route("webhook_endpoint", "delete", catalog.delete),
 ]
 
 
@@ -130,7 +167,9 @@ def call(store: Store, method: str, path: str, form: Form) -> Json:
     for route in ROUTES:
         if match := re.fullmatch(route.pattern(), f"{method} {path}"):
             form.allow(["expand.*", *route.parameters.split()])
-            answer: Json = public(route.handler(store, *(store.get(route.kind, id) for id in match.groups()), form))
+            # A test card is no object yet.
+            found = [id if route.action == "attach" else store.get(route.kind, id) for id in match.groups()]
+            answer: Json = public(route.handler(store, *found, form))
             for expanded in form.below("expand").values():
                 _expand(store, answer, expanded.split("."))
             return answer
@@ -143,6 +182,11 @@ def _expand(store: Store, value: Any, path: list[str]) -> None:
             _expand(store, each, path)
     elif path and value is not None:
         name = path[0]
+        if f"_{name}" in (whole := store.objects.get(value.get("id"), {})) and name in ("tiers", "currency_options"):
+            value[name] = public(whole[f"_{name}"])
+            if value[name] is None:
+                del value[name]
+            return
         if name not in value:
             raise Refused(f"This property cannot be expanded ({name}).")
         if isinstance(value[name], str):

@@ -17,9 +17,9 @@ def refund(store: Store, form: Form) -> Json:
     return made
 
 
-def open_dispute(store: Store, charge: Json) -> Json:
+def open_dispute(store: Store, charge: Json, amount: int | None = None) -> Json:
     charge["disputed"] = True
-    dispute = store.add("dispute", **_about(charge), amount=charge["amount"], status="needs_response")
+    dispute = store.add("dispute", **_about(charge), amount=amount or charge["amount"], status="needs_response")
     store.emit("charge.dispute.created", dispute)
     return dispute
 

@@ -1,7 +1,9 @@
 """Invoices, and how their payment changes the subscription."""
 
+from . import payment_methods
+from .catalog import cost
 from .form import Form, Json, Refused
-from .store import DAY, HOUR, Store, listed, new_id
+from .store import DAY, HOUR, Store, embedded, new_id
 
 ATTEMPTS_MAX = 8
 RETRY_AFTER = 2 * DAY
@@ -14,14 +16,14 @@ def item_of(subscription: Json) -> Json:
 
 def line(store: Store, item: Json, share: float = 1, since: int | None = None) -> Json:
     """A line for a share of the item's price. With `since`, it is a proration."""
-    price = item["price"]
+    price, currency = item["price"], store.get("subscription", item["subscription"])["currency"]
     what = f"{item['quantity']} x {store.get('product', price['product'])['name']}"
     details = {"subscription": item["subscription"], "subscription_item": item["id"], "proration": since is not None}
     return {
         "id": new_id("il"),
         "object": "line_item",
-        "amount": round(price["unit_amount"] * item["quantity"] * share),
-        "currency": price["currency"],
+        "amount": round(cost(price, item["quantity"], currency) * share),
+        "currency": currency,
         "description": what if since is None else f"{'Unused' if share < 0 else 'Remaining'} time on {what}",
         "parent": {"type": "subscription_item_details", "subscription_item_details": details},
         "period": {"start": since or item["current_period_start"], "end": item["current_period_end"]},
@@ -30,12 +32,39 @@ def line(store: Store, item: Json, share: float = 1, since: int | None = None) -
     }
 
 
+def defer(store: Store, subscription: Json, lines: list[Json]) -> None:
+    """Prorations wait for the next invoice as invoice items."""
+    for each in lines:
+        source = each["parent"]["subscription_item_details"]
+        details = {name: source[name] for name in ("subscription", "subscription_item")}
+        item = store.add(
+            "invoiceitem",
+            **{name: each[name] for name in ("amount", "currency", "description", "period", "pricing", "quantity")},
+            customer=subscription["customer"],
+            parent={"type": "subscription_details", "subscription_details": details},
+            proration=True,
+            _line=each,
+            _pending=True,
+            _subscription=subscription["id"],
+        )
+        item["date"] = item.pop("created")
+
+
+def take_deferred(store: Store, subscription: Json) -> list[Json]:
+    """Newest first, as they stand at the beginning of an invoice."""
+    waiting = store.all("invoiceitem", _subscription=subscription["id"], _pending=True)
+    for each in waiting:
+        each["_pending"] = False
+    return [each["_line"] for each in waiting]
+
+
 def draft(store: Store, subscription: Json, lines: list[Json], reason: str) -> Json:
     """A draft becomes final after an hour."""
     total = sum(each["amount"] for each in lines)
     return store.add(
         "invoice",
         amount_due=max(0, total + store.get("customer", subscription["customer"])["balance"]),
+        amount_paid=0,
         attempt_count=0,
         automatically_finalizes_at=store.now + HOUR,
         billing_reason=reason,
@@ -45,10 +74,12 @@ def draft(store: Store, subscription: Json, lines: list[Json], reason: str) -> J
         due_date=None,
         hosted_invoice_url=None,
         invoice_pdf=None,
-        lines=listed(lines, "/v1/invoices/lines"),
+        last_finalization_error=None,
+        lines=embedded(lines, "/v1/invoices/lines"),
         next_payment_attempt=None,
         number=None,
         parent={"type": "subscription_details", "subscription_details": {"subscription": subscription["id"]}},
+        post_payment_credit_notes_amount=0,
         status="draft",
         total=total,
         _overdue_at=None,
@@ -79,14 +110,14 @@ def finalize(store: Store, invoice: Json, _: Form | None = None) -> Json:
 
 def collect(store: Store, invoice: Json) -> None:
     """One automatic attempt to get the invoice paid."""
-    if invoice["status"] == "draft":
-        finalize(store, invoice)
+    subscription = store.objects[invoice["_subscription"]]
+    if invoice["status"] == "draft" and not _finalizes(store, invoice, subscription):
+        return
     if invoice["status"] != "open" or invoice["collection_method"] == "send_invoice":
         return
     invoice["attempt_count"] += 1
-    if _charge(store, invoice):
+    if charge(store, invoice, payment_methods.of_subscription(store, subscription)) != "failed":
         return
-    subscription = store.objects[invoice["_subscription"]]
     is_owed = subscription["status"] != "incomplete" and subscription["_pending_invoice"] != invoice["id"]
     is_retried = is_owed and invoice["attempt_count"] < ATTEMPTS_MAX
     invoice["next_payment_attempt"] = store.now + RETRY_AFTER if is_retried else None
@@ -95,13 +126,46 @@ def collect(store: Store, invoice: Json) -> None:
         set_status(store, subscription, "past_due" if is_retried else store.after_last_retry)
 
 
+def _finalizes(store: Store, invoice: Json, subscription: Json) -> bool:
+    invoice["automatically_finalizes_at"] = None
+    if subscription["automatic_tax"]["enabled"] and not store.get("customer", invoice["customer"])["address"]:
+        reason = "The customer's location isn't recognized."
+        invoice["last_finalization_error"] = {"code": "customer_tax_location_invalid", "message": reason}
+        store.emit("invoice.finalization_failed", invoice)
+        return False
+    behaviour = (subscription["pause_collection"] or {}).get("behavior")
+    if behaviour != "keep_as_draft":
+        finalize(store, invoice)
+    if behaviour == "void":
+        void(store, invoice)
+    return behaviour is None
+
+
+def settle_debit(store: Store, invoice: Json, succeeds: bool) -> None:
+    """If the debit fails, the invoice is voided, and the subscription stays active."""
+    [pending] = store.all("charge", payment_intent=invoice["_payment_intent"], status="pending")
+    pending["status"] = "succeeded" if succeeds else "failed"
+    if succeeds:
+        _received(store, invoice, pending)
+    else:
+        store.emit("invoice.payment_failed", invoice)
+        void(store, invoice)
+
+
 def pay(store: Store, invoice: Json, form: Form) -> Json:
     if invoice["status"] == "draft":
         finalize(store, invoice)
     _require(invoice, "open")
     if form.flag("paid_out_of_band"):
+        invoice["amount_paid"] = invoice["amount_due"]
         _paid(store, invoice)
-    elif not _charge(store, invoice):
+        return invoice
+    own = payment_methods.of_subscription(store, store.objects[invoice["_subscription"]])
+    method = store.get("payment_method", form["payment_method"]) if "payment_method" in form else own
+    if method and method["_behaviour"] == "needs_confirmation":
+        text = "This payment requires additional user action before it can be completed successfully."
+        raise Refused(text, 402, type="card_error", code="invoice_payment_intent_requires_action")
+    if charge(store, invoice, method) == "failed":
         store.emit("invoice.payment_failed", invoice)
         raise Refused("Your card was declined.", 402, type="card_error", code="card_declined")
     return invoice
@@ -136,25 +200,31 @@ def _require(invoice: Json, status: str) -> None:
         raise Refused(f"The invoice is {invoice['status']}, not {status}.")
 
 
-def _charge(store: Store, invoice: Json) -> bool:
-    works: bool = store.get("customer", invoice["customer"])["_card"] == "good"
-    intent = invoice.setdefault("_payment_intent", new_id("pi"))
-    store.add(
+def charge(store: Store, invoice: Json, method: Json | None) -> str:
+    """Returns the status of the charge. A paid invoice gets a further payment."""
+    status = {"good": "succeeded", "debit": "pending"}.get(method["_behaviour"] if method else "", "failed")
+    made = store.add(
         "charge",
         amount=invoice["amount_due"],
         amount_refunded=0,
         currency=invoice["currency"],
         customer=invoice["customer"],
         disputed=False,
-        payment_intent=intent,
+        payment_intent=invoice.setdefault("_payment_intent", new_id("pi")),
+        payment_method_details={"type": method["type"] if method else "card"},
         refunded=False,
-        status="succeeded" if works else "failed",
+        status=status,
     )
-    if works:
-        payment = {"type": "payment_intent", "payment_intent": intent}
-        store.add("invoice_payment", invoice=invoice["id"], payment=payment, status="paid")
-        _paid(store, invoice)
-    return works
+    if status == "succeeded":
+        _received(store, invoice, made)
+    return status
+
+
+def _received(store: Store, invoice: Json, charge: Json) -> None:
+    payment = {"type": "payment_intent", "payment_intent": invoice.pop("_payment_intent")}
+    store.add("invoice_payment", invoice=invoice["id"], payment=payment, status="paid", amount_paid=charge["amount"])
+    invoice["amount_paid"] += charge["amount"]
+    _paid(store, invoice)
 
 
 def _paid(store: Store, invoice: Json) -> None:
@@ -162,7 +232,7 @@ def _paid(store: Store, invoice: Json) -> None:
     store.emit("invoice.paid", invoice)
     subscription = store.objects[invoice["_subscription"]]
     if subscription["_pending_invoice"] == invoice["id"]:
-        subscription["items"]["data"] = subscription["pending_update"]["subscription_items"]
+        subscription["items"]["data"][0] = subscription["pending_update"]["subscription_items"][0]
         subscription |= {"pending_update": None, "_pending_invoice": None}
         store.emit("customer.subscription.updated", subscription)
     is_newest = subscription["latest_invoice"] == invoice["id"]

@@ -3,7 +3,8 @@
 from html import escape
 from typing import NamedTuple
 
-from . import invoices, sessions, subscriptions
+from . import invoices, payment_methods, sessions, subscriptions
+from .catalog import cost
 from .form import Form, Json, Refused
 from .store import Store
 
@@ -35,9 +36,10 @@ def _checkout(store: Store, session: Json, form: Form) -> str | Redirect:
         return Redirect(session["success_url"].replace("{CHECKOUT_SESSION_ID}", session["id"]))
     order = session["_order"]
     price, seats = store.get("price", order["items.0.price"]), order.number("items.0.quantity")
+    amount = cost(price, seats, session["currency"])
     return _page(
         f"Subscribe to {store.get('product', price['product'])['name']}",
-        f"<p>{_money(price['unit_amount'] * seats, price)} per {price['recurring']['interval']}, quantity {seats}</p>",
+        f"<p>{_money(amount, session)} per {price['recurring']['interval']}, quantity {seats}</p>",
         "<p role=alert>Your card was declined.</p>" if form else "",
         _card_form("Subscribe"),
         _link(session["cancel_url"], "Back") if session["cancel_url"] else "",
@@ -48,7 +50,7 @@ def _portal(store: Store, session: Json, form: Form) -> str:
     customer = store.get("customer", session["customer"])
     if "card" in form:
         # A new card does not pay the open invoices.
-        customer["_card"] = _card(form)
+        payment_methods.save_in_portal(store, customer, _card(form))
     if "country" in form:
         customer["address"] = {"country": form["country"]}
     if "cancel" in form:
@@ -68,8 +70,8 @@ def _portal(store: Store, session: Json, form: Form) -> str:
 
 def _invoice(store: Store, invoice: Json, form: Form) -> str:
     if form:
-        store.get("customer", invoice["customer"])["_card"] = _card(form)
-        invoices.pay(store, invoice, Form())
+        card = payment_methods.add(store, invoice["customer"], _card(form))
+        invoices.pay(store, invoice, Form(payment_method=card["id"]))
     return _page(
         f"Invoice {invoice['number']}",
         f"<p>{_money(invoice['amount_due'], invoice)}, {invoice['status']}</p>",
@@ -77,7 +79,7 @@ def _invoice(store: Store, invoice: Json, form: Form) -> str:
     )
 
 
-def _card(form: Form) -> str:
+def _card(form: Form) -> payment_methods.Behaviour:
     return "good" if form["card"].replace(" ", "") == GOOD_CARD else "declined"
 
 

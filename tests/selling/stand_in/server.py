@@ -10,7 +10,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
-from . import api, charges, clock, pages, sessions, subscriptions
+from . import api, charges, clock, invoices, pages, payment_methods, sessions, subscriptions
 from .form import Form, Json, Refused
 from .store import API_VERSION, Store, new_id
 from .webhooks import Endpoint
@@ -70,10 +70,42 @@ class Stripe:
             found = self.store.get("checkout.session", session)
             return str(sessions.complete_checkout(self.store, found, paid, by_debit)["id"])
 
-    def set_card(self, subscription: str, works: bool) -> None:
+    def set_card(self, subscription: str, works: bool, needs_confirmation: bool = False) -> None:
+        """Replaces the subscription's own card."""
+        behaviour: payment_methods.Behaviour = "good" if works else "declined"
         with self.lock:
-            customer = self.store.get("subscription", subscription)["customer"]
-            self.store.get("customer", customer)["_card"] = "good" if works else "declined"
+            found = self.store.get("subscription", subscription)
+            card = payment_methods.add(
+                self.store, found["customer"], "needs_confirmation" if needs_confirmation else behaviour
+            )
+            found["default_payment_method"] = card["id"]
+
+    def save_card_in_portal(self, subscription: str) -> None:
+        with self.lock:
+            customer = self.store.get("customer", self.store.get("subscription", subscription)["customer"])
+            payment_methods.save_in_portal(self.store, customer, "good")
+
+    def settle_debit(self, subscription: str, succeeds: bool) -> None:
+        with self.lock:
+            invoices.settle_debit(self.store, self._latest_invoice(subscription), succeeds)
+
+    def pay_again(self, subscription: str) -> None:
+        """The newest invoice, which is paid, gets a second payment."""
+        with self.lock:
+            invoice = self._latest_invoice(subscription)
+            invoices.charge(self.store, invoice, payment_methods.add(self.store, invoice["customer"], "good"))
+
+    def add_item(self, subscription: str, price: str) -> None:
+        with self.lock:
+            found = self.store.get("subscription", subscription)
+            subscriptions.add_item(self.store, found, self.store.get("price", price))
+
+    def add_schedule(self, subscription: str) -> None:
+        with self.lock:
+            subscriptions.add_schedule(self.store, self.store.get("subscription", subscription))
+
+    def _latest_invoice(self, subscription: str) -> Json:
+        return self.store.get("invoice", self.store.get("subscription", subscription)["latest_invoice"])
 
     def cancel_in_portal(self, subscription: str) -> None:
         with self.lock:
@@ -85,9 +117,9 @@ class Stripe:
             customer = self.store.get("subscription", subscription)["customer"]
             return str(self.store.all("charge", customer=customer, status="succeeded")[0]["id"])
 
-    def open_dispute(self, charge: str) -> str:
+    def open_dispute(self, charge: str, amount: int | None = None) -> str:
         with self.lock:
-            return str(charges.open_dispute(self.store, self.store.get("charge", charge))["id"])
+            return str(charges.open_dispute(self.store, self.store.get("charge", charge), amount)["id"])
 
     def close_dispute(self, dispute: str, won: bool) -> None:
         with self.lock:
@@ -128,6 +160,9 @@ class Stripe:
         return status, body
 
     def _on_event(self, event: Json) -> None:
+        for made in self.store.all("webhook_endpoint", status="enabled"):
+            if all(endpoint.secret != made["_secret"] for endpoint in self.endpoints):
+                self.add_endpoint(made["url"], types=made["enabled_events"]).secret = made["_secret"]
         for endpoint in self.endpoints:
             endpoint.offer(event)
 

@@ -1,7 +1,7 @@
 """Sessions of Checkout and of the customer portal."""
 
-from . import subscriptions
-from .catalog import price_for_sale
+from . import payment_methods, subscriptions
+from .catalog import choose_currency, price_for_sale
 from .form import Form, Json, Refused
 from .store import DAY, Store
 
@@ -9,20 +9,32 @@ from .store import DAY, Store
 def create_checkout(store: Store, form: Form) -> Json:
     if form["mode"] != "subscription":
         raise Refused("A recurring price needs the mode `subscription`.", param="mode")
+    price = price_for_sale(store, form["line_items.0.price"])
+    is_managed = (
+        form.flag("managed_payments.enabled") if "managed_payments.enabled" in form else store.managed_by_default
+    )
+    if is_managed:
+        _check_managed(store, price, form)
+    if form.get("consent_collection.terms_of_service") == "required" and not store.terms_url:
+        raise Refused("You cannot collect consent to your terms of service unless a URL is set in the Dashboard.")
     for feature, needed in (("automatic_tax", "address"), ("tax_id_collection", "name")):
         if form.flag(f"{feature}.enabled") and form.get(f"customer_update.{needed}") != "auto":
             raise Refused(f"With an existing customer, {feature} needs customer_update[{needed}]=auto.")
     # The session's own metadata are not copied to the subscription.
     order = form.below("subscription_data")
     order["customer"] = store.get("customer", form["customer"])["id"]
-    order["items.0.price"] = price_for_sale(store, form["line_items.0.price"])["id"]
+    order["items.0.price"] = price["id"]
+    order["currency"] = choose_currency(store, order["customer"], price, form)
+    order["automatic_tax.enabled"] = form.get("automatic_tax.enabled", "false")
     order["items.0.quantity"] = str(form.number("line_items.0.quantity"))
     session = store.add(
         "checkout.session",
         cancel_url=form.get("cancel_url"),
         client_reference_id=form.get("client_reference_id"),
+        currency=order["currency"],
         customer=order["customer"],
         expires_at=store.now + DAY,
+        managed_payments={"enabled": is_managed},
         metadata=form.below("metadata"),
         mode="subscription",
         payment_status="unpaid",
@@ -35,12 +47,24 @@ def create_checkout(store: Store, form: Form) -> Json:
     return session
 
 
+def _check_managed(store: Store, price: Json, form: Form) -> None:
+    for name in ("automatic_tax", "tax_id_collection", "customer_update"):
+        if form.below(name):
+            raise Refused(f"Unsupported parameter: {name}. Managed Payments is enabled for this session.", param=name)
+    if not store.get("product", price["product"])["tax_code"]:
+        raise Refused("Invalid line_items[0]: the product tax code is missing.", param="line_items[0]")
+
+
 def complete_checkout(store: Store, session: Json, paid: bool = True, by_debit: bool = False) -> Json:
     """Returns the subscription. If it is not paid yet, it is incomplete, or already active with a bank debit."""
     _require_open(session)
-    store.get("customer", session["customer"])["_card"] = "good" if paid else ""
-    subscription = subscriptions.create(store, session["_order"], by_debit)
-    payment = "no_payment_required" if subscription["trial_end"] else "paid" if paid else "unpaid"
+    order = session["_order"]
+    if order.flag("automatic_tax.enabled"):
+        store.get("customer", session["customer"])["address"] = {"country": "US"}
+    # The payment method is stored on the subscription, and does not become the customer's default.
+    method = payment_methods.add(store, session["customer"], "debit" if by_debit else "good" if paid else "declined")
+    subscription = subscriptions.create(store, Form(order, default_payment_method=method["id"]))
+    payment = "no_payment_required" if subscription["trial_end"] else "paid" if paid and not by_debit else "unpaid"
     session |= {"status": "complete", "payment_status": payment, "subscription": subscription["id"], "url": None}
     store.emit("checkout.session.completed", session)
     return subscription
@@ -54,6 +78,8 @@ def expire_checkout(store: Store, session: Json, _: Form | None = None) -> Json:
 
 
 def create_portal(store: Store, form: Form) -> Json:
+    if not store.all("billing_portal.configuration"):
+        raise Refused("No configuration provided and your default configuration has not been created.")
     customer = store.get("customer", form["customer"])["id"]
     session = store.add("billing_portal.session", customer=customer, return_url=form["return_url"])
     session["url"] = f"{store.url}/portal/{session['id']}"

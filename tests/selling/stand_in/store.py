@@ -21,10 +21,15 @@ PREFIXES = {
     "event": "evt",
     "invoice": "in",
     "invoice_payment": "inpay",
+    "invoiceitem": "ii",
+    "payment_method": "pm",
     "price": "price",
     "product": "prod",
     "refund": "re",
     "subscription": "sub",
+    "subscription_schedule": "sub_sched",
+    "test_helpers.test_clock": "clock",
+    "webhook_endpoint": "we",
 }
 
 
@@ -36,6 +41,11 @@ def listed(data: list[Json], url: str, has_more: bool = False) -> Json:
     return {"object": "list", "data": data, "has_more": has_more, "url": url}
 
 
+def embedded(data: list[Json], url: str) -> Json:
+    """A list inside another object has only its first ten items."""
+    return listed(data[:10], url, len(data) > 10) | {"_all": data}
+
+
 def member(value: Any, path: str) -> Any:
     for name in path.split("."):
         value = value[name]
@@ -43,7 +53,7 @@ def member(value: Any, path: str) -> Any:
 
 
 def public(value: Any) -> Any:
-    """A copy without the members that begin with `_`, which hold state that Stripe does not show."""
+    """A copy without the members that begin with `_`, which Stripe does not show, or only when they are expanded."""
     if isinstance(value, dict):
         return {name: public(inner) for name, inner in value.items() if not name.startswith("_")}
     return [public(inner) for inner in value] if isinstance(value, list) else value
@@ -55,6 +65,10 @@ class Store:
         self.now = int(time.time())
         """The time of billing. It stands still between calls of `Stripe.advance`."""
         self.after_last_retry: Literal["canceled", "unpaid"] = "canceled"
+        self.managed_by_default = False
+        """Whether Checkout uses Managed Payments unless a session turns it off, as in many new accounts."""
+        self.terms_url: str | None = None
+        """The terms of service in the dashboard's settings."""
         self.objects: dict[str, Json] = {}
         self._on_event = on_event
 

@@ -1,7 +1,7 @@
-"""Subscriptions with one item, in the flexible billing mode."""
+"""Subscriptions in the flexible billing mode. Changes apply to the first item; others have their own periods."""
 
-from . import invoices
-from .catalog import period_end, price_for_sale
+from . import invoices, payment_methods
+from .catalog import choose_currency, period_at, price_for_sale
 from .form import Form, Json, Refused
 from .invoices import item_of, line, set_status
 from .store import DAY, HOUR, Store, listed, new_id
@@ -9,7 +9,7 @@ from .store import DAY, HOUR, Store, listed, new_id
 INCOMPLETE_FOR = 23 * HOUR
 
 
-def create(store: Store, form: Form, by_debit: bool = False) -> Json:
+def create(store: Store, form: Form) -> Json:
     price, quantity = price_for_sale(store, form["items.0.price"]), form.number("items.0.quantity", 1)
     customer = store.get("customer", form["customer"])
     method = form.choice("collection_method", "charge_automatically", "send_invoice")
@@ -19,37 +19,75 @@ def create(store: Store, form: Form, by_debit: bool = False) -> Json:
     if form.flag("automatic_tax.enabled") and not customer["address"]:
         raise Refused("The customer's location is not known.", code="customer_tax_location_invalid")
     trial_end = store.now + form.number("trial_period_days") * DAY if "trial_period_days" in form else None
+    card = form.get("default_payment_method")
+    by_debit = bool(card) and store.get("payment_method", str(card))["type"] == "sepa_debit"
+    # A subscription that is migrated has no first invoice.
+    is_migrated = "backdate_start_date" in form and _proration_behavior(form) == "none"
+    anchor = trial_end or form.number("backdate_start_date", store.now)
     subscription = store.add(
         "subscription",
         **dict.fromkeys(["cancel_at", "canceled_at", "ended_at", "pending_update", "_pending_invoice"]),
+        **dict.fromkeys(["latest_invoice", "pause_collection", "schedule"]),
+        automatic_tax={"enabled": form.flag("automatic_tax.enabled")},
+        billing_cycle_anchor=anchor,
         billing_mode={"type": "flexible"},
         cancel_at_period_end=False,
         collection_method=method,
-        currency=price["currency"],
+        currency=choose_currency(store, customer["id"], price, form),
         customer=customer["id"],
         days_until_due=form.number("days_until_due") if by_invoice else None,
+        default_payment_method=card,
         metadata=form.below("metadata"),
-        status="trialing" if trial_end else "active" if by_invoice or by_debit else "incomplete",
+        status="trialing" if trial_end else "active" if by_invoice or by_debit or is_migrated else "incomplete",
         trial_end=trial_end,
-        _prorations=[],
     )
-    item = {"id": new_id("si"), "object": "subscription_item", "subscription": subscription["id"]}
-    item |= {"price": price, "quantity": quantity, **_period(store.now, price, trial_end)}
+    item = _item(store, subscription, price, quantity)
+    if trial_end:
+        item |= {"current_period_start": store.now, "current_period_end": trial_end}
     subscription["items"] = listed([item], "/v1/subscription_items")
-    invoice = _bill(store, subscription, [line(store, item, 0 if trial_end else 1)], "subscription_create")
+    lines = [line(store, item, 0 if trial_end else 1)]
+    invoice = None if is_migrated else _bill(store, subscription, lines, "subscription_create")
     store.emit("customer.subscription.created", subscription)
-    if by_debit:
-        invoices.finalize(store, invoice)
-    elif not by_invoice:
+    if invoice and not by_invoice:
         invoices.collect(store, invoice)
     return subscription
+
+
+def add_item(store: Store, subscription: Json, price: Json) -> None:
+    """Adds an item, and invoices it now."""
+    item = _item(store, subscription, price, 1)
+    subscription["items"]["data"].append(item)
+    lines = [line(store, item, _share_after(item, store.now), store.now)]
+    invoices.collect(store, _bill(store, subscription, lines, "subscription_update"))
+    store.emit("customer.subscription.updated", subscription)
+
+
+def add_schedule(store: Store, subscription: Json) -> None:
+    schedule = store.add("subscription_schedule", status="active", subscription=subscription["id"])
+    subscription["schedule"] = schedule["id"]
+
+
+def release_schedule(store: Store, schedule: Json, _: Form) -> Json:
+    if schedule["status"] != "active":
+        raise Refused("You cannot release a subscription schedule that is not active.")
+    subscription = store.get("subscription", schedule["subscription"])
+    subscription |= {"schedule": None, "cancel_at": None}
+    schedule |= {"status": "released", "subscription": None}
+    store.emit("customer.subscription.updated", subscription)
+    return schedule
 
 
 def update(store: Store, subscription: Json, form: Form) -> Json:
     _require_running(subscription)
     if form.below("items"):
         _change_item(store, subscription, form)
+    subscription |= {name: form[name] for name in ("collection_method", "default_payment_method") if name in form}
+    if "pause_collection" in form or "pause_collection.behavior" in form:
+        subscription["pause_collection"] = form.below("pause_collection") or None
     if "cancel_at_period_end" in form or "cancel_at" in form:
+        if subscription["schedule"]:
+            text = "The subscription is managed by a schedule, and updating any cancelation behavior is not allowed."
+            raise Refused(text)
         at_end = form.flag("cancel_at_period_end")
         given = form.number("cancel_at") if form.get("cancel_at") else None
         at = item_of(subscription)["current_period_end"] if at_end else given
@@ -67,13 +105,17 @@ def preview(store: Store, form: Form) -> Json:
     details = form.below("subscription_details")
     item, lines = _prorate(store, subscription, details)
     if _proration_behavior(details) != "always_invoice":
-        lines.append(line(store, item | _period(item["current_period_end"], item["price"])))
+        lines.append(line(store, item | _period(subscription, item["price"], item["current_period_end"])))
     invoice = store.objects.pop(invoices.draft(store, subscription, lines, "upcoming")["id"])
     return invoice | {"id": f"upcoming_{invoice['id']}"}
 
 
-def cancel(store: Store, subscription: Json, _: Form | None = None) -> Json:
+def cancel(store: Store, subscription: Json, form: Form | None = None) -> Json:
     _require_running(subscription)
+    if form and form.flag("prorate"):
+        _credit_unused_time(store, subscription)
+    if form and form.flag("invoice_now"):
+        invoices.collect(store, _bill(store, subscription, [], "subscription_cycle"))
     set_status(store, subscription, "canceled")
     return subscription
 
@@ -83,8 +125,10 @@ def cancel_in_portal(store: Store, subscription: Json) -> None:
     update(store, subscription, Form(cancel_at=str(item_of(subscription)["current_period_end"])))
 
 
-def pause(store: Store, subscription: Json, _: Form) -> Json:
+def pause(store: Store, subscription: Json, form: Form) -> Json:
     _require_running(subscription)
+    if form.choice("bill_for.unused_time_from.type", "now", "none") == "now":
+        _credit_unused_time(store, subscription)
     set_status(store, subscription, "paused")
     store.emit("customer.subscription.paused", subscription)
     return subscription
@@ -93,7 +137,9 @@ def pause(store: Store, subscription: Json, _: Form) -> Json:
 def resume(store: Store, subscription: Json, _: Form) -> Json:
     if subscription["status"] != "paused":
         raise Refused("Only a paused subscription can be resumed.")
-    subscription["status"] = "active"
+    subscription |= {"status": "active", "billing_cycle_anchor": store.now}
+    for item in subscription["items"]["data"]:
+        item["current_period_end"] = store.now
     invoices.collect(store, renew(store, subscription))
     store.emit("customer.subscription.resumed", subscription)
     return subscription
@@ -101,9 +147,10 @@ def resume(store: Store, subscription: Json, _: Form) -> Json:
 
 def renew(store: Store, subscription: Json) -> Json:
     """The new period begins, and the status stays `active`, while the invoice is still a draft."""
-    item = item_of(subscription)
-    item |= _period(store.now, item["price"])
-    invoice = _bill(store, subscription, [line(store, item)], "subscription_cycle")
+    due = [item for item in subscription["items"]["data"] if item["current_period_end"] <= store.now]
+    for item in due:
+        item |= _period(subscription, item["price"], store.now)
+    invoice = _bill(store, subscription, [line(store, item) for item in reversed(due)], "subscription_cycle")
     if subscription["status"] == "trialing":
         subscription["status"] = "active"
     if subscription["status"] == "unpaid":
@@ -128,8 +175,24 @@ def _require_running(subscription: Json) -> None:
         raise Refused("A canceled subscription cannot be changed.")
 
 
-def _period(start: int, price: Json, end: int | None = None) -> Json:
-    return {"current_period_start": start, "current_period_end": end or period_end(price, start)}
+def _item(store: Store, subscription: Json, price: Json, quantity: int) -> Json:
+    item = {"id": new_id("si"), "object": "subscription_item", "subscription": subscription["id"]}
+    return item | {"price": price, "quantity": quantity, **_period(subscription, price, store.now)}
+
+
+def _period(subscription: Json, price: Json, at: int) -> Json:
+    return period_at(price, subscription["billing_cycle_anchor"], at)
+
+
+def _share_after(item: Json, date: int) -> float:
+    return float((item["current_period_end"] - date) / (item["current_period_end"] - item["current_period_start"]))
+
+
+def _credit_unused_time(store: Store, subscription: Json) -> None:
+    items = subscription["items"]["data"]
+    invoices.defer(
+        store, subscription, [line(store, each, -_share_after(each, store.now), store.now) for each in items]
+    )
 
 
 def _proration_behavior(form: Form) -> str:
@@ -137,8 +200,8 @@ def _proration_behavior(form: Form) -> str:
 
 
 def _bill(store: Store, subscription: Json, lines: list[Json], reason: str) -> Json:
-    invoice = invoices.draft(store, subscription, subscription["_prorations"] + lines, reason)
-    subscription |= {"latest_invoice": invoice["id"], "_prorations": []}
+    invoice = invoices.draft(store, subscription, invoices.take_deferred(store, subscription) + lines, reason)
+    subscription["latest_invoice"] = invoice["id"]
     return invoice
 
 
@@ -149,7 +212,7 @@ def _prorate(store: Store, subscription: Json, form: Form) -> tuple[Json, list[J
         raise Refused(f"No such subscription item: '{form['items.0.id']}'", code="resource_missing")
     is_same_price = form.get("items.0.price", old["price"]["id"]) == old["price"]["id"]
     price = old["price"] if is_same_price else price_for_sale(store, form["items.0.price"])
-    if price["currency"] != subscription["currency"]:
+    if subscription["currency"] not in price["_currency_options"]:
         raise Refused("The price must have the currency of the subscription.")
     # A new price resets the quantity.
     new = old | {"price": price, "quantity": form.number("items.0.quantity", old["quantity"] if is_same_price else 1)}
@@ -159,28 +222,28 @@ def _prorate(store: Store, subscription: Json, form: Form) -> tuple[Json, list[J
     # Stripe refuses a date outside the period. Here, the caller's clock does not move with ours.
     date = form.number("proration_date", store.now)
     date = date if start <= date <= end else store.now
-    share = (end - date) / (end - start)
-    if price["recurring"] == old["price"]["recurring"]:
-        return new, [line(store, old, -share, date), line(store, new, share, date)]
-    new |= _period(store.now, price)
-    return new, [line(store, old, -share, date), line(store, new)]
+    if price["recurring"] != old["price"]["recurring"]:
+        # Another interval does not reset the billing date.
+        new |= _period(subscription, price, date)
+    return new, [line(store, old, -_share_after(old, date), date), line(store, new, _share_after(new, date), date)]
 
 
 def _change_item(store: Store, subscription: Json, form: Form) -> None:
     waits = form.choice("payment_behavior", "allow_incomplete", "pending_if_incomplete") == "pending_if_incomplete"
-    if waits and (subscription["collection_method"] == "send_invoice" or "cancel_at_period_end" in form):
+    by_debit = (payment_methods.of_subscription(store, subscription) or {}).get("type") == "sepa_debit"
+    if waits and (by_debit or subscription["collection_method"] == "send_invoice" or "cancel_at_period_end" in form):
         raise Refused("This change does not support pending updates.", param="payment_behavior")
     item, lines = _prorate(store, subscription, form)
     if subscription["pending_update"]:
         expire_pending_update(store, subscription)
     if not lines or _proration_behavior(form) != "always_invoice":
-        subscription["items"]["data"] = [item]
-        subscription["_prorations"] += lines
+        subscription["items"]["data"][0] = item
+        invoices.defer(store, subscription, lines)
         return
     invoice = _bill(store, subscription, lines, "subscription_update")
     if waits:
         subscription["pending_update"] = {"expires_at": store.now + INCOMPLETE_FOR, "subscription_items": [item]}
         subscription["_pending_invoice"] = invoice["id"]
     else:
-        subscription["items"]["data"] = [item]
+        subscription["items"]["data"][0] = item
     invoices.collect(store, invoice)

@@ -1,0 +1,33 @@
+"""Cards and bank accounts, and which of them pays."""
+
+from typing import Literal
+
+from .form import Form, Json, Refused
+from .store import Store
+
+Behaviour = Literal["good", "declined", "needs_confirmation", "debit"]
+
+TEST_CARDS: dict[str, Behaviour] = {"pm_card_visa": "good", "pm_card_chargeCustomerFail": "declined"}
+
+
+def add(store: Store, customer: str, behaviour: Behaviour) -> Json:
+    kind = "sepa_debit" if behaviour == "debit" else "card"
+    return store.add("payment_method", customer=store.get("customer", customer)["id"], type=kind, _behaviour=behaviour)
+
+
+def attach(store: Store, card: str, form: Form) -> Json:
+    """A test card becomes a new payment method with its own id."""
+    if card not in TEST_CARDS:
+        raise Refused(f"No such PaymentMethod: '{card}'", 404, code="resource_missing")
+    return add(store, form["customer"], TEST_CARDS[card])
+
+
+def save_in_portal(store: Store, customer: Json, behaviour: Behaviour) -> None:
+    """It becomes the customer's default, which a subscription's own default overrides."""
+    customer["invoice_settings"]["default_payment_method"] = add(store, customer["id"], behaviour)["id"]
+
+
+def of_subscription(store: Store, subscription: Json) -> Json | None:
+    customer = store.get("customer", subscription["customer"])
+    id = subscription["default_payment_method"] or customer["invoice_settings"]["default_payment_method"]
+    return store.get("payment_method", id) if id else None
