@@ -2,9 +2,10 @@
 
 use licensing::catalogue::LicenseStatus;
 use licensing::command::{LicenseAction, LicenseChange};
+use usher_billing::bill::Payment;
 use usher_billing::reconcile::{Run, Step};
 use usher_billing::record::Record;
-use usher_billing::wanted::Payment;
+use usher_billing::statement::Books;
 use usher_node::documents::Transaction;
 use usher_node::keyed_hash::LookupKey;
 
@@ -24,11 +25,21 @@ pub(crate) enum Fault {
     LiftsEverySuspension,
     /// The quantity is read one too high.
     AddsASeat,
+    /// Any refund counts as one of the whole invoice.
+    IgnoresAmounts,
 }
 
 impl Fault {
+    pub(crate) fn misread(self, books: &mut Books) {
+        for payments in books.contested.values_mut() {
+            if self == Self::IgnoresAmounts && payments.refunded > 0 {
+                payments.refunded = payments.paid;
+            }
+        }
+    }
+
     pub(crate) fn after_fetch(self, run: &mut Run, vendor: &mut Vendor) {
-        let bills = run.bills.iter_mut().flatten();
+        let bills = run.statement.iter_mut().flat_map(|statement| &mut statement.bills);
         match self {
             Self::ForgetsTheLicense => {
                 if let Some(record) = Record::of(&vendor.ledger, &run.subscription.id) {
@@ -41,7 +52,7 @@ impl Fault {
             Self::MissesRenewals => bills.skip(1).for_each(|bill| bill.payment = Payment::NotCollected),
             Self::TrustsOpenInvoices => bills.for_each(|bill| bill.payment = bill.payment.max(Payment::Paid)),
             Self::AddsASeat => *run.subscription.items.data[0].quantity.as_mut().unwrap() += 1,
-            Self::WritesOlderData | Self::LiftsEverySuspension => {}
+            Self::WritesOlderData | Self::LiftsEverySuspension | Self::IgnoresAmounts => {}
         }
     }
 

@@ -3,6 +3,7 @@
 use licensing::command::Command;
 use licensing::outcome::Rejection;
 use licensing::time::{At, Span};
+use licensing::version::ClusterVersion;
 use usher_billing::compare::needs_fetch;
 use usher_billing::days;
 use usher_billing::figures::Sales;
@@ -15,7 +16,7 @@ use usher_node::documents::{self, Transaction};
 use crate::fault::Fault;
 use crate::invariants::Watch;
 use crate::model::Model;
-use crate::vendor::Vendor;
+use crate::vendor::{PLANS, Vendor};
 use usher_bench::splitmix::Chance;
 
 const SUBSCRIPTIONS_MAX: usize = 4;
@@ -24,6 +25,8 @@ const SUBSCRIPTIONS_MAX: usize = 4;
 struct Node {
     subscription: usize,
     run: Run,
+    /// Whether a person would have canceled what it has fetched.
+    may_cancel: bool,
     /// What it has decided and not yet committed.
     decided: Option<Transaction>,
 }
@@ -43,15 +46,21 @@ pub(crate) struct History {
 impl History {
     pub(crate) fn run(seed: u64, fault: Option<Fault>) -> Self {
         let mut chance = Chance(seed);
+        let on_refund = [OnRefund::End, OnRefund::Revoke, OnRefund::Keep][chance.below(3)];
+        let is_upgraded = on_refund == OnRefund::Keep || chance.below(2) == 0;
         let policy = Policy {
             grace_days: [1, 15][chance.below(2)],
-            on_refund: [OnRefund::End, OnRefund::Revoke][chance.below(2)],
+            on_refund,
             on_dispute: [OnDispute::Flag, OnDispute::Suspend][chance.below(2)],
         };
         let mut history = Self {
             watch: Watch::new(policy),
             chance,
-            vendor: Vendor::new(),
+            vendor: Vendor::new(if is_upgraded {
+                ClusterVersion::V3
+            } else {
+                ClusterVersion::V2
+            }),
             stripe: Vec::new(),
             events: Vec::new(),
             nodes: Vec::new(),
@@ -116,7 +125,7 @@ impl History {
             0 | 1 => self.buy(),
             2..=9 => {
                 let subscription = self.chance.below(self.stripe.len());
-                self.stripe[subscription].change(self.vendor.now, &mut self.chance);
+                self.stripe[subscription].change(self.vendor.now, self.watch.policy, &mut self.chance);
                 self.send(subscription);
             }
             10 | 11 => self.pass_days(),
@@ -200,11 +209,18 @@ impl History {
         self.fetches += 1;
         self.watch.fetched(model);
         let began_at = Record::of(&self.vendor.ledger, &model.id).map(|record| record.revision);
+        let (object, mut books) = (model.object(), model.papers.books(&model.bills));
+        if let Some(fault) = self.fault {
+            fault.misread(&mut books);
+        }
+        let is_mapped = |price: &str| PLANS.iter().any(|(mapped, _)| *mapped == price);
+        let may_cancel = model.deserves_cancellation();
         let mut run = Run {
             id: self.fetches,
             began_at,
-            subscription: model.object(),
-            bills: Some(model.bills.clone()),
+            statement: Some(books.statement(&object, &object.items.data[0], is_mapped)),
+            subscription: object,
+            price: None,
             policy,
         };
         if let Some(fault) = self.fault {
@@ -213,6 +229,7 @@ impl History {
         Node {
             subscription,
             run,
+            may_cancel,
             decided: None,
         }
     }
@@ -234,7 +251,10 @@ impl History {
                     ..node
                 });
             }
-            Step::Done(record) if record.must_be_canceled() => self.stripe[node.subscription].status = "canceled",
+            Step::Done(record) if node.run.must_cancel(&self.vendor.ledger, &record) => {
+                self.watch.canceled(node.may_cancel);
+                self.stripe[node.subscription].cancel(self.vendor.now);
+            }
             Step::Done(_) => return None,
             Step::Overtaken => self.watch.reach("overtaken", true),
         }

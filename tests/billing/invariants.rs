@@ -1,4 +1,4 @@
-//! The five invariants.
+//! The six invariants.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,9 +24,11 @@ pub(crate) enum Invariant {
     PeopleWin,
     /// A license grants the bought seats, without unpaid changes, and a change ends no session.
     Seats,
+    /// Billing cancels only what a person would cancel who knows all payments.
+    NoGuess,
 }
 
-use Invariant::{Convergence, OneSaleOneLicense, PaidMeansUsable, PeopleWin, Seats};
+use Invariant::{Convergence, NoGuess, OneSaleOneLicense, PaidMeansUsable, PeopleWin, Seats};
 
 #[derive(Default)]
 pub(crate) struct Watch {
@@ -62,6 +64,18 @@ impl Watch {
     pub(crate) fn fetched(&mut self, model: &Model) {
         self.revoking
             .extend(model.revokes(self.policy).then(|| model.id.clone()));
+        let papers = &model.papers;
+        self.reach("add-on", !papers.add_ons.is_empty());
+        self.reach("part returned", !papers.extras.is_empty());
+        self.reach("migrated", papers.is_migrated);
+        self.reach("debit failed", papers.has_failed_debit);
+        self.reach("collection paused", model.is_waived);
+        self.reach("unused time paid back", model.was_paid_back());
+    }
+
+    pub(crate) fn canceled(&mut self, is_deserved: bool) {
+        self.reach("canceled by usher", true);
+        self.check(NoGuess, is_deserved);
     }
 
     pub(crate) fn by_person(&mut self, vendor: &Vendor, license: LicenseId) {
@@ -92,7 +106,7 @@ impl Watch {
 
     pub(crate) fn after_comparison(&mut self, vendor: &mut Vendor, stripe: &[Model]) {
         for model in stripe {
-            self.check(Convergence, !model.reversed || model.has_ended());
+            self.check(Convergence, !model.deserves_cancellation() || model.has_ended());
             let Some(id) = self.licenses.get(&model.id).copied() else {
                 let may_be_replaced = model.keeps.is_some() && model.has_ended();
                 let is_blocked = model.suspends(self.policy) || model.revokes(self.policy);
@@ -127,7 +141,7 @@ impl Watch {
         self.reach("refunded", model.reversed);
         self.reach(
             "paid time after a lost dispute",
-            model.lost.is_some() && model.paid_until > vendor.now,
+            model.lost.is_some() && model.paid_until() > vendor.now,
         );
         let (plan, _) = model.granted(self.policy, vendor.now);
         self.reach("plan withheld", plan != model.plan);
@@ -169,7 +183,7 @@ impl Watch {
             self.check(Seats, vendor.ledger.seats_in_use(license.id) == held.max(seats));
             self.reach("more seats held than bought", held > model.seats);
         } else {
-            self.check(PaidMeansUsable, is_blocked || model.paid_until <= vendor.now);
+            self.check(PaidMeansUsable, is_blocked || model.paid_until() <= vendor.now);
         }
     }
 }

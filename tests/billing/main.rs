@@ -6,6 +6,7 @@
 //! `HISTORIES=10000` runs more histories, and `SEED=N HISTORIES=1` repeats one.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
+mod books;
 mod fault;
 mod history;
 mod invariants;
@@ -47,7 +48,7 @@ fn licenses_follow_subscriptions_whatever_is_lost_repeated_or_reordered() {
     let (first, count) = (variable("SEED", 0), variable("HISTORIES", 1_000));
     let reached = check(first..first + count, None);
     println!("{count} histories reached: {reached:?}");
-    assert!(count < 1_000 || reached.len() == 20, "the histories miss a case");
+    assert!(count < 1_000 || reached.len() == 27, "the histories miss a case");
 }
 
 /// Without a fault, these histories violate nothing: the test above includes them.
@@ -87,4 +88,10 @@ fn lifting_every_suspension_violates_people_win() {
 #[should_panic(expected = "Seats: ")]
 fn an_extra_seat_violates_seats() {
     check(FAULTY, Some(Fault::AddsASeat));
+}
+
+#[test]
+#[should_panic(expected = "NoGuess: ")]
+fn canceling_after_a_partial_refund_violates_no_guess() {
+    check(FAULTY, Some(Fault::IgnoresAmounts));
 }

@@ -3,15 +3,18 @@
 
 use licensing::id::LicenseId;
 use licensing::time::At;
+use serde::de::IgnoredAny;
+use usher_billing::bill::{Bill, Payment};
 use usher_billing::days;
 use usher_billing::settings::{OnDispute, OnRefund, Policy};
 use usher_billing::stripe::objects::{self, Item, List, Price, Subscription, Time};
-use usher_billing::wanted::{Bill, Funding, Payment};
 
-use crate::vendor::{CUSTOMER, PLANS};
+use crate::books::{Extra, Papers};
+use crate::vendor::{CLUSTER, CUSTOMER, PLANS};
 use usher_bench::splitmix::Chance;
 
 #[derive(Debug, Clone, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "the members are independent")]
 pub(crate) struct Model {
     pub(crate) id: String,
     pub(crate) status: &'static str,
@@ -21,7 +24,14 @@ pub(crate) struct Model {
     /// The license to keep, and its previous subscription.
     pub(crate) keeps: Option<(LicenseId, String)>,
     pub(crate) bills: Vec<Bill>,
-    pub(crate) paid_until: At,
+    /// What else its invoices show.
+    pub(crate) papers: Papers,
+    /// Whether the vendor collects no payments.
+    pub(crate) is_waived: bool,
+    paid_until: At,
+    /// The end of a period whose unused time was paid back.
+    paid_back: Option<At>,
+    ended_at: Option<At>,
     pub(crate) reversed: bool,
     /// The invoice of the first period whose dispute was lost. No later payment makes up for it.
     pub(crate) lost: Option<usize>,
@@ -52,7 +62,7 @@ struct Debt {
 
 impl Model {
     pub(crate) fn buy(number: usize, keeps: Option<(LicenseId, String)>, now: At, chance: &mut Chance) -> Self {
-        let kind = chance.below(6);
+        let kind = chance.below(7);
         let mut model = Self {
             id: format!("sub_{number}"),
             status: "active",
@@ -71,7 +81,35 @@ impl Model {
         if kind == 3 {
             model.status = "trialing";
         }
+        if kind == 6 {
+            (model.papers.is_migrated, model.last_paid) = (true, None);
+        }
         model
+    }
+
+    pub(crate) fn cancel(&mut self, now: At) {
+        self.status = "canceled";
+        self.ended_at.get_or_insert(now);
+    }
+
+    /// Whether a person who knows the whole history would cancel it.
+    pub(crate) fn deserves_cancellation(&self) -> bool {
+        self.reversed || self.papers.has_failed_debit
+    }
+
+    pub(crate) fn paid_until(&self) -> At {
+        let early_end = self.ended_at.filter(|_| self.paid_back == Some(self.paid_until));
+        early_end.unwrap_or(At::MAX).min(self.paid_until)
+    }
+
+    pub(crate) fn was_paid_back(&self) -> bool {
+        self.paid_until() < self.paid_until
+    }
+
+    /// Whether it is active, with a paid period that nothing has happened to.
+    fn is_calm(&self) -> bool {
+        let is_paid = |(bill, _): (usize, At)| self.bills[bill].payment == Payment::Paid;
+        self.status == "active" && self.unpaid.is_none() && !self.reversed && self.last_paid.is_some_and(is_paid)
     }
 
     pub(crate) fn has_ended(&self) -> bool {
@@ -79,8 +117,21 @@ impl Model {
     }
 
     /// Something happens at Stripe.
-    pub(crate) fn change(&mut self, now: At, chance: &mut Chance) {
-        match (chance.below(16), self.status) {
+    pub(crate) fn change(&mut self, now: At, policy: Policy, chance: &mut Chance) {
+        let is_first_debit = self.unpaid == Some(0) && self.bills.len() == 1 && !self.by_invoice;
+        match (chance.below(21), self.status) {
+            (12, _) => self.cancel(now),
+            _ if self.is_waived || self.papers.has_failed_debit => {}
+            (16..=18, "active") if is_first_debit => self.papers.has_failed_debit = true,
+            (16 | 17, _) => self.add_extra(chance),
+            (18, _) if self.has_paid() => self.papers.add_add_on(self.bills.len(), now, chance),
+            (19, _) if self.is_calm() => {
+                self.papers
+                    .pay_back(&self.bills, self.last_paid.take().unwrap().0, now, chance);
+                self.paid_back = Some(self.paid_until);
+                self.cancel(now);
+            }
+            (20, _) if self.is_calm() && !self.papers.is_migrated => self.is_waived = true,
             (3, _) if !self.debts.is_empty() => self.bills[self.debts.remove(0).bill].payment = Payment::Paid,
             (0..=3, _) => self.pay(),
             (4..=6, "active" | "past_due") if self.unpaid.is_some() => self.fail(),
@@ -89,9 +140,8 @@ impl Model {
             (7, "past_due") => self.status = "unpaid",
             (7..=10, "active" | "past_due") => self.change_item(now, chance),
             (11, "active" | "trialing") => self.cancels = !self.cancels,
-            (12, _) => self.status = "canceled",
             (13..=15, "trialing") => {}
-            (13, _) => self.reverse(),
+            (13, _) => self.reverse(policy),
             (14, _) if self.earlier_paid.is_some() => self.lose_earlier_dispute(),
             (14 | 15, _) => self.open_or_win_dispute(),
             _ => {}
@@ -102,12 +152,23 @@ impl Model {
     pub(crate) fn pass_time(&mut self, now: At) -> bool {
         let is_due = self.period_end <= now && !matches!(self.status, "canceled" | "paused" | "unpaid");
         if is_due && (self.cancels || self.unpaid.is_some()) {
-            self.status = "canceled";
+            self.cancel(self.period_end);
+        } else if is_due && self.is_waived {
+            self.period_end = self.period_end.after(days(30));
         } else if is_due {
             self.status = "active";
             self.begin_period(self.period_end);
         }
         is_due
+    }
+
+    /// Something happens to the last payment that must not change the license.
+    fn add_extra(&mut self, chance: &mut Chance) {
+        if let Some((bill, _)) = self.last_paid {
+            self.papers
+                .extras
+                .insert(bill, Extra::ALL[chance.below(Extra::ALL.len())]);
+        }
     }
 
     fn choose(&mut self, chance: &mut Chance) {
@@ -159,14 +220,13 @@ impl Model {
         let due = self.by_invoice.then(|| created.after(days(10)));
         self.bills.push(Bill {
             created,
+            period_start: created,
             period_end: self.period_end,
             due,
-            attempts: 0,
             seats: Some(self.seats),
             price: Some(PLANS[self.plan].0.to_owned()),
-            payable: 0,
-            funding: Funding::Money,
             payment,
+            ..Bill::default()
         });
     }
 
@@ -197,12 +257,14 @@ impl Model {
     }
 
     /// A full refund, or a lost dispute.
-    fn reverse(&mut self) {
+    fn reverse(&mut self, policy: Policy) {
         if let Some((bill, before)) = self.last_paid.take() {
             self.bills[bill].payment = [Payment::Refunded, Payment::Lost][self.plan];
             let is_lost = self.bills[bill].payment == Payment::Lost;
             self.lost = self.lost.or(is_lost.then_some(bill));
-            if self.unpaid.is_none() || is_lost {
+            if !is_lost && policy.on_refund == OnRefund::Keep {
+                self.paid_back = Some(self.paid_until);
+            } else if self.unpaid.is_none() || is_lost {
                 (self.paid_until, self.reversed) = (before, true);
             }
             self.disputed.take_if(|disputed| *disputed == bill);
@@ -229,8 +291,9 @@ impl Model {
     pub(crate) fn end(&self, policy: Policy) -> At {
         let due = self.unpaid.and_then(|bill| self.bills[bill].due);
         let end = match self.status {
-            _ if self.reversed => self.paid_until,
-            "canceled" | "unpaid" | "incomplete" => self.paid_until,
+            _ if self.reversed => self.paid_until(),
+            "canceled" | "unpaid" | "incomplete" => self.paid_until(),
+            _ if self.is_waived => self.period_end.after(days(policy.grace_days)),
             "trialing" => self.period_end.after(days(1)),
             _ => due.unwrap_or(self.paid_until).after(days(policy.grace_days)),
         };
@@ -249,7 +312,10 @@ impl Model {
     /// What Stripe's API returns.
     pub(crate) fn object(&self) -> Subscription {
         let time = |at: At| Time(at.ms() / 1_000);
-        let mut metadata = vec![(objects::CUSTOMER, CUSTOMER.to_string())];
+        let mut metadata = vec![
+            (objects::CUSTOMER, CUSTOMER.to_string()),
+            (objects::CLUSTER, CLUSTER.to_string()),
+        ];
         if let Some((license, replaces)) = &self.keeps {
             metadata.extend([
                 (objects::LICENSE, license.to_string()),
@@ -261,6 +327,7 @@ impl Model {
             ..Price::default()
         };
         let item = Item {
+            id: "license".to_owned(),
             quantity: Some(self.seats),
             current_period_end: time(self.period_end),
             price,
@@ -278,6 +345,8 @@ impl Model {
             cancel_at: (self.cancels && self.plan == 0).then(|| time(self.period_end)),
             cancel_at_period_end: self.cancels && self.plan != 0,
             trial_end: (self.status == "trialing").then(|| time(self.period_end)),
+            ended_at: self.ended_at.map(time),
+            pause_collection: self.is_waived.then_some(IgnoredAny),
             items: List {
                 data: vec![item],
                 has_more: false,

@@ -1,8 +1,10 @@
 //! A real ledger with two plans on sale and one customer.
 
 use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{Acquire, Command, CreateCustomer, CreatePlan, CreateProduct, Entry, Proposal};
-use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SessionHash};
+use licensing::command::{Acquire, Command, CreateCustomer, CreatePlan, CreateProduct, Entry, NewNode, Proposal};
+use licensing::id::{
+    ClusterId, CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash,
+};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::{At, Span};
@@ -13,6 +15,7 @@ use usher_billing::record::Record;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 
+pub(crate) const CLUSTER: ClusterId = ClusterId::from_bytes([5; ClusterId::BYTES]);
 pub(crate) const CUSTOMER: CustomerId = CustomerId::from_bytes([1; 16]);
 
 /// Each plan's price and id.
@@ -42,7 +45,7 @@ pub(crate) struct Vendor {
 }
 
 impl Vendor {
-    pub(crate) fn new() -> Self {
+    pub(crate) fn new(version: ClusterVersion) -> Self {
         let mut vendor = Self {
             ledger: Ledger::new(),
             lookup: LookupKey::from_bytes([7; 32]),
@@ -51,9 +54,16 @@ impl Vendor {
         };
         let (product, mut prices) = (ProductId::from_bytes([4; 16]), Transaction::default());
         let mut commands = vec![
-            Command::RaiseClusterVersion {
-                version: ClusterVersion::V2,
+            Command::FoundCluster {
+                cluster: CLUSTER,
+                node: NewNode {
+                    name: "one".into(),
+                    peer_address: "10.0.0.1:7443".into(),
+                    api_url: "https://one.example".into(),
+                    spki: SecretHash::from_bytes([6; 32]),
+                },
             },
+            Command::RaiseClusterVersion { version },
             Command::CreateCustomer(CreateCustomer {
                 id: CUSTOMER,
                 name: "Acme".into(),

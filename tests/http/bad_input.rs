@@ -273,11 +273,17 @@ fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
         "BillingPortalRequest" => json!({"customer_id": sold.customer}),
         "NewPurchase" => json!({
             "customer_id": sold.customer, "license_id": sold.license, "plan_id": sold.plan, "price": "price_1",
-            "seats": 1,
+            "seats": 1, "accept_terms": true,
         }),
         "BillingSettingsChange" => json!({
             "api_key": "rk_test_1", "webhook_secrets": ["whsec_1"], "automatic_tax": true, "promotion_codes": true,
             "grace_days": 1, "on_dispute": "suspend", "on_refund": "revoke", "return_url": "https://new.example",
+            "managed_payments": true, "require_terms": true, "require_address": true,
+        }),
+        "AdoptionRequest" => json!({"price": "price_1", "plan": sold.plan, "apply": false, "cursor": "sub_1"}),
+        "NewPrice" => json!({
+            "plan": sold.plan, "currency": "usd", "interval": "month", "unit_amount": 2, "tax_code": "txcd_1",
+            "volume": [{"from_seats": 2, "unit_amount": 1}],
         }),
         "BillingSync" => json!({"full": true}),
         "SubscriptionChange" => json!({"price": "price_1", "seats": 1, "proration_date": 1}),

@@ -84,6 +84,9 @@ EXPECTED = [
     Expected("required for staff", "*", "customer_id", "^missing; the vendor's staff"),
     Expected("does not match the offer", "*purchase", "*", "^this plan is not for|^only for paid|^it is for another"),
     Expected("no secret of Stripe", "change_billing_settings", "*", "^expected a restricted key|signing secrets"),
+    Expected("no id of Stripe", "create_price", "tax_code", "^expected a tax code"),
+    Expected("no id of Stripe", "adopt_subscriptions", "cursor", "^expected the next_cursor"),
+    Expected("not ascending", "create_price", "volume*", "^expected [0-9]+ to "),
     Expected("no host", "change_billing_settings", "return_url", ""),
     # RFC 3339 allows years that the server rejects, as its document explains.
     Expected("time out of range", "*", "*", "^expected a time after 1970|too far in the future|in the year"),

@@ -62,6 +62,13 @@ class Vendor:
         self.stripe.complete_checkout(purchase)
         return self.complete(purchase, by)
 
+    def subscribe_elsewhere(self, price: str, name: str, **more: object) -> str:
+        """A paid subscription that usher has not sold."""
+        payer = self.stripe.call("POST", "/v1/customers", {"name": name, "email": f"it@{name}.example"})["id"]
+        card = self.stripe.call("POST", "/v1/payment_methods/pm_card_visa/attach", {"customer": payer})["id"]
+        order = {"customer": payer, "items.0.price": price, "items.0.quantity": 2, "default_payment_method": card}
+        return str(self.stripe.call("POST", "/v1/subscriptions", order | more)["id"])
+
     def complete(self, purchase: str, by: Client | None = None) -> "Sale":
         by = by or self.usher
         done = by.must("POST", f"/billing/purchases/{purchase}/complete")

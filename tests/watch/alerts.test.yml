@@ -52,6 +52,16 @@ tests:
         eval_time: 70m
         exp_samples: [{labels: '{alertname="UsherBillingFails",job="bad"}', value: 1}]
 
+  - name: Stripe refuses a single purchase
+    interval: 1m
+    input_series:
+      - {series: 'usher_stripe_refusals_total{job="bad"}', values: 0x5 1x14}
+      - {series: 'usher_stripe_refusals_total{job="good"}', values: 3x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="UsherStripeRefuses",job="bad"}', value: 1}]
+
   - name: all nodes are sealed, and then only one
     interval: 1m
     input_series:

@@ -206,7 +206,7 @@ impl Api {
     }
 
     /// Refuses a `field` that nodes of an earlier cluster version would drop, until all nodes have been upgraded.
-    pub fn require_version(&self, version: ClusterVersion, field: &'static str) -> Result<(), ApiError> {
+    pub fn require_version(&self, version: ClusterVersion, field: &str) -> Result<(), ApiError> {
         if self.cluster().ledger(|ledger| ledger.has_reached(version)) {
             return Ok(());
         }

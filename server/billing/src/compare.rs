@@ -32,7 +32,7 @@ fn may_differ(ledger: &Ledger, listed: &Subscription, record: &Record) -> bool {
         .find_map(|item| plan_of(ledger, &item.price.id));
     let is_unsettled = match record.standing.state {
         State::UnmappedPrice => plan.is_some(),
-        State::Waiting | State::Disputed | State::Refunded => !record.is_final(),
+        State::Waiting | State::Disputed | State::Refunded | State::Ended => !record.is_final(),
         state => state.is_sold() && record.owes(),
     };
     is_unsettled

@@ -3,12 +3,13 @@
 //! An event only says that something has changed; the current objects are always fetched. Billing must never store a
 //! license key, and never lift a suspension or revocation that a person made.
 //!
-//! Reading order: [`wanted`] maps Stripe's objects to the terms of a license, and [`reconcile`] turns the difference
-//! into transactions; both are pure. `sync` runs them against Stripe and the cluster, and `worker` does so for each job
+//! Reading order: [`statement`] reduces Stripe's invoices to [`bill`]s, [`wanted`] maps them to the terms of a license, and
+//! [`reconcile`] turns the difference into transactions; all are pure. `sync` runs them against Stripe and the cluster, and `worker` does so for each job
 //! in the `queue`, which `intake` and [`compare`] fill. [`offer`], [`record`] and [`settings`] define what is
-//! stored. [`figures`] are calculated from the [`history`].
+//! stored. [`figures`] are calculated from the [`history`]. [`self_test`] checks the assumptions of all this in a sandbox.
 
 pub mod api;
+pub mod bill;
 pub mod compare;
 pub mod figures;
 mod free;
@@ -17,10 +18,14 @@ mod intake;
 pub mod key;
 mod notices;
 pub mod offer;
+pub mod price;
 mod queue;
 pub mod reconcile;
 pub mod record;
+pub mod refusal;
+pub mod self_test;
 pub mod settings;
+pub mod statement;
 pub mod stripe;
 mod sync;
 pub mod wanted;

@@ -8,7 +8,7 @@ use usher_node::documents::{self, Document, Transaction, id_of};
 use usher_people::sign_up::shop::OFFERS;
 use utoipa::ToSchema;
 
-use crate::stripe::objects;
+use crate::price::Price;
 
 /// The largest quantity that Stripe sells.
 pub(crate) const SEATS_MAX: u32 = 999_999;
@@ -22,52 +22,6 @@ pub(crate) enum OfferKind {
     Trial,
     Subscription,
     Invoice,
-}
-
-/// A recurring price per seat at Stripe.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct Price {
-    /// Its id at Stripe.
-    pub id: String,
-    /// The ISO code in lower case.
-    pub currency: String,
-    /// The amount per seat and period, in the currency's smallest unit.
-    pub unit_amount: i64,
-    /// `day`, `week`, `month` or `year`.
-    pub interval: String,
-    /// The number of intervals in a period.
-    pub interval_count: u32,
-}
-
-impl Price {
-    /// `None` for prices that are one-time, tiered, metered or per package.
-    pub(crate) fn of(price: &objects::Price) -> Option<Self> {
-        let recurring = price.recurring.as_ref()?;
-        let is_per_seat = recurring.usage_type == "licensed" && price.transform_quantity.is_none();
-        Some(Self {
-            id: price.id.clone(),
-            currency: price.currency.clone(),
-            unit_amount: price.unit_amount.filter(|_| is_per_seat)?,
-            interval: recurring.interval.clone(),
-            interval_count: recurring.interval_count,
-        })
-    }
-
-    /// The amount for one period.
-    pub(crate) fn times(&self, seats: u32) -> i64 {
-        self.unit_amount.saturating_mul(seats.into())
-    }
-
-    /// The amount for twelve months.
-    pub(crate) fn yearly(&self, seats: u32) -> i64 {
-        let intervals = match &*self.interval {
-            "day" => 365,
-            "week" => 52,
-            "month" => 12,
-            _ => 1,
-        };
-        self.times(seats).saturating_mul(intervals) / i64::from(self.interval_count.max(1))
-    }
 }
 
 /// The conditions on which a plan is sold.

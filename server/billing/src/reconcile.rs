@@ -8,16 +8,20 @@ use licensing::command::{CreateLicense, LicenseAction, LicenseChange, UpdateLice
 use licensing::id::{CustomerId, LicenseId, PlanId, Seq};
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
+use licensing::version::ClusterVersion;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail;
 
+use crate::bill::{Bill, Payment};
 use crate::history::Fact;
-use crate::offer::{Price, plan_of};
+use crate::offer::plan_of;
+use crate::price::Price;
 use crate::record::{LicenseSource, Record, Sale, Standing};
 use crate::settings::Policy;
-use crate::stripe::objects::{CUSTOMER, LICENSE, REPLACES, Subscription, Time, is_final};
-use crate::wanted::{Arrears, Bill, Block, Payment, State, wanted};
+use crate::statement::Statement;
+use crate::stripe::objects::{CLUSTER, CUSTOMER, LICENSE, REPLACES, Subscription, Time, is_final};
+use crate::wanted::{Arrears, Block, State, wanted};
 use crate::{key, notices};
 
 /// One reconciliation of a subscription.
@@ -28,8 +32,10 @@ pub struct Run {
     /// The revision of the subscription's record, read before anything was fetched.
     pub began_at: Option<Seq>,
     pub subscription: Subscription,
-    /// Its invoices, oldest first. They are not fetched if no price is mapped.
-    pub bills: Option<Vec<Bill>>,
+    /// What its invoices say. They are not fetched if no price is mapped.
+    pub statement: Option<Statement>,
+    /// The mapped price, if the subscription does not show what it costs: it has tiers, or another currency.
+    pub price: Option<Price>,
     /// The vendor's policy.
     pub policy: Policy,
 }
@@ -72,6 +78,9 @@ impl Run {
             Ok(terms) => self.follow(ledger, lookup, &mut transaction, &mut record, terms),
             Err(state) => record.standing.state = state,
         }
+        if !ledger.has_reached(ClusterVersion::V3) {
+            (record.waived_until, record.concern) = (None, None);
+        }
         notices::of_change(ledger, &mut transaction, &before, &record);
         if has_written && transaction.is_empty() {
             return Step::Done(Box::new(before));
@@ -83,6 +92,14 @@ impl Run {
         Fact::of(ledger, &record).append(ledger, &mut transaction);
         transaction.put(id_of(&[&record.id]), revision, &record);
         Step::Commit(Box::new(transaction))
+    }
+
+    /// Whether the subscription must be canceled at Stripe, now that `record` describes it. That cannot be undone, so it
+    /// is left to a person if usher has neither sold nor licensed the subscription.
+    pub fn must_cancel(&self, ledger: &Ledger, record: &Record) -> bool {
+        let cluster = self.subscription.named(CLUSTER);
+        let is_ours = record.license.is_some() || (cluster.is_some() && cluster == ledger.cluster_id());
+        is_ours && record.charges_for_nothing()
     }
 
     /// Adds the next change of the subscription's license, if it has one.
@@ -123,11 +140,8 @@ impl Run {
             .or(items.first());
         let named = subscription.named(CUSTOMER).filter(|id| ledger.customer(*id).is_some());
         let is_late = matches!(&*subscription.status, "past_due" | "unpaid");
-        let failed = self
-            .bills
-            .iter()
-            .flatten()
-            .rfind(|bill| is_late && bill.payment == Payment::Open);
+        let mut bills = self.statement.iter().flat_map(|statement| &statement.bills);
+        let failed = bills.rfind(|bill| is_late && bill.payment == Payment::Open);
         Record {
             id: subscription.id.clone(),
             created: subscription.created.at(),
@@ -140,7 +154,7 @@ impl Run {
             },
             item: item.map(|item| item.id.clone()).unwrap_or_default(),
             plan: item.and_then(|item| plan_of(ledger, &item.price.id)),
-            price: item.and_then(|item| Price::of(&item.price)),
+            price: self.price.clone().or_else(|| Price::of(&item?.price)),
             ended_at: subscription.ended_at.map(Time::at),
             by_invoice: subscription.is_by_invoice(),
             period_end: item.map(|item| item.current_period_end.at()),
@@ -151,12 +165,11 @@ impl Run {
                 seats: item.and_then(|item| item.quantity).unwrap_or_default(),
                 ..before.standing
             },
-            amount_due: self
-                .bills
-                .iter()
-                .flatten()
-                .map(|bill| bill.payable)
-                .fold(0, i64::saturating_add),
+            amount_due: self.statement.as_ref().map_or(0, |statement| statement.payable),
+            waived_until: before
+                .waived_until
+                .max(item.and_then(|item| subscription.waived_until(item))),
+            concern: None,
             digest: Some(subscription.digest()),
             checked_at: ledger.at(),
             run: self.id,
@@ -166,7 +179,8 @@ impl Run {
 
     /// Records what usher makes of it. An error is the reason why no license is touched.
     fn terms(&self, ledger: &Ledger, record: &mut Record) -> Result<Terms, State> {
-        let (plan, bills) = record.plan.zip(self.bills.as_ref()).ok_or(State::UnmappedPrice)?;
+        let (plan, statement) = record.plan.zip(self.statement.as_ref()).ok_or(State::UnmappedPrice)?;
+        let bills = &statement.bills;
         let customer = record.customer.ok_or(State::UnknownCustomer)?;
         let mut mapped = self
             .subscription
@@ -187,12 +201,13 @@ impl Run {
             on_refund,
             ..self.policy
         };
-        let wanted = wanted(&self.subscription, item, bills, policy).ok_or(State::Unsupported)?;
+        let wanted = wanted(&self.subscription, item, statement, record.waived_until, policy);
+        let wanted = wanted.ok_or(State::Unsupported)?;
         let arrears = Arrears::of(&self.subscription, bills, policy, ledger.at());
         let (plan, seats) = paid_for(ledger, &arrears, plan, bought);
         record.paid_until = wanted.paid_until;
         record.has_paid = wanted.paid_until.is_some() && bills.iter().any(Bill::is_revenue);
-        let lost = bills.iter().filter(|bill| bill.payment == Payment::Lost).count();
+        let lost = bills.iter().filter(|bill| bill.has_lost_dispute).count();
         let seen_at = record
             .lost
             .filter(|(known, _)| *known >= lost)
@@ -201,7 +216,11 @@ impl Run {
         record.on_credit = record.by_invoice && bills.iter().any(|bill| bill.payment < Payment::Paid);
         record.change_withheld = arrears.before_change.is_some();
         record.in_arrears = arrears.overdue || record.change_withheld;
-        record.on_refund = (wanted.state == State::Refunded).then_some(on_refund);
+        record.on_refund = (wanted.state == State::Refunded || wanted.is_goodwill).then_some(on_refund);
+        let stuck = statement.finalization_error.as_ref().filter(|_| !record.is_final());
+        record.concern = stuck
+            .map(|reason| format!("Stripe cannot finalize an invoice, so it is not collected: {reason}"))
+            .or(wanted.doubt.map(str::to_owned));
         record.standing.state = wanted.state;
         record.standing.usable_until = wanted.usable_until;
         Ok(Terms {

@@ -11,7 +11,7 @@ use usher_node::documents::{self, Document, Stored, id_of};
 use utoipa::ToSchema;
 
 use crate::days;
-use crate::offer::Price;
+use crate::price::Price;
 use crate::settings::OnRefund;
 use crate::stripe::objects::is_final;
 use crate::wanted::{Block, State};
@@ -27,6 +27,9 @@ const SILENT_MAX: Span = days(3);
 
 /// How long before the end of its license a subscription that does not renew is at risk.
 const AT_RISK_WITHIN: Span = days(30);
+
+/// How long a bank debit can take.
+pub(crate) const DEBIT_MAX: Span = days(14);
 
 /// How long the vendor is alerted to a lost dispute.
 const LOST_SHOWN: Span = days(30);
@@ -99,6 +102,12 @@ pub struct Record {
     pub(crate) cancel_at: Option<At>,
     /// The creation time of the invoice, and the attempt, of the last failed payment.
     pub failure: Option<(At, u32)>,
+    /// The end of the last period for which the vendor collected no payment. Stored since cluster version 3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) waived_until: Option<At>,
+    /// What a person should look at while the license works. Stored since cluster version 3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) concern: Option<String>,
     /// The present standing.
     pub standing: Standing,
     /// The standings and when each was first seen, newest first.
@@ -127,9 +136,18 @@ impl Record {
         is_final(&self.standing.status)
     }
 
-    /// Whether it must be canceled at Stripe, which would otherwise charge again after a refund.
-    pub fn must_be_canceled(&self) -> bool {
-        self.standing.state == State::Refunded && !self.is_final()
+    /// Whether Stripe would charge again although its payment was returned, or the first one has failed.
+    pub(crate) fn charges_for_nothing(&self) -> bool {
+        matches!(self.standing.state, State::Refunded | State::Ended) && !self.is_final()
+    }
+
+    pub(crate) fn has_price(&self, id: &str) -> bool {
+        self.price.as_ref().is_some_and(|price| price.id == id)
+    }
+
+    /// The end of the time that needs no further payment.
+    fn settled_until(&self) -> Option<At> {
+        self.paid_until.max(self.waived_until)
     }
 
     /// Whether it includes time or seats that are not paid yet.
@@ -138,13 +156,23 @@ impl Record {
     }
 
     /// Why the vendor should look at it. `compared_at` is the end of the last comparison.
-    pub(crate) fn alert(&self, now: At, compared_at: Option<At>) -> Option<&'static str> {
+    pub(crate) fn alert(&self, now: At, compared_at: Option<At>) -> Option<&str> {
         let lost = match self.standing.state {
             State::Refunded => "A dispute was lost. The subscription ends, and only time that is still paid remains.",
-            _ => "A dispute about a change of seats or plan was lost. It does not end the subscription.",
+            _ => "A dispute about a change, or about part of a payment, was lost. It does not end the subscription.",
         };
-        self.problem(now, compared_at)
+        let concern = self.concern.as_deref().filter(|_| now < self.concern_shown_until());
+        concern
+            .or(self.problem(now, compared_at))
             .or(self.lost_shown_until(now).map(|_| lost))
+    }
+
+    fn concern_shown_until(&self) -> At {
+        if self.is_final() {
+            self.standing.usable_until.unwrap_or_default()
+        } else {
+            At::MAX
+        }
     }
 
     /// The end of the alert for a lost dispute, if it is after `now`.
@@ -163,14 +191,22 @@ impl Record {
         Some(match state {
             State::Disputed | State::UnknownCustomer | State::Unsupported => state.explanation(),
             State::UnmappedPrice if self.customer.is_some() => state.explanation(),
-            _ if self.is_final() || self.license.is_none() => return None,
+            _ if self.is_final() => return None,
+            _ if self.license.is_none() && self.charges_for_nothing() => {
+                "Its payment has failed or was returned, so it has no license. Stripe continues to charge until you \
+                 cancel it there."
+            }
+            State::Waiting if now.since(self.created) > DEBIT_MAX => {
+                "No invoice was paid in two weeks. The subscription gets no license until one is."
+            }
+            _ if self.license.is_none() => return None,
             _ if is_old(confirmed_at) => {
                 "Stripe has not confirmed this subscription for days. The vendor should check the API key."
             }
             _ if self.in_arrears => {
                 "An invoice was not paid. A change of seats or plan that it charges for is withheld."
             }
-            State::Active if self.paid_until.is_some_and(is_old) => {
+            State::Active if self.settled_until().is_some_and(is_old) => {
                 "This period has no paid invoice. The license works until the grace period ends."
             }
             _ => return None,
@@ -184,6 +220,7 @@ impl Record {
         match self.standing.state {
             State::PaymentFailed | State::Unpaid => Some(always),
             _ if self.license.is_some() && self.problem(self.checked_at, None).is_some() => Some(always),
+            _ if self.concern.is_some() => Some(At::default()..self.concern_shown_until()),
             _ if lost_until.is_some() => {
                 // One that has ended is not fetched again, so the range must also cover the end of its license.
                 let end = self.standing.usable_until.filter(|_| self.is_final());
@@ -191,7 +228,7 @@ impl Record {
             }
             State::Active => self
                 .license
-                .and(self.paid_until)
+                .and(self.settled_until())
                 .map(|paid| paid.after(SILENT_MAX)..At::MAX),
             _ => {
                 let end = self.standing.usable_until?;

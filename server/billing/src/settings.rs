@@ -1,5 +1,7 @@
 //! The vendor's Stripe credentials and billing policies.
 
+use std::ops::Not;
+
 use licensing::document::Collection;
 use licensing::id::{ClusterId, Seq};
 use licensing::ledger::Ledger;
@@ -18,6 +20,8 @@ pub enum OnRefund {
     End,
     /// It is revoked permanently.
     Revoke,
+    /// A refund is goodwill: the license and the subscription continue. A lost dispute ends them.
+    Keep,
 }
 
 /// What an open dispute does to a license.
@@ -76,6 +80,7 @@ impl Secret {
 
 /// The settings of billing.
 #[derive(Clone, Default, Serialize, Deserialize)]
+#[allow(clippy::struct_excessive_bools, reason = "the members are independent")]
 pub(crate) struct Settings {
     /// The cluster for which the credentials were entered.
     cluster: Option<ClusterId>,
@@ -93,6 +98,15 @@ pub(crate) struct Settings {
     pub(crate) automatic_tax: bool,
     /// Whether buyers can enter promotion codes.
     pub(crate) promotion_codes: bool,
+    /// Whether Stripe is the seller in Checkout. This and the following members exist since cluster version 3.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub(crate) managed_payments: bool,
+    /// Whether buyers must accept the vendor's terms.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub(crate) require_terms: bool,
+    /// Whether buyers must give an address, and are asked for a tax id.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub(crate) require_address: bool,
 }
 
 impl Document for Settings {

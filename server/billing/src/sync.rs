@@ -12,6 +12,7 @@ use usher_node::http_client::Outgoing;
 use usher_node::keyed_hash::LookupKey;
 
 use crate::offer::plan_of;
+use crate::price::Price;
 use crate::queue::Task;
 use crate::reconcile::{Run, Step};
 use crate::record::Record;
@@ -44,11 +45,8 @@ pub struct Billing {
 impl Billing {
     /// The vendor's account, if one is connected.
     pub fn stripe(&self) -> Option<Stripe> {
-        Some(Stripe {
-            key: self.cluster.ledger(Settings::of).api_key?.decrypt(&self.lookup)?,
-            url: self.stripe_url.clone()?,
-            http: Arc::clone(&self.http),
-        })
+        let key = self.cluster.ledger(Settings::of).api_key?.decrypt(&self.lookup)?;
+        Some(Stripe::new(Arc::clone(&self.http), self.stripe_url.clone()?, key))
     }
 
     /// Adds a job that is due now.
@@ -68,7 +66,9 @@ impl Billing {
         for _ in 0..RUNS_MAX {
             let run = self.fetch(stripe, subscription).await?;
             match self.apply(&run).await? {
-                Some(record) if record.must_be_canceled() => stripe.cancel(subscription).await?,
+                Some(record) if self.cluster.ledger(|ledger| run.must_cancel(ledger, &record)) => {
+                    stripe.cancel(subscription).await?;
+                }
                 Some(record) => return Ok(record),
                 None => {}
             }
@@ -81,21 +81,27 @@ impl Billing {
             .cluster
             .ledger(|ledger| Record::of(ledger, id))
             .map(|record| record.revision);
-        let subscription: Subscription = stripe.get("subscriptions", id).await?;
-        let prices = || subscription.items.data.iter().map(|item| &item.price.id);
-        let mut bills = None;
-        if self
-            .cluster
-            .ledger(|ledger| prices().any(|price| plan_of(ledger, price).is_some()))
-        {
-            bills = Some(stripe.bills(&subscription).await?);
+        let subscription = stripe.subscription(id).await?;
+        let is_mapped = |price: &str| self.cluster.ledger(|ledger| plan_of(ledger, price)).is_some();
+        let (mut statement, mut price) = (None, None);
+        if let Some(item) = subscription.items.data.iter().find(|item| is_mapped(&item.price.id)) {
+            statement = Some(
+                stripe
+                    .books(&subscription)
+                    .await?
+                    .statement(&subscription, item, is_mapped),
+            );
+            if item.price.tiers_mode.is_some() || item.price.currency != subscription.currency {
+                price = Price::of(&stripe.price(&item.price.id, Some(&subscription.currency)).await?);
+            }
             self.restore_customer(stripe, &subscription).await?;
         }
         Ok(Run {
             id: self.entropy.next_u64(),
             began_at,
             subscription,
-            bills,
+            statement,
+            price,
             policy: self.cluster.ledger(Settings::of).policy,
         })
     }

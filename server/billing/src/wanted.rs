@@ -7,108 +7,11 @@ use licensing::time::At;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::bill::{Bill, Payment, begins_period, firsts};
 use crate::days;
 use crate::settings::{OnDispute, OnRefund, Policy};
-use crate::stripe::objects::{Item, Subscription};
-
-/// What became of an invoice, in the order in which it can happen.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Payment {
-    /// It is a draft, or was written off.
-    NotCollected,
-    /// The payment is expected.
-    Open,
-    /// It was paid, or marked as paid.
-    Paid,
-    /// It was paid, and a dispute is open.
-    Disputed,
-    /// It was paid, and then fully refunded.
-    Refunded,
-    /// It was paid, and then lost in a dispute.
-    Lost,
-}
-
-/// What pays for an invoice.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Funding {
-    /// It costs nothing, as in a trial.
-    Nothing,
-    /// A payment covers at least half of it.
-    Money,
-    /// Credit for unused time, or the customer's balance, covers more than half of it.
-    Credit,
-}
-
-/// An invoice that charges for a period.
-#[derive(Debug, Clone)]
-pub struct Bill {
-    /// When it was created.
-    pub created: At,
-    pub period_end: At,
-    /// The quantity that it charges for.
-    pub seats: Option<u32>,
-    /// The id of the price that it charges.
-    pub price: Option<String>,
-    /// The amount that the customer can pay now.
-    pub payable: i64,
-    /// Its due date, if it is not charged automatically.
-    pub due: Option<At>,
-    /// How often Stripe has tried to charge it.
-    pub attempts: u32,
-    /// What became of it.
-    pub payment: Payment,
-    /// What pays for it.
-    pub funding: Funding,
-}
-
-impl Bill {
-    /// Whether the vendor has received something for it, and still has it.
-    pub(crate) fn is_revenue(&self) -> bool {
-        matches!(self.payment, Payment::Paid | Payment::Disputed) && self.funding != Funding::Nothing
-    }
-
-    fn has_other_item(&self, other: &Self) -> bool {
-        self.price != other.price || self.seats != other.seats
-    }
-
-    fn can_give_credit_for(&self, earlier: &Self) -> bool {
-        self.price != earlier.price || self.seats < earlier.seats
-    }
-
-    /// Whether a change has turned its payment into the credit that pays for the periods of the `later` invoices.
-    ///
-    /// For example, a buyer pays 1,200 for a year of ten seats, and then changes to one seat, billed monthly. Stripe
-    /// credits the unused time, and pays the following months from this credit. A refund of the 1,200 therefore takes
-    /// back the payment for those months too, unless one of them was paid with money.
-    fn pays_through_credit(&self, later: &[Self]) -> bool {
-        let (mut has_changed, mut credit_follows_change) = (false, None);
-        for (at, bill) in later.iter().enumerate() {
-            has_changed |= bill.can_give_credit_for(self);
-            let is_later_period = begins_period(later, at) && bill.period_end != self.period_end;
-            if !is_later_period || bill.payment < Payment::Paid {
-                continue;
-            }
-            match bill.funding {
-                Funding::Money => return false,
-                // Credit that was used before a change has another source, such as a balance from the vendor.
-                Funding::Credit => credit_follows_change = credit_follows_change.or(Some(has_changed)),
-                Funding::Nothing => {}
-            }
-        }
-        credit_follows_change == Some(true)
-    }
-}
-
-/// The first invoice of each period, which pays for it, with all invoices after it. The others are for changed seats.
-fn firsts(bills: &[Bill]) -> impl Iterator<Item = (&Bill, &[Bill])> {
-    (0..bills.len())
-        .filter(|at| begins_period(bills, *at))
-        .map(|at| (&bills[at], &bills[at + 1..]))
-}
-
-fn begins_period(bills: &[Bill], at: usize) -> bool {
-    at == 0 || bills[at - 1].period_end != bills[at].period_end
-}
+use crate::statement::Statement;
+use crate::stripe::objects::{Item, Subscription, Time};
 
 /// What usher makes of a subscription.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
@@ -151,7 +54,7 @@ impl State {
                 "A payment was returned. The subscription ends, and the license works only for time that is still paid."
             }
             Self::Unpaid => "Stripe has stopped retrying. The same key works again when the invoice is paid.",
-            Self::Ended => "The subscription has ended. The license works only for the paid period.",
+            Self::Ended => "The subscription has ended. The license works only for time that is still paid.",
             Self::UnmappedPrice => {
                 "No plan has this price, so usher changes nothing. To license it, add the price to an offer."
             }
@@ -203,6 +106,10 @@ pub(crate) struct Wanted {
     /// `None` if it gives no right to a license at any time.
     pub(crate) usable_until: Option<At>,
     pub(crate) block: Option<Block>,
+    /// Whether the rule [`OnRefund::Keep`] has kept a period that was refunded.
+    pub(crate) is_goodwill: bool,
+    /// What a person should decide.
+    pub(crate) doubt: Option<&'static str>,
 }
 
 /// What is owed apart from the latest period. Stripe's status shows only the newest invoice.
@@ -248,16 +155,21 @@ struct Balance {
     reversed: bool,
     /// The due date of the first open invoice since the last payment.
     due: Option<At>,
+    /// Whether the payment for the latest period was refunded, and the period counts as paid anyway.
+    is_goodwill: bool,
 }
 
 impl Balance {
-    fn of(bills: &[Bill]) -> Self {
+    fn of(bills: &[Bill], waived_until: Option<At>, on_refund: OnRefund) -> Self {
         let mut balance = Self::default();
         for (bill, later) in firsts(bills) {
-            let is_last_payment =
-                || later.iter().all(|next| next.period_end == bill.period_end) || bill.pays_through_credit(later);
+            let is_last_period =
+                || waived_until <= Some(bill.period_end) && later.iter().all(|next| next.period_end == bill.period_end);
+            let is_last_payment = || is_last_period() || bill.pays_through_credit(later);
+            let is_goodwill = bill.payment == Payment::Refunded && on_refund == OnRefund::Keep;
+            balance.is_goodwill |= is_goodwill && is_last_payment();
             match bill.payment {
-                Payment::Refunded | Payment::Lost if is_last_payment() => {
+                Payment::Refunded | Payment::Lost if !is_goodwill && is_last_payment() => {
                     balance.reverse(bill);
                     break;
                 }
@@ -280,18 +192,93 @@ impl Balance {
     }
 }
 
-/// What the `item` of a subscription pays for; `None` if its status is unknown. `bills` are sorted oldest first.
-pub(crate) fn wanted(subscription: &Subscription, item: &Item, bills: &[Bill], policy: Policy) -> Option<Wanted> {
+/// What went back of the payments for the last paid period.
+struct Returned<'a> {
+    amount: i64,
+    /// The first and the last invoice of the period. The last has the present seats.
+    first: &'a Bill,
+    last: &'a Bill,
+}
+
+impl<'a> Returned<'a> {
+    fn of(bills: &'a [Bill], paid_until: At) -> Option<Self> {
+        let paid = || {
+            let of_period = bills
+                .iter()
+                .filter(|bill| bill.period_end == paid_until && bill.payment >= Payment::Paid);
+            // A change that was paid back in full says nothing about the seats before it.
+            let counts = |(at, bill): &(usize, &Bill)| *at == 0 || bill.payment < Payment::Refunded;
+            of_period.enumerate().filter(counts).map(|(_, bill)| bill)
+        };
+        Some(Self {
+            amount: Some(paid().map(|bill| bill.returned).sum()).filter(|sum| *sum > 0)?,
+            first: paid().next()?,
+            last: paid().last()?,
+        })
+    }
+
+    /// Whether it pays back the time after `end`. Half is enough, because taxes, fees and the day of the refund differ.
+    fn covers_time_after(&self, end: At) -> bool {
+        self.amount.saturating_mul(2) >= self.last.value_after(end)
+    }
+
+    /// Whether as much went back as the license costs, although the vendor keeps the price of another item.
+    fn covers_license(&self) -> bool {
+        self.first.payment < Payment::Refunded && self.first.amount > 0 && self.first.returned >= self.first.amount
+    }
+}
+
+/// The end of what is paid after an early end, and what is unclear about it.
+fn after_returns(subscription: &Subscription, bills: &[Bill], paid_until: At) -> (At, Option<&'static str>) {
+    let early_end = subscription.ended_at.map(Time::at).filter(|end| *end < paid_until);
+    match (Returned::of(bills, paid_until), early_end) {
+        (Some(returned), Some(end)) if returned.covers_time_after(end) => (end, None),
+        (Some(_), Some(_)) => (
+            paid_until,
+            Some(
+                "The subscription ended early, and less than half of the unused time was paid back. The license works \
+                 until the end of the period.",
+            ),
+        ),
+        (Some(returned), None) if returned.covers_license() && subscription.status != "paused" => (
+            paid_until,
+            Some(
+                "The price of the license was paid back, but not the whole invoice. The license still works. To end it, \
+                 cancel the subscription at Stripe.",
+            ),
+        ),
+        _ => (paid_until, None),
+    }
+}
+
+/// What the `item` of a subscription pays for; `None` if its status is unknown. `waived_until` is the end of the last
+/// period for which the vendor has paused the collection of payments.
+pub(crate) fn wanted(
+    subscription: &Subscription,
+    item: &Item,
+    statement: &Statement,
+    waived_until: Option<At>,
+    policy: Policy,
+) -> Option<Wanted> {
+    let bills = &statement.bills;
     let Balance {
         paid_until,
         reversed,
         due,
-    } = Balance::of(bills);
-    let with_grace = paid_until.max(due).map(|until| until.after(days(policy.grace_days)));
+        is_goodwill,
+    } = Balance::of(bills, waived_until, policy.on_refund);
+    let (paid_until, doubt) = paid_until
+        .map(|until| after_returns(subscription, bills, until))
+        .unzip();
+    let covered_until = paid_until.max(due).max(waived_until);
+    let with_grace = covered_until.map(|until| until.after(days(policy.grace_days)));
     let (state, until) = match &*subscription.status {
         "incomplete" => (State::Waiting, None),
         "trialing" => (State::Trial, Some(subscription.trial_end?.at().after(days(1)))),
-        // A subscription is already active while a bank debit is on its way.
+        // A subscription is already active while a bank debit is on its way, and stays active if it fails.
+        "active" if with_grace.is_none() && statement.has_failed_at_once && !subscription.is_by_invoice() => {
+            (State::Ended, None)
+        }
         "active" if with_grace.is_none() => (State::Waiting, None),
         "active" if due.is_some() => (State::InvoiceOpen, with_grace),
         "active" => (State::Active, with_grace),
@@ -303,27 +290,22 @@ pub(crate) fn wanted(subscription: &Subscription, item: &Item, bills: &[Bill], p
     };
     let is_disputed = bills.iter().any(|bill| bill.payment == Payment::Disputed);
     let suspension = (is_disputed && policy.on_dispute == OnDispute::Suspend).then_some(Block::Disputed);
-    if reversed {
-        let revocation = (policy.on_refund == OnRefund::Revoke).then_some(Block::Refunded);
-        return Some(Wanted {
-            state: State::Refunded,
-            paid_until,
-            usable_until: paid_until,
-            block: revocation.or(suspension),
-        });
-    }
-    let cancels_at = subscription.cancels_at(item);
+    let cancels_at = subscription.cancels_at(item).filter(|_| !reversed);
+    let revocation = (policy.on_refund == OnRefund::Revoke).then_some(Block::Refunded);
     let (state, block) = match state {
+        _ if reversed => (State::Refunded, revocation.or(suspension)),
         State::Paused => (state, Some(Block::Paused)),
         _ if is_disputed => (State::Disputed, suspension),
         State::Active | State::Trial | State::InvoiceOpen if cancels_at.is_some() => (State::Canceling, None),
         _ => (state, None),
     };
-    let usable_until = until.map(|until| until.min(cancels_at.unwrap_or(At::MAX)));
+    let until = if reversed { paid_until } else { until };
     Some(Wanted {
         state,
         paid_until,
-        usable_until,
+        usable_until: until.map(|until| until.min(cancels_at.unwrap_or(At::MAX))),
         block,
+        is_goodwill,
+        doubt: doubt.flatten().filter(|_| !reversed),
     })
 }

@@ -1,12 +1,20 @@
 //! `usher billing`: the connection to Stripe, subscriptions and sales figures.
 
+mod adopt;
+mod money;
+mod prices;
+mod self_test;
+
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::anyhow;
 use clap::{Args, Subcommand};
 use jiff::Timestamp;
 use serde_json::{Value, json};
+use zeroize::Zeroizing;
 
+use self::money::money;
 use super::connection::Connection;
 use super::offer::joined;
 use super::output::{Cell, Output};
@@ -15,11 +23,15 @@ use super::secret::{Secret, as_given};
 use super::{Answered, Failure, parse};
 use crate::client::{Call, Client};
 
+/// The timeout of a call for which the server calls Stripe many times.
+const MANY_CALLS: Duration = Duration::from_secs(180);
+
 /// Sell licenses with Stripe: settings, prices, subscriptions and figures
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
-  usher billing set --api-key-file stripe.key --webhook-secret-file webhook.secret
+  usher billing set --api-key-file stripe.key
+  usher billing create-webhook
   usher billing test
   usher billing subscriptions --state payment_failed
 
@@ -43,12 +55,18 @@ enum Verb {
     /// Delete the key and the secrets; Stripe continues to charge, but licenses are no longer extended
     #[command(after_help = "Example:\n  usher billing disconnect")]
     Disconnect,
-    /// Test the connection; exits with 1 if a check fails
+    /// Create the webhook endpoint at Stripe, or repair it
+    #[command(after_help = "Example:\n  usher billing create-webhook")]
+    CreateWebhook,
+    /// Test the connection and the payment page of each offer; exits with 1 if a check fails
     #[command(after_help = "Example:\n  usher billing test")]
     Test,
+    SelfTest(self_test::SelfTest),
     /// List the prices at Stripe and their plans
     #[command(after_help = "Example:\n  usher billing prices")]
     Prices,
+    CreatePrice(prices::NewPrice),
+    Adopt(adopt::Adopt),
     /// Start looking for missed events now
     #[command(after_help = "Example:\n  usher billing sync --full")]
     Sync {
@@ -93,8 +111,8 @@ struct Changes {
     #[arg(long, value_name = "N")]
     grace_days: Option<u32>,
 
-    /// What a full refund or a lost dispute does to the license [default: end]
-    #[arg(long, value_name = "ACTION", value_parser = ["end", "revoke"])]
+    /// What a full refund or a lost dispute does to the license; with keep, only a lost dispute ends it [default: end]
+    #[arg(long, value_name = "ACTION", value_parser = ["end", "revoke", "keep"])]
     on_refund: Option<String>,
 
     /// What an open dispute does to the license [default: flag]
@@ -108,9 +126,21 @@ struct Changes {
     /// Whether buyers can enter promotion codes [default: false]
     #[arg(long, value_name = "BOOL")]
     promotion_codes: Option<bool>,
+
+    /// Whether Stripe is the merchant of record for purchases on its payment page [default: false]
+    #[arg(long, value_name = "BOOL")]
+    managed_payments: Option<bool>,
+
+    /// Whether buyers must accept your terms [default: false]
+    #[arg(long, value_name = "BOOL")]
+    require_terms: Option<bool>,
+
+    /// Whether buyers must give a billing address, and are asked for a tax id [default: false]
+    #[arg(long, value_name = "BOOL")]
+    require_address: Option<bool>,
 }
 
-fn secret_in(flag: &str, file: &Path) -> Result<Value, Failure> {
+fn secret_in(flag: &str, file: &Path) -> Result<Zeroizing<String>, Failure> {
     let secret = Secret {
         flag,
         variable: "",
@@ -118,19 +148,19 @@ fn secret_in(flag: &str, file: &Path) -> Result<Value, Failure> {
         file: Some(file),
         reader: as_given,
     };
-    Ok(secret.required()?.as_str().into())
+    secret.required()
 }
 
 impl Changes {
     fn body(self) -> Result<Value, Failure> {
         let key = self
             .api_key_file
-            .map(|file| secret_in("--api-key", &file))
+            .map(|file| secret_in("--api-key", &file).map(|key| key.to_string()))
             .transpose()?;
         let secrets = self
             .webhook_secret_file
             .iter()
-            .map(|file| secret_in("--webhook-secret", file));
+            .map(|file| secret_in("--webhook-secret", file).map(|secret| secret.to_string()));
         let secrets = secrets.collect::<Result<Vec<_>, _>>()?;
         let mut body = json!({});
         set(&mut body, "api_key", key);
@@ -141,6 +171,9 @@ impl Changes {
         set(&mut body, "on_dispute", self.on_dispute);
         set(&mut body, "automatic_tax", self.automatic_tax);
         set(&mut body, "promotion_codes", self.promotion_codes);
+        set(&mut body, "managed_payments", self.managed_payments);
+        set(&mut body, "require_terms", self.require_terms);
+        set(&mut body, "require_address", self.require_address);
         require_change(&body)?;
         Ok(body)
     }
@@ -181,10 +214,14 @@ const SETTINGS: Kind = Kind {
         ("on dispute", |item| cell(item, "/on_dispute")),
         ("automatic tax", |item| cell(item, "/automatic_tax")),
         ("promotion codes", |item| cell(item, "/promotion_codes")),
+        ("managed payments", |item| cell(item, "/managed_payments")),
+        ("require terms", |item| cell(item, "/require_terms")),
+        ("require address", |item| cell(item, "/require_address")),
         ("events read", |item| minute(item, "/events_read_at")),
         ("compared", |item| minute(item, "/compared_at")),
         ("pending jobs", |item| cell(item, "/pending")),
         ("last error", |item| cell(item, "/last_error")),
+        ("last refusal", |item| cell(item, "/last_refusal/reason")),
     ],
     ..SUBSCRIPTIONS
 };
@@ -200,7 +237,9 @@ const FIGURES: Kind = Kind {
         }),
         ("seats sold", |item| cell(item, "/seats_sold")),
         ("per month", |item| {
-            joined(&item["monthly_revenue"], |sum| money(sum, "amount"))
+            joined(&item["monthly_revenue"], |sum| {
+                money(&sum["amount"], &text(sum, "/currency"))
+            })
         }),
         ("at risk", |item| cell(item, "/at_risk_total")),
         ("free licenses", |item| cell(item, "/free_licenses")),
@@ -211,22 +250,6 @@ const FIGURES: Kind = Kind {
     ..SUBSCRIPTIONS
 };
 
-const PRICES: &[Column] = &[
-    ("PRICE", |item| cell(item, "/price/id")),
-    ("PRODUCT", |item| cell(item, "/product_name")),
-    ("PER SEAT", |item| Cell::number(money(&item["price"], "unit_amount"))),
-    ("EVERY", |item| {
-        Cell::new(format!(
-            "{} {}",
-            item["price"]["interval_count"],
-            text(item, "/price/interval")
-        ))
-    }),
-    ("PLAN", |item| {
-        Cell::new(item["plan_id"].as_str().unwrap_or("not mapped"))
-    }),
-];
-
 const CHECKS: &[Column] = &[
     ("CHECK", |item| cell(item, "/name")),
     ("RESULT", |item| {
@@ -234,20 +257,6 @@ const CHECKS: &[Column] = &[
     }),
     ("DETAIL", |item| cell(item, "/detail")),
 ];
-
-/// An amount in Stripe's smallest unit, for people.
-fn money(item: &Value, member: &str) -> String {
-    let (amount, currency) = (
-        item[member].as_u64().unwrap_or_default(),
-        text(item, "/currency").to_uppercase(),
-    );
-    match &*currency {
-        "BIF" | "CLP" | "DJF" | "GNF" | "JPY" | "KMF" | "KRW" | "MGA" | "PYG" | "RWF" | "VND" | "VUV" | "XAF"
-        | "XOF" | "XPF" => format!("{amount} {currency}"),
-        "BHD" | "JOD" | "KWD" | "OMR" | "TND" => format!("{}.{:03} {currency}", amount / 1_000, amount % 1_000),
-        _ => format!("{}.{:02} {currency}", amount / 100, amount % 100),
-    }
-}
 
 fn table(output: Output, answer: &Value, member: &str, columns: &[Column]) -> Answered {
     let headings: Vec<_> = columns.iter().map(|(heading, _)| *heading).collect();
@@ -257,7 +266,9 @@ fn table(output: Output, answer: &Value, member: &str, columns: &[Column]) -> An
 }
 
 async fn test(client: &Client, output: Output) -> Answered {
-    let result = client.call(Call::post("/billing/test", &json!({}))).await?;
+    let result = client
+        .call(Call::post("/billing/test", &json!({})).within(MANY_CALLS))
+        .await?;
     table(output, &result, "checks", CHECKS)?;
     if result["ok"] != true {
         return Err(anyhow!("a check failed; see its detail").into());
@@ -267,24 +278,24 @@ async fn test(client: &Client, output: Output) -> Answered {
 
 impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {
+        if let Verb::SelfTest(test) = self.verb {
+            return test.run(output).await;
+        }
         let client = self.connection.client()?;
         let settings = match self.verb {
+            Verb::SelfTest(_) => unreachable!("it needs no server, and has run above"),
             Verb::Show => client.call(Call::get(SETTINGS.path)).await?,
             Verb::Set(changes) => client.call(Call::patch(SETTINGS.path, &changes.body()?)).await?,
+            Verb::CreateWebhook => client.call(Call::post("/billing/webhook-endpoint", &json!({}))).await?,
+            Verb::CreatePrice(price) => return price.run(&client, output).await,
+            Verb::Adopt(adopt) => return adopt.run(&client, output).await,
             Verb::Disconnect => {
                 client.call(Call::delete(SETTINGS.path)).await?;
                 client.call(Call::get(SETTINGS.path)).await?
             }
             Verb::Sync { full } => client.call(Call::post("/billing/sync", &json!({"full": full}))).await?,
             Verb::Test => return test(&client, output).await,
-            Verb::Prices => {
-                return table(
-                    output,
-                    &client.call(Call::get("/billing/prices")).await?,
-                    "items",
-                    PRICES,
-                );
-            }
+            Verb::Prices => return prices::list(&client, output).await,
             Verb::Subscriptions { state, paging } => {
                 return SUBSCRIPTIONS.list(&client, output, &paging, &[("state", state)]).await;
             }

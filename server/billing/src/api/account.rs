@@ -184,7 +184,7 @@ pub(crate) async fn open_billing_portal(
     request: MaybeJson<BillingPortalRequest>,
 ) -> Result<Resource<BillingPortal>, ApiError> {
     let customer = buyer(&api, &caller, request.value.customer_id)?;
-    let stripe = api.stripe(&caller)?;
+    let stripe = api.stripe_for_sales(&caller)?;
     let account = Account::open(&api, &caller, &stripe, customer).await?;
     note(
         &api,
@@ -211,4 +211,12 @@ pub(super) async fn note(
     let mut transaction = Transaction::default();
     transaction.audit(action, Some(subject));
     caller.commit(api, content, transaction).await
+}
+
+/// Writes a further step of a request to the audit log. A repeated request writes it again.
+pub(super) async fn note_step(api: &Api, caller: &Caller, action: &'static str, subject: &str) -> Result<(), ApiError> {
+    let mut transaction = Transaction::default();
+    transaction.audit(action, Some(subject));
+    api.propose(caller.one_of_many(api, transaction.command())).await?;
+    Ok(())
 }

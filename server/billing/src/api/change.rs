@@ -21,7 +21,8 @@ use super::connection::conflict;
 use super::license::{LicenseBilling, Subscribed, can_change};
 use super::settings::within;
 use super::state::BillingApi;
-use crate::offer::{Offer, OfferKind, Price, plan_of};
+use crate::offer::{Offer, OfferKind, plan_of};
+use crate::price::Price;
 use crate::reconcile::same_product;
 use crate::record::Record;
 use crate::stripe::client::Form;
@@ -91,7 +92,7 @@ impl Target {
             offer.seats_max,
         )?;
         // Stripe also credits time that was never paid, and the credit would pay for the next period.
-        if record.owes() && (seats < record.standing.seats || record.price.as_ref() != Some(&price)) {
+        if record.owes() && (seats < record.standing.seats || !record.has_price(&price.id)) {
             return Err(conflict(
                 "While an invoice is unpaid, seats can only be added. Pay it first.",
             ));
@@ -101,7 +102,7 @@ impl Target {
 
     /// With a freely chosen date, a buyer could choose the price, or get a credit for seats before they were added.
     fn check_date(&self, record: &Record, date: u64, now: u64) -> Result<(), ApiError> {
-        let is_repeat = self.seats == record.standing.seats && record.price.as_ref() == Some(&self.price);
+        let is_repeat = self.seats == record.standing.seats && record.has_price(&self.price.id);
         let is_recent = (now.saturating_sub(PREVIEW_VALID_SECONDS)..=now + CLOCKS_APART_SECONDS).contains(&date);
         if is_recent && (is_repeat || date + CLOCKS_APART_SECONDS >= record.item_changed_at.ms() / 1_000) {
             return Ok(());
@@ -114,8 +115,10 @@ impl Target {
 
     /// The parameters that a preview and its change share. `name` places them in the call.
     fn form(&self, record: &Record, proration_date: u64, name: fn(&str) -> String) -> Form {
+        // The present price may be archived.
+        let is_new = !record.has_price(&self.price.id);
         Form::of(&(name("items") + "[0][id]"), &record.item)
-            .with(&(name("items") + "[0][price]"), &self.price.id)
+            .maybe(&(name("items") + "[0][price]"), is_new.then_some(&self.price.id))
             .with(&(name("items") + "[0][quantity]"), self.seats)
             .with(&name("proration_behavior"), "always_invoice")
             .with(&name("proration_date"), proration_date)
@@ -230,18 +233,23 @@ pub(crate) async fn preview_subscription_change(
         ..
     } = call;
     let ChangePreviewRequest { seats, price } = request.value;
-    let target = api
+    let mut target = api
         .cluster()
         .ledger(|ledger| Target::of(ledger, &record, price.as_deref(), seats))?;
     let proration_date = api.unix_ms() / 1_000;
     let form = target.form(&record, proration_date, |name| format!("subscription_details[{name}]"));
-    let invoice: Invoice = stripe
+    let mut invoice: Invoice = stripe
         .post(
             "invoices/create_preview",
             form.with("subscription", &record.id),
             &api.draw_name(),
         )
         .await?;
+    stripe.complete_lines(&mut invoice).await?;
+    if target.price.currency != invoice.currency {
+        let converted = stripe.price(&target.price.id, Some(&invoice.currency)).await?;
+        target.price = Price::of(&converted).unwrap_or(target.price);
+    }
     let lines = invoice.lines.data.into_iter().map(|line| InvoiceLine {
         description: line.description.unwrap_or_default(),
         amount: line.amount,
@@ -315,10 +323,9 @@ pub(crate) async fn change_subscription(
     target.check_date(record, proration_date, api.unix_ms() / 1_000)?;
     call.note("change_subscription", &request.bytes).await?;
     let form = target.form(record, proration_date, str::to_owned);
-    let form = form.maybe(
-        "payment_behavior",
-        (!record.by_invoice).then_some("pending_if_incomplete"),
-    );
+    // Stripe can hold a change back only for a payment whose result is known at once.
+    let waits = !record.by_invoice && !call.stripe.pays_by_debit(&record.payer).await?;
+    let form = form.maybe("payment_behavior", waits.then_some("pending_if_incomplete"));
     let applied = call.update(form).await?.pending_update.is_none();
     let invoices = if applied {
         Vec::new()

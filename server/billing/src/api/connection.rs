@@ -1,7 +1,10 @@
 //! How handlers reach Stripe: the rate limit, idempotency keys, return addresses and errors.
 
+use std::sync::Arc;
+
 use licensing::id::{CustomerId, encode_base32};
 use licensing::time::Span;
+use usher_api::BASE;
 use usher_api::auth::caller::Caller;
 use usher_api::auth::rate_limit::Failures;
 use usher_api::http::code::Code;
@@ -9,6 +12,7 @@ use usher_api::http::problem::ApiError;
 use usher_notices::mail;
 
 use super::state::BillingApi;
+use crate::refusal::Refusals;
 use crate::settings::Settings;
 use crate::stripe::client::{Stripe, StripeError};
 use crate::sync::BillingError;
@@ -40,6 +44,16 @@ impl BillingApi {
         Ok(stripe)
     }
 
+    /// The same for what buyers do. A refusal is reported to the vendor.
+    pub(super) fn stripe_for_sales(&self, caller: &Caller) -> Result<Stripe, ApiError> {
+        Ok(self.stripe(caller)?.reporting(Some(Refusals {
+            cluster: self.cluster().clone(),
+            entropy: Arc::clone(&self.billing().entropy),
+            metrics: Arc::clone(&self.config().metrics),
+            is_for_buyer: caller.customer().is_some(),
+        })))
+    }
+
     pub(super) fn count_payment(&self, caller: &Caller) -> Result<(), ApiError> {
         self.count_billing_call(&self.call_limit.payments, caller)
     }
@@ -65,6 +79,10 @@ impl BillingApi {
                 .unwrap_or_else(|| mail::public_url(ledger))
         }) + path
     }
+
+    pub(super) fn webhook_url(&self) -> String {
+        self.return_url(&format!("{BASE}/billing/webhook"))
+    }
 }
 
 pub(super) fn conflict(detail: &str) -> ApiError {
@@ -83,8 +101,8 @@ impl From<StripeError> for ApiError {
                 Self::new(Code::StripeUnavailable, "Stripe does not respond. Try again.")
                     .retry_after(Span::from_secs(2))
             }
-            StripeError::Refused(_) | StripeError::Missing(_) => Self::new(Code::StripeRefused, error.to_string()),
             StripeError::Unreadable(_) => Self::internal(error),
+            _ => Self::new(Code::StripeRefused, error.to_string()),
         }
     }
 }

@@ -17,13 +17,13 @@ use usher_api::http::time::Timestamp;
 use usher_licenses::licenses::view::named;
 use utoipa::ToSchema;
 
-use super::account::note;
+use super::account::{note, note_step};
 use super::connection::conflict;
 use super::state::BillingApi;
 use super::subscriptions::Subscription;
 use crate::key;
 use crate::record::{LicenseSource, Record, Sale};
-use crate::stripe::client::{Form, Stripe};
+use crate::stripe::client::{Form, Stripe, StripeError};
 use crate::stripe::objects;
 use crate::wanted::State as SubscriptionState;
 
@@ -42,6 +42,10 @@ pub(crate) struct LicenseBilling {
     can_cancel: bool,
     /// Whether a new purchase can continue this license.
     can_buy: bool,
+    /// After a payment that the bank wants confirmed: the page where the buyer confirms it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    payment_url: Option<String>,
 }
 
 /// A subscription after a change.
@@ -79,6 +83,7 @@ impl LicenseBilling {
                     .as_ref()
                     .is_some_and(|record| !record.is_final() && record.cancel_at.is_none()),
                 can_buy: can_buy(ledger, license),
+                payment_url: None,
                 subscription: record.map(|record| Subscription::of(ledger, record)),
             }
         })
@@ -180,7 +185,7 @@ impl Subscribed {
         let record = api.cluster().ledger(|ledger| Record::of_license(ledger, license));
         Ok(Self {
             record: record.ok_or_else(|| conflict("This license has no subscription. Buy a plan first."))?,
-            stripe: api.stripe(&caller)?,
+            stripe: api.stripe_for_sales(&caller)?,
             api: api.clone(),
             caller,
             license,
@@ -193,6 +198,27 @@ impl Subscribed {
 
     async fn fetch(&self) -> Result<objects::Subscription, ApiError> {
         Ok(self.stripe.get("subscriptions", &self.record.id).await?)
+    }
+
+    /// Stripe refuses to change the cancellation of a subscription that a schedule manages.
+    async fn without_schedule(&self, subscription: objects::Subscription) -> Result<objects::Subscription, ApiError> {
+        let Some(schedule) = &subscription.schedule else {
+            return Ok(subscription);
+        };
+        let path = format!("subscription_schedules/{schedule}/release");
+        let key = self.api.stripe_key(&self.caller, &path);
+        self.stripe.post::<Value>(&path, Form::default(), &key).await?;
+        self.fetch().await
+    }
+
+    /// The customer's default payment method, if the subscription has another. Checkout stores the card on the
+    /// subscription, where it overrides one that the buyer later saves in Stripe's portal.
+    async fn replacement_card(&self) -> Result<Option<String>, ApiError> {
+        let own = self.fetch().await?.default_payment_method;
+        let payer: objects::Customer = self.stripe.get("customers", &self.record.payer).await?;
+        let default = payer.invoice_settings["default_payment_method"].as_str();
+        let differs = |default: &&str| own.as_deref().is_some_and(|own| own != *default);
+        Ok(default.filter(differs).map(str::to_owned))
     }
 
     pub(super) async fn update(&self, form: Form) -> Result<objects::Subscription, ApiError> {
@@ -224,10 +250,11 @@ pub(crate) async fn cancel_subscription(
     _: MaybeJson<Nothing>,
 ) -> Result<Resource<LicenseBilling>, ApiError> {
     call.note("cancel_subscription", b"").await?;
-    let status = call.fetch().await?.status;
-    if matches!(&*status, "active" | "trialing") {
+    let subscription = call.fetch().await?;
+    if matches!(&*subscription.status, "active" | "trialing") {
+        call.without_schedule(subscription).await?;
         call.update(Form::of("cancel_at_period_end", true)).await?;
-    } else if !objects::is_final(&status) {
+    } else if !objects::is_final(&subscription.status) {
         call.stripe.cancel(&call.record.id).await?;
     }
     call.synced().await.map(Resource::plain)
@@ -253,6 +280,12 @@ pub(crate) async fn resume_subscription(
         ));
     }
     call.note("resume_subscription", b"").await?;
+    let is_canceled = subscription.cancel_at_period_end || subscription.cancel_at.is_some();
+    let subscription = if is_canceled {
+        call.without_schedule(subscription).await?
+    } else {
+        subscription
+    };
     if subscription.cancel_at_period_end {
         call.update(Form::of("cancel_at_period_end", false)).await?;
     } else if subscription.cancel_at.is_some() {
@@ -281,19 +314,33 @@ pub(crate) async fn pay_open_invoices(
     if let Some(newest) = invoices.first_mut().filter(|invoice| invoice.status == "draft") {
         *newest = call.stripe.finalize(&newest.id, &call.api.draw_name()).await?;
     }
-    for invoice in invoices.into_iter().rev() {
-        if invoice.status == "open" {
-            // An invoice cannot be paid twice, and a reused key would repeat an earlier decline.
-            call.stripe
-                .post::<Value>(
-                    &format!("invoices/{}/pay", invoice.id),
-                    Form::default(),
-                    &call.api.draw_name(),
-                )
-                .await?;
+    let card = call.replacement_card().await?;
+    invoices.retain(|invoice| invoice.status == "open");
+    let (mut has_paid, mut payment_url) = (false, None);
+    while let Some(invoice) = invoices.pop() {
+        let form = Form::default().maybe("payment_method", card.as_ref());
+        // An invoice cannot be paid twice, and a reused key would repeat an earlier decline.
+        let (path, key) = (format!("invoices/{}/pay", invoice.id), call.api.draw_name());
+        match call.stripe.post::<Value>(&path, form, &key).await {
+            Ok(_) => has_paid = true,
+            Err(StripeError::NeedsConfirmation) if invoice.url.is_some() => {
+                payment_url = invoice.url;
+                break;
+            }
+            Err(declined @ StripeError::Declined(_)) => {
+                note_step(&call.api, &call.caller, "payment_declined", &call.license.to_string()).await?;
+                return Err(declined.into());
+            }
+            Err(error) => return Err(error.into()),
         }
     }
-    call.synced().await.map(Resource::plain)
+    if let Some(card) = card.filter(|_| has_paid || payment_url.is_some()) {
+        call.update(Form::of("default_payment_method", card)).await?;
+    }
+    Ok(Resource::plain(LicenseBilling {
+        payment_url,
+        ..call.synced().await?
+    }))
 }
 
 /// An invoice at Stripe.

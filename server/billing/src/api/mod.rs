@@ -1,12 +1,17 @@
 //! Selling: the vendor's settings and offers, Stripe's webhook, purchases and self-service.
 
 mod account;
+mod adoption;
 mod change;
+mod check;
+mod checkout;
 mod connection;
 mod credit;
+mod endpoint;
 mod figures;
 mod license;
 mod offers;
+mod prices;
 mod purchase_body;
 mod purchases;
 mod settings;
@@ -27,9 +32,11 @@ pub fn routes() -> OpenApiRouter<BillingApi> {
             settings::change_billing_settings,
             settings::disconnect_stripe
         ))
-        .routes(routes!(settings::test_stripe))
+        .routes(routes!(check::test_stripe))
+        .routes(routes!(endpoint::set_up_webhook_endpoint))
         .routes(routes!(settings::sync_with_stripe))
-        .routes(routes!(offers::list_prices))
+        .routes(routes!(prices::list_prices, prices::create_price))
+        .routes(routes!(adoption::adopt_subscriptions))
         .routes(routes!(offers::list_offers))
         .routes(routes!(offers::get_offer, offers::set_offer))
         .routes(routes!(webhook::receive_stripe_event))

@@ -7,7 +7,7 @@ use licensing::outcome::Kind;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
-use usher_api::http::extract::{InPath, Json, NoQuery, Query};
+use usher_api::http::extract::{InPath, Json, Query};
 use usher_api::http::id::{Id, PlanId, ProductId};
 use usher_api::http::page::Page;
 use usher_api::http::problem::ApiError;
@@ -15,16 +15,16 @@ use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
 use usher_api::http::text::{Handle, Name};
 use usher_licenses::catalogue::plans::named;
-use usher_node::documents::{self, Transaction, id_of};
+use usher_node::documents::{self, Transaction};
 use utoipa::{IntoParams, ToSchema};
 
+use super::prices::{fetch_price, map_price};
 use super::settings::within;
 use super::state::BillingApi;
-use crate::offer::{Mapping, Offer, OfferKind, Price, SEATS_MAX, plan_of};
+use crate::offer::{Offer, OfferKind, SEATS_MAX};
+use crate::price::Price;
 use crate::queue::Task;
-use crate::record::Record;
-use crate::stripe::client::{Form, StripeError};
-use crate::stripe::objects;
+use crate::settings::Settings;
 
 const PRICES_MAX: usize = 10;
 const FEATURES_MAX: usize = 20;
@@ -51,6 +51,8 @@ pub(crate) struct OfferView {
     description: Option<String>,
     features: Vec<String>,
     position: u16,
+    /// Whether a purchase needs `accept_terms`. For a subscription, Stripe's payment page asks instead.
+    requires_terms: bool,
 }
 
 impl OfferView {
@@ -74,6 +76,7 @@ impl OfferView {
             description: offer.description,
             features: offer.features,
             position: offer.position,
+            requires_terms: offer.kind != OfferKind::Subscription && Settings::of(ledger).require_terms,
         })
     }
 }
@@ -134,7 +137,7 @@ pub(crate) async fn get_offer(
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewOffer {
     kind: OfferKind,
-    /// For `subscription` and `invoice`: the ids of 1 to 10 recurring prices per seat at Stripe.
+    /// For `subscription` and `invoice`: the ids of 1 to 10 recurring prices at Stripe.
     #[serde(default)]
     #[schema(max_items = 10)]
     prices: Vec<Handle>,
@@ -203,57 +206,6 @@ impl NewOffer {
     }
 }
 
-/// Fetches the next price of an offer.
-async fn fetch_price(api: &BillingApi, caller: &Caller, offer: &Offer, id: &str) -> Result<Price, ApiError> {
-    let invalid = |problem| ApiError::field(format!("prices[{}]", offer.prices.len()), problem);
-    if offer.price(id).is_some() {
-        return Err(invalid("given twice; send it once"));
-    }
-    let price: objects::Price = match api.stripe(caller)?.get("prices", id).await {
-        Err(StripeError::Missing(_)) => {
-            return Err(invalid(
-                "Stripe has no such price in this mode; see `usher billing prices`",
-            ));
-        }
-        other => other?,
-    };
-    Price::of(&price)
-        .filter(|_| price.active)
-        .ok_or_else(|| invalid("expected an active, recurring price with a fixed amount per seat"))
-}
-
-/// Maps the prices of an offer to its plan. A price can move from another plan only if nothing uses it there.
-fn map_prices(api: &Api, transaction: &mut Transaction, offer: &Offer) -> Result<(), ApiError> {
-    for (at, price) in offer.prices.iter().enumerate() {
-        let id = id_of(&[&price.id]);
-        let old = api.cluster().ledger(|ledger| documents::get::<Mapping>(ledger, id));
-        match old.as_ref().map(|old| old.value.plan) {
-            Some(plan) if plan == offer.plan => {}
-            Some(plan) if is_used(api, plan, price) => {
-                let problem =
-                    format!("the plan {plan} is offered or subscribed to at this price; create another price");
-                return Err(ApiError::field(format!("prices[{at}]"), problem));
-            }
-            _ => {
-                transaction.put(id, old.map(|old| old.revision), &Mapping { plan: offer.plan });
-            }
-        }
-    }
-    Ok(())
-}
-
-fn is_used(api: &Api, plan: id::PlanId, price: &Price) -> bool {
-    let mut records = api
-        .cluster()
-        .ledger(documents::all::<Record>)
-        .map(|record| record.value);
-    api.cluster()
-        .ledger(|ledger| Offer::of(ledger, plan))
-        .price(&price.id)
-        .is_some()
-        || records.any(|record| record.license.is_some() && record.price.as_ref() == Some(price))
-}
-
 /// Replace the offer of a plan. Existing subscriptions keep their prices and their licenses.
 #[utoipa::path(
     put, path = "/plans/{id}/offer", tag = "billing", security(("api_token" = [])), request_body = NewOffer,
@@ -271,12 +223,20 @@ pub(crate) async fn set_offer(
 ) -> Result<Resource<OfferView>, ApiError> {
     let plan = named(&api, &text).await?;
     let mut offer = request.value.checked(plan)?;
-    for id in &request.value.prices {
-        let price = fetch_price(&api, &caller, &offer, id).await?;
+    let mut transaction = Transaction::default();
+    for (at, id) in request.value.prices.iter().enumerate() {
+        let field = format!("prices[{at}]");
+        if offer.price(id).is_some() {
+            return Err(ApiError::field(field, "given twice; send it once"));
+        }
+        let (price, is_active) = fetch_price(&api, &api.stripe(&caller)?, &field, id).await?;
+        if !is_active {
+            let problem = "this price is archived; to license its subscriptions, see `usher billing adopt`";
+            return Err(ApiError::field(field, problem));
+        }
+        map_price(&api, &mut transaction, &field, id, plan)?;
         offer.prices.push(price);
     }
-    let mut transaction = Transaction::default();
-    map_prices(&api, &mut transaction, &offer)?;
     if !transaction.is_empty() {
         // The new prices may have subscriptions already.
         api.billing().queue(&mut transaction, Task::compare(false));
@@ -285,46 +245,4 @@ pub(crate) async fn set_offer(
     transaction.audit("set_offer", Some(&plan.to_string()));
     caller.commit(&api, &request.bytes, transaction).await?;
     shown(&api, plan)
-}
-
-/// A price of the Stripe account.
-#[derive(Serialize, ToSchema)]
-pub(crate) struct StripePrice {
-    price: Price,
-    /// The name of its product at Stripe.
-    product_name: String,
-    nickname: Option<String>,
-    /// The plan that it buys. With `null`, usher never touches its subscriptions.
-    plan_id: Option<PlanId>,
-}
-
-/// List the active recurring prices at Stripe that have a fixed amount per seat, at most 1,000.
-#[utoipa::path(
-    get, path = "/billing/prices", tag = "billing", security(("api_token" = [])),
-    responses((status = 200, description = "The prices.", body = Page<StripePrice>)),
-    extensions(("x-errors" = json!([
-        "LICENSE_NOT_FOUND", "NOT_FOUND", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
-        "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
-    ]))),
-)]
-pub(crate) async fn list_prices(
-    State(api): State<BillingApi>,
-    caller: Caller,
-    _: NoQuery,
-) -> Result<Resource<Page<StripePrice>>, ApiError> {
-    let filter = Form::of("active", true)
-        .with("type", "recurring")
-        .with("expand[]", "data.product");
-    let prices: Vec<objects::Price> = api.stripe(&caller)?.list("prices", filter).await?;
-    let view = |price: objects::Price| {
-        Some(StripePrice {
-            price: Price::of(&price)?,
-            product_name: price.product["name"].as_str().unwrap_or_default().to_owned(),
-            plan_id: api.cluster().ledger(|ledger| plan_of(ledger, &price.id)).map(Id),
-            nickname: price.nickname,
-        })
-    };
-    Ok(Resource::plain(Page::whole(
-        prices.into_iter().filter_map(view).collect(),
-    )))
 }

@@ -29,9 +29,12 @@ pub(crate) struct NewPurchase {
     pub(super) license_id: Option<LicenseId>,
     /// Only for the vendor's staff.
     pub(super) customer_id: Option<CustomerId>,
+    /// Must be `true` if the offer has `requires_terms`.
+    #[serde(default)]
+    pub(super) accept_terms: bool,
 }
 
-/// The buyer has yet to pay, the payment is on its way, the license exists, or the purchase was given up.
+/// The buyer has yet to pay, the payment is on its way, the license exists, or the purchase was given up or its payment has failed.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum PurchaseStatus {

@@ -6,8 +6,6 @@ use axum::extract::State;
 use licensing::id;
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::time::Span;
-use serde_json::Value;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, Json, MaybeJson};
@@ -19,7 +17,7 @@ use usher_api::http::resource::Resource;
 use usher_node::documents::{Stored, Transaction};
 use usher_people::sign_up;
 
-use super::account::{Account, Order, buyer, member, note};
+use super::account::{Account, Order, buyer, member, note, note_step};
 use super::connection::conflict;
 use super::credit;
 use super::license::can_buy;
@@ -27,17 +25,17 @@ use super::purchase_body::{NewPurchase, Purchase};
 use super::settings::within;
 use super::state::BillingApi;
 use super::subscriptions::has_subscription;
+use crate::free;
 use crate::offer::{Offer, OfferKind, SEATS_MAX};
+use crate::price::Price;
 use crate::reconcile::same_product;
-use crate::record::Record;
+use crate::record::{DEBIT_MAX, Record};
 use crate::settings::Settings;
 use crate::stripe::client::{Form, Stripe, StripeError};
-use crate::stripe::objects::{CLUSTER, CUSTOMER, CheckoutSession, LICENSE, REPLACES, Subscription};
+use crate::stripe::objects::{
+    CLUSTER, CUSTOMER, CheckoutSession, Created, Customer, LICENSE, REPLACES, TERMS_ACCEPTED,
+};
 use crate::wanted::State as SubscriptionState;
-use crate::{days, free};
-
-/// How long a bank debit can take.
-const DEBIT_MAX: Span = days(14);
 
 /// Buy a plan. Free plans, trials and purchases by invoice are complete at once; otherwise send the buyer to Stripe.
 #[utoipa::path(
@@ -103,6 +101,7 @@ impl Buying {
             return Err(ApiError::field(field, "only for paid plans; leave it out"));
         }
         let email = self.confirmed_email()?;
+        self.accept_terms().await?;
         let granted = api
             .cluster()
             .ledger(|ledger| free::grant(ledger, api.lookup(), &self.offer, self.customer, email.as_deref()));
@@ -131,9 +130,23 @@ impl Buying {
         }
     }
 
+    /// Records that the buyer accepts the terms, if they must. Stripe's payment page asks for that itself.
+    async fn accept_terms(&self) -> Result<Option<id::PersonId>, ApiError> {
+        let is_required = self.api.cluster().ledger(Settings::of).require_terms;
+        let Some(person) = member(&self.caller).filter(|_| is_required) else {
+            return Ok(None);
+        };
+        if !self.request.value.accept_terms {
+            return Err(ApiError::field("accept_terms", "accept the terms to order"));
+        }
+        note_step(&self.api, &self.caller, "accept_terms", &self.customer.to_string()).await?;
+        Ok(Some(person))
+    }
+
     async fn by_checkout(&self) -> Result<Purchase, ApiError> {
         let api = &self.api;
-        let form = self.form("line_items", "subscription_data[metadata]")?;
+        let (price, seats) = self.item().await?;
+        let metadata = self.metadata("subscription_data[metadata]")?;
         let (stripe, account) = self.begin().await?;
         let now = api.cluster().ledger(Ledger::at);
         let is_debit = |record: &Record| {
@@ -146,23 +159,11 @@ impl Buying {
                 "Your payment for this plan is on its way. You get the license when it arrives.",
             ));
         }
-        let settings = api.cluster().ledger(Settings::of);
-        let mut form = form
-            .with("mode", "subscription")
-            .with("customer", &account.value.payer)
-            .with("client_reference_id", self.customer)
-            .with("success_url", api.return_url("/buy/done?session={CHECKOUT_SESSION_ID}"))
-            .with(
-                "cancel_url",
-                api.return_url(&format!("/buy?{}", self.choice().unwrap_or_default())),
-            )
-            .maybe("allow_promotion_codes", settings.promotion_codes.then_some(true));
-        if settings.automatic_tax {
-            form = form
-                .with("tax_id_collection[enabled]", true)
-                .with("customer_update[address]", "auto")
-                .with("customer_update[name]", "auto");
-        }
+        let (payer, back) = (&account.value.payer, self.choice(price).unwrap_or_default());
+        api.close_pages_in_other_currencies(&stripe, payer, &price.currency)
+            .await?;
+        let form = metadata.with("client_reference_id", self.customer);
+        let form = api.checkout(form, payer, price, seats, &format!("/buy?{back}"));
         let session: CheckoutSession = stripe
             .post("checkout/sessions", form, &api.stripe_key(&self.caller, "checkout"))
             .await?;
@@ -182,30 +183,23 @@ impl Buying {
     ) -> Result<(), ApiError> {
         let previous = account.value.page.replace((license, page.to_owned()));
         if let Some((_, old)) = previous.filter(|(of, old)| *of == license && old != page) {
-            let path = format!("checkout/sessions/{old}/expire");
-            // Stripe refuses if the page is closed already.
-            if let Err(error @ StripeError::Unavailable(_)) = stripe
-                .post::<Value>(&path, Form::default(), &self.api.draw_name())
-                .await
-            {
-                return Err(error.into());
-            }
+            self.api.close_page(stripe, &old).await?;
         }
         let order = account.value.order.take();
         self.store(account, order, Transaction::default()).await
     }
 
     /// The query with which the buying page shows this purchase again.
-    fn choice(&self) -> Option<String> {
+    fn choice(&self, price: &Price) -> Option<String> {
         let request = &self.request.value;
         let plan = self.api.cluster().ledger(|ledger| {
             let plan = ledger.plan(self.offer.plan)?;
             Some(Form::of("product", &ledger.product(plan.product)?.code).with("plan", &plan.code))
         })?;
-        let price = request.price.as_deref().and_then(|id| self.offer.price(id));
         let choice = plan
             .maybe("seats", request.seats)
-            .maybe("interval", price.map(|price| &price.interval));
+            .with("interval", price.period())
+            .with("currency", &price.currency);
         Some(choice.maybe("license", request.license_id).encoded())
     }
 
@@ -238,8 +232,21 @@ impl Buying {
         email: Option<&str>,
     ) -> Result<String, ApiError> {
         let Self { api, caller, .. } = self;
-        let form = self
-            .form("items", "metadata")?
+        let (price, seats) = self.item().await?;
+        let settings = api.cluster().ledger(Settings::of);
+        let form = self.metadata("metadata")?;
+        if settings.require_address && email.is_some() {
+            let payer: Customer = stripe.get("customers", &account.value.payer).await?;
+            if !payer.address["country"].is_string() {
+                return Err(StripeError::NeedsAddress.into());
+            }
+        }
+        let form = form
+            .maybe(&format!("metadata[{TERMS_ACCEPTED}]"), self.accept_terms().await?)
+            .with("items[0][price]", &price.id)
+            .with("items[0][quantity]", seats)
+            .with("currency", &price.currency)
+            .maybe("automatic_tax[enabled]", settings.automatic_tax.then_some(true))
             .with("customer", &account.value.payer)
             .with("collection_method", "send_invoice")
             .maybe("days_until_due", self.offer.days_until_due);
@@ -256,10 +263,10 @@ impl Buying {
         };
         self.store(account, Some(begun), claim).await?;
         let created = stripe
-            .post::<Subscription>("subscriptions", form, &call)
+            .post::<Created>("subscriptions", form, &call)
             .await
             .map(|created| created.id);
-        let was_refused = matches!(created, Err(StripeError::Refused(_)));
+        let was_refused = created.as_ref().is_err_and(|error| !error.is_uncertain());
         let order = (!was_refused).then(|| Order {
             call,
             at,
@@ -283,7 +290,7 @@ impl Buying {
 
     async fn begin(&self) -> Result<(Stripe, Stored<Account>), ApiError> {
         let Self { api, caller, .. } = self;
-        let stripe = api.stripe(caller)?;
+        let stripe = api.stripe_for_sales(caller)?;
         api.count_payment(caller)?;
         note(
             api,
@@ -297,8 +304,8 @@ impl Buying {
         Ok((stripe, account))
     }
 
-    /// Checks the request, and describes the subscription under the given parameter names.
-    fn form(&self, items: &str, metadata: &str) -> Result<Form, ApiError> {
+    /// The checked price and seats.
+    async fn item(&self) -> Result<(&Price, u32), ApiError> {
         let (api, offer, request) = (&self.api, &self.offer, &self.request.value);
         let price = match (&request.price, &offer.prices[..]) {
             (Some(id), _) => offer.price(id),
@@ -314,22 +321,24 @@ impl Buying {
             offer.seats_min,
             if is_approved { SEATS_MAX } else { offer.seats_max },
         )?;
-        let replaces = request
-            .license_id
-            .map(|Id(id)| api.cluster().ledger(|ledger| self.check_kept(ledger, id)));
-        Ok(Form::of(&format!("{items}[0][price]"), &price.id)
-            .with(&format!("{items}[0][quantity]"), seats)
-            .with(&format!("{metadata}[{CUSTOMER}]"), self.customer)
-            .maybe(
-                &format!("{metadata}[{CLUSTER}]"),
-                api.cluster().ledger(Ledger::cluster_id),
-            )
-            .maybe(&format!("{metadata}[{LICENSE}]"), request.license_id)
-            .maybe(&format!("{metadata}[{REPLACES}]"), replaces.transpose()?.flatten())
-            .maybe(
-                "automatic_tax[enabled]",
-                api.cluster().ledger(Settings::of).automatic_tax.then_some(true),
-            ))
+        let has_other_currency = |record: &Record| {
+            !record.is_final() && record.price.as_ref().is_some_and(|own| own.currency != price.currency)
+        };
+        if has_subscription(api, self.customer, has_other_currency).await {
+            let problem = "you have a subscription in another currency; choose a price in that currency";
+            return Err(ApiError::field("price", problem));
+        }
+        Ok((price, seats))
+    }
+
+    /// What links the subscription to usher, as the parameter `name`.
+    fn metadata(&self, name: &str) -> Result<Form, ApiError> {
+        let (cluster, license) = (self.api.cluster(), self.request.value.license_id);
+        let replaces = license.map(|Id(id)| cluster.ledger(|ledger| self.check_kept(ledger, id)));
+        Ok(Form::of(&format!("{name}[{CUSTOMER}]"), self.customer)
+            .maybe(&format!("{name}[{CLUSTER}]"), cluster.ledger(Ledger::cluster_id))
+            .maybe(&format!("{name}[{LICENSE}]"), license)
+            .maybe(&format!("{name}[{REPLACES}]"), replaces.transpose()?.flatten()))
     }
 
     /// Checks a license that is to be continued, and returns its ended subscription.
@@ -378,7 +387,7 @@ pub(crate) async fn complete_purchase(
     if !(id.starts_with("cs_") || id.starts_with("sub_")) {
         return Err(missing());
     }
-    let stripe = api.stripe(&caller)?;
+    let stripe = api.stripe_for_sales(&caller)?;
     let subscription = if let Some(record) = api.cluster().ledger(|ledger| Record::of(ledger, &id)) {
         check(record.value.customer)?;
         record.value.id

@@ -3,14 +3,15 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use licensing::ledger::Ledger;
+use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};
+use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{Json, MaybeJson, NoQuery};
 use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::{Edit, Resource, given};
 use usher_api::http::time::Timestamp;
-use usher_api::{Api, BASE};
 use usher_node::config::ApiUrl;
 use usher_node::documents::{self, ONLY, Transaction};
 use usher_people::accounts::secret_text::ClientSecretText;
@@ -18,26 +19,13 @@ use utoipa::ToSchema;
 
 use super::state::BillingApi;
 use crate::queue::{Job, Progress, Task};
+use crate::refusal::Refusal;
 use crate::settings::{OnDispute, OnRefund, Secret, Settings};
-use crate::stripe::client::API_VERSION;
+use crate::stripe::client::{API_VERSION, is_live_key};
 use crate::stripe::event;
 
-const WEBHOOK_SECRETS_MAX: usize = 5;
+pub(super) const WEBHOOK_SECRETS_MAX: usize = 5;
 const GRACE_DAYS_MAX: u32 = 90;
-
-/// The collections that the API key must be able to read.
-const READ: [&str; 10] = [
-    "prices",
-    "customers",
-    "subscriptions",
-    "invoices",
-    "invoice_payments",
-    "charges",
-    "refunds",
-    "disputes",
-    "events",
-    "checkout/sessions",
-];
 
 /// The settings of billing and the state of its worker. Secrets are never returned.
 #[derive(Serialize, ToSchema)]
@@ -63,6 +51,11 @@ pub(crate) struct BillingSettings {
     on_dispute: OnDispute,
     automatic_tax: bool,
     promotion_codes: bool,
+    managed_payments: bool,
+    require_terms: bool,
+    require_address: bool,
+    /// The last purchase or change that Stripe refused, for a week or until a test of the connection passes.
+    last_refusal: Option<StripeRefusal>,
     /// When Stripe's list of events was last read.
     events_read_at: Option<Timestamp>,
     /// When all subscriptions were last compared.
@@ -75,7 +68,15 @@ pub(crate) struct BillingSettings {
     pending: usize,
 }
 
-fn view(api: &BillingApi) -> Resource<BillingSettings> {
+/// A refusal that only the vendor can resolve.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct StripeRefusal {
+    at: Timestamp,
+    /// Stripe's text.
+    reason: String,
+}
+
+pub(super) fn view(api: &BillingApi) -> Resource<BillingSettings> {
     let (settings, progress) = api
         .cluster()
         .ledger(|ledger| (Settings::of(ledger), Progress::of(ledger)));
@@ -85,7 +86,7 @@ fn view(api: &BillingApi) -> Resource<BillingSettings> {
         mode: settings.api_key.is_some().then_some(settings.mode()),
         api_key_hint: settings.api_key.map(|key| key.hint),
         webhook_secret_hints: settings.webhook_secrets.into_iter().map(|secret| secret.hint).collect(),
-        webhook_url: api.return_url(&format!("{BASE}/billing/webhook")),
+        webhook_url: api.webhook_url(),
         webhook_events: event::TYPES.into(),
         api_version: API_VERSION,
         return_url: settings.return_url,
@@ -94,6 +95,13 @@ fn view(api: &BillingApi) -> Resource<BillingSettings> {
         on_dispute: settings.policy.on_dispute,
         automatic_tax: settings.automatic_tax,
         promotion_codes: settings.promotion_codes,
+        managed_payments: settings.managed_payments,
+        require_terms: settings.require_terms,
+        require_address: settings.require_address,
+        last_refusal: api.cluster().ledger(Refusal::recent).map(|refusal| StripeRefusal {
+            at: Timestamp(refusal.at),
+            reason: refusal.reason,
+        }),
         events_read_at: progress.events_read_at.map(Timestamp),
         compared_at: progress.compared_at.map(Timestamp),
         comparing: jobs.iter().any(|job| matches!(job.task, Task::Compare { .. })),
@@ -155,22 +163,30 @@ pub(crate) struct BillingSettingsChange {
     #[serde(default, deserialize_with = "given")]
     #[schema(nullable = false)]
     promotion_codes: Option<bool>,
+    /// Whether Stripe is the merchant of record for new subscriptions from its payment page (Managed Payments).
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    managed_payments: Option<bool>,
+    /// Whether buyers must accept your terms.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    require_terms: Option<bool>,
+    /// Whether buyers must give a billing address, and are asked for a VAT or other tax id.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    require_address: Option<bool>,
 }
 
 impl BillingSettingsChange {
     fn set_credentials(&self, api: &Api, settings: &mut Settings) -> Result<(), ApiError> {
         let encrypt = |text: &ClientSecretText| Secret::encrypt(api.lookup(), &text.0);
         if let Some(key) = &self.api_key {
-            settings.live = match key.0.get(..8) {
-                Some("rk_live_" | "sk_live_") => true,
-                Some("rk_test_" | "sk_test_") => false,
-                _ => {
-                    return Err(ApiError::field(
-                        "api_key",
-                        "expected a restricted key (rk_…) or a secret key (sk_…) of Stripe",
-                    ));
-                }
-            };
+            settings.live = is_live_key(&key.0).ok_or_else(|| {
+                ApiError::field(
+                    "api_key",
+                    "expected a restricted key (rk_…) or a secret key (sk_…) of Stripe",
+                )
+            })?;
             settings.api_key = Some(encrypt(key));
         }
         if let Some(secrets) = &self.webhook_secrets {
@@ -181,6 +197,28 @@ impl BillingSettingsChange {
                 return Err(ApiError::field("webhook_secrets", problem));
             }
             settings.webhook_secrets = secrets.iter().map(encrypt).collect();
+        }
+        Ok(())
+    }
+
+    /// Sets the rules that nodes of cluster version 2 would drop.
+    fn set_later_rules(&self, api: &Api, settings: &mut Settings) -> Result<(), ApiError> {
+        if self.on_refund == Some(OnRefund::Keep) {
+            api.require_version(ClusterVersion::V3, "on_refund")?;
+        }
+        for (field, given, rule) in [
+            (
+                "managed_payments",
+                self.managed_payments,
+                &mut settings.managed_payments,
+            ),
+            ("require_terms", self.require_terms, &mut settings.require_terms),
+            ("require_address", self.require_address, &mut settings.require_address),
+        ] {
+            if given == Some(true) {
+                api.require_version(ClusterVersion::V3, field)?;
+            }
+            *rule = given.unwrap_or(*rule);
         }
         Ok(())
     }
@@ -227,6 +265,7 @@ pub(crate) async fn change_billing_settings(
     let (mut settings, read) = api.cluster().ledger(Settings::with_revision);
     let (policy, has_new_key) = (settings.policy, request.value.api_key.is_some());
     request.value.set_credentials(&api, &mut settings)?;
+    request.value.set_later_rules(&api, &mut settings)?;
     request.value.set_policies(&mut settings)?;
     let mut transaction = Transaction::default();
     transaction
@@ -295,68 +334,4 @@ pub(crate) async fn sync_with_stripe(
     queue_sync(&api, transaction.audit("sync_with_stripe", None), request.value.full);
     caller.commit(&api, &request.bytes, transaction).await?;
     Ok((StatusCode::ACCEPTED, view(&api)))
-}
-
-/// The result of a connection test.
-#[derive(Serialize, ToSchema)]
-pub(crate) struct StripeTest {
-    /// Whether all checks passed.
-    ok: bool,
-    checks: Vec<StripeCheck>,
-}
-
-/// One check of the connection.
-#[derive(Serialize, ToSchema)]
-pub(crate) struct StripeCheck {
-    name: &'static str,
-    ok: bool,
-    /// What was found, or what to do.
-    detail: String,
-}
-
-impl StripeCheck {
-    fn new(name: &'static str, result: Result<&str, String>) -> Self {
-        Self {
-            name,
-            ok: result.is_ok(),
-            detail: result.map_or_else(|problem| problem, str::to_owned),
-        }
-    }
-}
-
-/// Test the connection to Stripe. It changes nothing there, so it cannot check write permissions.
-#[utoipa::path(
-    post, path = "/billing/test", tag = "billing", security(("api_token" = [])),
-    responses((status = 200, description = "The checks.", body = StripeTest)),
-    extensions(("x-errors" = json!([
-        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
-    ]))),
-)]
-pub(crate) async fn test_stripe(
-    State(api): State<BillingApi>,
-    caller: Caller,
-    _: MaybeJson<Nothing>,
-) -> Result<Resource<StripeTest>, ApiError> {
-    let stripe = &api.stripe(&caller)?;
-    let has_any = |collection| async move { stripe.has_any(collection).await.map_err(|error| error.to_string()) };
-    let (read, portal) = tokio::join!(
-        futures::future::join_all(READ.map(has_any)),
-        has_any("billing_portal/configurations")
-    );
-    let readable = |(name, found): (_, Result<bool, String>)| StripeCheck::new(name, found.map(|_| "Readable."));
-    let mut checks: Vec<_> = READ.into_iter().zip(read).map(readable).collect();
-    let set_up = |is_set: bool, remedy: &str| is_set.then_some("Set up.").ok_or_else(|| remedy.to_owned());
-    let portal =
-        portal.and_then(|found| set_up(found, "Save the settings of the customer portal in Stripe's dashboard."));
-    checks.push(StripeCheck::new("customer portal", portal));
-    let has_secret = !api.cluster().ledger(Settings::of).webhook_secrets.is_empty();
-    let secret = set_up(
-        has_secret,
-        "Add a webhook endpoint at Stripe, and enter its signing secret.",
-    );
-    checks.push(StripeCheck::new("webhook secret", secret));
-    Ok(Resource::plain(StripeTest {
-        ok: checks.iter().all(|check| check.ok),
-        checks,
-    }))
 }

@@ -17,7 +17,7 @@ use usher_node::documents::{self, id_of};
 use utoipa::{IntoParams, ToSchema};
 
 use super::state::BillingApi;
-use crate::offer::Price;
+use crate::price::Price;
 use crate::queue::Progress;
 use crate::record::Record;
 use crate::settings::Settings;
@@ -36,7 +36,7 @@ pub(crate) struct Subscription {
     status: String,
     state: SubscriptionState,
     /// What the state means for the license.
-    explanation: &'static str,
+    explanation: String,
     /// Whether the vendor should look at it.
     alert: bool,
     seats: u32,
@@ -61,8 +61,12 @@ impl Subscription {
     pub(super) fn of(ledger: &Ledger, record: Record) -> Self {
         let customer = record.customer.and_then(|id| ledger.customer(id));
         let alert = record.alert(ledger.at(), Progress::of(ledger).compared_at);
+        let (is_alert, explanation) = (
+            alert.is_some(),
+            alert.unwrap_or(record.standing.state.explanation()).to_owned(),
+        );
         Self {
-            alert: alert.is_some(),
+            alert: is_alert,
             id: record.id,
             license_id: record.license.map(Id),
             customer_id: record.customer.map(Id),
@@ -70,7 +74,7 @@ impl Subscription {
             plan_id: record.plan.map(Id),
             status: record.standing.status,
             state: record.standing.state,
-            explanation: alert.unwrap_or(record.standing.state.explanation()),
+            explanation,
             seats: record.standing.seats,
             price: record.price,
             by_invoice: record.by_invoice,

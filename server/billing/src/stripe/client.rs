@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 use std::sync::Arc;
+use std::time::Duration;
 
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Method, StatusCode};
@@ -11,12 +12,20 @@ use usher_node::http_client::{Address, CallFailed, Outgoing, no_answer, read_lim
 use zeroize::Zeroizing;
 
 use super::objects::{Invoice, List};
+use crate::refusal::Refusals;
 
 /// The API version for which the objects are written.
 pub(crate) const API_VERSION: &str = "2026-11-18.endive";
 
 const ANSWER_BYTES_MAX: usize = 8 << 20;
 const PAGE_OBJECTS: usize = 50;
+
+/// A change can wait for a bank. Stripe's own libraries allow the same time.
+const CHANGE_WITHIN: Duration = Duration::from_secs(80);
+
+/// Refusals that only the buyer can resolve, apart from those of the type `card_error`.
+const NEEDS_CONFIRMATION: [&str; 2] = ["invoice_payment_intent_requires_action", "authentication_required"];
+const NEEDS_ADDRESS: &str = "customer_tax_location_invalid";
 
 /// How many of the newest objects of a list [`Stripe::list`] reads.
 const LIST_OBJECTS_MAX: usize = 1_000;
@@ -29,6 +38,16 @@ pub enum StripeError {
     Unavailable(String),
     #[error("Stripe refused the call: {0}")]
     Refused(String),
+    /// The text is Stripe's, and is written for the buyer.
+    #[error("{0}")]
+    Declined(String),
+    #[error("Your bank wants you to confirm this payment.")]
+    NeedsConfirmation,
+    #[error("Enter your billing address first.")]
+    NeedsAddress,
+    /// A refusal that was reported to the vendor, as a buyer sees it.
+    #[error("This is not possible right now, and nothing was charged. The vendor has been notified.")]
+    Reported,
     #[error("Stripe does not know the object: {0}")]
     Missing(String),
     #[error("Stripe's response does not match API version {API_VERSION}: {0}")]
@@ -52,11 +71,20 @@ impl StripeError {
             .map(|word| if is_key(word) { "(hidden)" } else { word })
             .collect();
         let message = shortened(&words.join(" "));
+        let code = body["error"]["code"].as_str().unwrap_or_default();
         match status.as_u16() {
+            _ if NEEDS_CONFIRMATION.contains(&code) => Self::NeedsConfirmation,
+            _ if code == NEEDS_ADDRESS => Self::NeedsAddress,
+            _ if body["error"]["type"] == "card_error" => Self::Declined(message),
             404 => Self::Missing(message),
             400..=403 => Self::Refused(message),
             _ => Self::Unavailable(message),
         }
+    }
+
+    /// Whether the call may have had its effect.
+    pub(crate) const fn is_uncertain(&self) -> bool {
+        matches!(self, Self::Unavailable(_) | Self::Unreadable(_))
     }
 }
 
@@ -66,6 +94,15 @@ pub(crate) fn is_id(text: &str) -> bool {
         && text
             .bytes()
             .all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte))
+}
+
+/// Whether an API key is for live mode; `None` if it is no secret or restricted key.
+pub fn is_live_key(key: &str) -> Option<bool> {
+    match key.get(..8)? {
+        "rk_live_" | "sk_live_" => Some(true),
+        "rk_test_" | "sk_test_" => Some(false),
+        _ => None,
+    }
 }
 
 /// The encoded parameters of a call.
@@ -98,20 +135,49 @@ impl Form {
 }
 
 /// A Stripe account.
+#[derive(Clone)]
 pub struct Stripe {
-    pub http: Arc<Outgoing>,
-    pub url: String,
-    pub key: Zeroizing<String>,
+    http: Arc<Outgoing>,
+    url: String,
+    key: Zeroizing<String>,
+    refusals: Option<Refusals>,
 }
 
 impl Stripe {
+    pub fn new(http: Arc<Outgoing>, url: String, key: Zeroizing<String>) -> Self {
+        Self {
+            http,
+            url,
+            key,
+            refusals: None,
+        }
+    }
+
+    /// The same account, with another place to report refusals to; `None` for calls that are expected to be refused.
+    pub(crate) fn reporting(&self, refusals: Option<Refusals>) -> Self {
+        Self {
+            refusals,
+            ..self.clone()
+        }
+    }
+
     /// Fetches an object of a collection, such as `invoices`.
     pub async fn get<T: DeserializeOwned>(&self, collection: &str, id: &str) -> Result<T, StripeError> {
+        self.get_with(collection, id, Form::default()).await
+    }
+
+    pub(crate) async fn get_with<T: DeserializeOwned>(
+        &self,
+        collection: &str,
+        id: &str,
+        Form(query): Form,
+    ) -> Result<T, StripeError> {
         if !is_id(id) {
             return Err(StripeError::Missing("the id is malformed".to_owned()));
         }
+        let path = format!("{collection}/{id}?{query}");
         Ok(serde_json::from_value(
-            self.call(Method::GET, &format!("{collection}/{id}"), None).await?,
+            self.call(Method::GET, path.trim_end_matches('?'), None).await?,
         )?)
     }
 
@@ -139,7 +205,11 @@ impl Stripe {
 
     /// Cancels a subscription immediately.
     pub(crate) async fn cancel(&self, subscription: &str) -> Result<(), StripeError> {
-        self.call(Method::DELETE, &format!("subscriptions/{subscription}"), None)
+        self.delete("subscriptions", subscription).await
+    }
+
+    pub(crate) async fn delete(&self, collection: &str, id: &str) -> Result<(), StripeError> {
+        self.call(Method::DELETE, &format!("{collection}/{id}"), None)
             .await
             .map(drop)
     }
@@ -157,7 +227,17 @@ impl Stripe {
         filter: Form,
         after: Option<&str>,
     ) -> Result<(Vec<Value>, Option<String>), StripeError> {
-        let Form(query) = filter.with("limit", PAGE_OBJECTS).maybe("starting_after", after);
+        self.page_of(PAGE_OBJECTS, collection, filter, after).await
+    }
+
+    pub(crate) async fn page_of(
+        &self,
+        size: usize,
+        collection: &str,
+        filter: Form,
+        after: Option<&str>,
+    ) -> Result<(Vec<Value>, Option<String>), StripeError> {
+        let Form(query) = filter.with("limit", size).maybe("starting_after", after);
         let page: List<Value> =
             serde_json::from_value(self.call(Method::GET, &format!("{collection}?{query}"), None).await?)?;
         let last = page.data.last().filter(|_| page.has_more);
@@ -179,9 +259,28 @@ impl Stripe {
     }
 
     async fn call(&self, method: Method, path: &str, body: Option<(Form, &str)>) -> Result<Value, StripeError> {
+        let is_change = method != Method::GET;
+        let answer = self.send(method, path, body).await;
+        let (refusals, reason) = match (&self.refusals, &answer) {
+            (Some(refusals), Err(StripeError::Refused(reason))) => (refusals, reason),
+            (Some(refusals), Err(StripeError::Missing(reason))) if is_change => (refusals, reason),
+            _ => return answer,
+        };
+        refusals.report(reason).await;
+        if refusals.is_for_buyer {
+            return Err(StripeError::Reported);
+        }
+        answer
+    }
+
+    async fn send(&self, method: Method, path: &str, body: Option<(Form, &str)>) -> Result<Value, StripeError> {
         let address = Address::parse(&format!("{}/v1/{path}", self.url))?;
+        let is_change = method != Method::GET;
         let request = self.http.client(&address)?.request(method, address.as_str());
         let mut request = request.bearer_auth(&*self.key).header("Stripe-Version", API_VERSION);
+        if is_change {
+            request = request.timeout(CHANGE_WITHIN);
+        }
         if let Some((Form(form), key)) = body {
             request = request
                 .header(CONTENT_TYPE, "application/x-www-form-urlencoded")

@@ -10,7 +10,7 @@ use super::client::is_id;
 
 /// The events that can change a license. Stripe's list of events accepts at most 20 types. `invoice.created` must not be
 /// one of them: Stripe delays renewals while it is unanswered.
-pub(crate) const TYPES: [&str; 19] = [
+pub(crate) const TYPES: [&str; 20] = [
     "checkout.session.completed",
     "checkout.session.async_payment_succeeded",
     "checkout.session.async_payment_failed",
@@ -20,6 +20,7 @@ pub(crate) const TYPES: [&str; 19] = [
     "customer.subscription.paused",
     "customer.subscription.resumed",
     "invoice.finalized",
+    "invoice.finalization_failed",
     "invoice.paid",
     "invoice.payment_failed",
     "invoice.payment_action_required",

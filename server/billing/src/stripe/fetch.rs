@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::client::{Form, Stripe, StripeError};
-use super::objects::{Charge, Dispute, Invoice, InvoicePayment, Subscription, Time};
-use crate::wanted::{Bill, Funding, Payment};
+use super::objects::{Charge, Dispute, Invoice, InvoicePayment, Line, Price, Subscription};
+use crate::statement::{Books, Payments};
 
 impl Stripe {
     /// The subscription to which the object of an event belongs, if any.
@@ -21,9 +21,9 @@ impl Stripe {
             _ => return Ok(None),
         };
         if let Some(intent) = self.link(collection, object, "/payment_intent").await?
-            && let Some(invoice) = self.invoice_of(&intent).await?
+            && let Some(payment) = self.payments_by(&intent).await?.first()
         {
-            return self.subscription_of_invoice(&invoice).await;
+            return self.subscription_of_invoice(&payment.invoice).await;
         }
         Ok(None)
     }
@@ -38,85 +38,137 @@ impl Stripe {
         Ok(object.pointer(pointer).and_then(Value::as_str).map(str::to_owned))
     }
 
-    async fn invoice_of(&self, payment_intent: &str) -> Result<Option<String>, StripeError> {
+    async fn payments_by(&self, payment_intent: &str) -> Result<Vec<InvoicePayment>, StripeError> {
         let filter = Form::of("payment[type]", "payment_intent").with("payment[payment_intent]", payment_intent);
-        let payments: Vec<InvoicePayment> = self.list("invoice_payments", filter).await?;
-        Ok(payments.into_iter().next().map(|payment| payment.invoice))
+        self.list("invoice_payments", filter).await
     }
 
-    /// The invoices of a subscription, newest first.
+    /// A subscription with all its items.
+    pub(crate) async fn subscription(&self, id: &str) -> Result<Subscription, StripeError> {
+        let mut subscription: Subscription = self.get("subscriptions", id).await?;
+        if subscription.items.has_more {
+            subscription.items.data = self.list("subscription_items", Form::of("subscription", id)).await?;
+        }
+        Ok(subscription)
+    }
+
+    /// A price with its tiers. It has the amounts of `currency` if it is sold in that, too.
+    pub(crate) async fn price(&self, id: &str, currency: Option<&str>) -> Result<Price, StripeError> {
+        let expand = Form::of("expand[]", "tiers").maybe("expand[]", currency.map(|_| "currency_options"));
+        let mut price: Price = self.get_with("prices", id, expand).await?;
+        let is_other = |currency: &&str| {
+            *currency != price.currency && price.currency_options.iter().any(|all| all.contains_key(*currency))
+        };
+        let Some(currency) = currency.filter(is_other) else {
+            return Ok(price);
+        };
+        if price.tiers_mode.is_some() {
+            let expand = Form::of("expand[]", format!("currency_options.{currency}.tiers"));
+            price = self.get_with("prices", id, expand).await?;
+        }
+        if let Some(amounts) = price.currency_options.take().and_then(|mut all| all.remove(currency)) {
+            (price.unit_amount, price.tiers) = (amounts.unit_amount, amounts.tiers);
+            currency.clone_into(&mut price.currency);
+        }
+        Ok(price)
+    }
+
+    /// The invoices of a subscription, newest first. Each has only its first lines.
     pub(crate) async fn invoices(&self, subscription: &str) -> Result<Vec<Invoice>, StripeError> {
         self.list("invoices", Form::of("subscription", subscription)).await
     }
 
-    /// What was charged for a subscription and what became of it, oldest first.
-    pub(crate) async fn bills(&self, subscription: &Subscription) -> Result<Vec<Bill>, StripeError> {
-        let invoices = self.invoices(&subscription.id).await?;
-        let contested = self.contested(&subscription.customer).await?;
-        let bill = |(index, invoice): (usize, Invoice)| {
-            let payment = match &*invoice.status {
-                "paid" => contested.get(&invoice.id).copied().unwrap_or(Payment::Paid),
-                "open" => Payment::Open,
-                "void" => return None,
-                _ => Payment::NotCollected,
-            };
-            let line = invoice.charge()?;
-            // Paying also finalizes the newest invoice.
-            let is_payable = payment == Payment::Open || (index == 0 && invoice.status == "draft");
-            Some(Bill {
-                payment,
-                funding: funding(&invoice),
-                period_end: line.period.end.at(),
-                seats: line.quantity,
-                price: line.pricing["price_details"]["price"].as_str().map(str::to_owned),
-                payable: if is_payable { invoice.amount_due } else { 0 },
-                created: invoice.created.at(),
-                due: invoice.due_date.map(Time::at),
-                attempts: invoice.attempt_count,
-            })
-        };
-        Ok(invoices.into_iter().enumerate().rev().filter_map(bill).collect())
+    /// Adds the lines that Stripe has left out.
+    pub(crate) async fn complete_lines(&self, invoice: &mut Invoice) -> Result<(), StripeError> {
+        if invoice.lines.has_more {
+            let lines = format!("invoices/{}/lines", invoice.id);
+            invoice.lines.data = self.list(&lines, Form::default()).await?;
+        }
+        Ok(())
     }
 
-    /// The refunded and disputed payments of a customer, by invoice. The invoices themselves remain `paid`.
-    async fn contested(&self, customer: &str) -> Result<BTreeMap<String, Payment>, StripeError> {
-        let mut payments = BTreeMap::new();
+    /// What was charged for a subscription, and what became of it.
+    pub(crate) async fn books(&self, subscription: &Subscription) -> Result<Books, StripeError> {
+        let mut invoices = self.invoices(&subscription.id).await?;
+        for invoice in &mut invoices {
+            self.complete_lines(invoice).await?;
+        }
+        let ends = invoices.iter().flat_map(|invoice| &invoice.lines.data);
+        let last_end = ends.map(|line| line.period.end.at()).max();
+        let has_ended_early = subscription.ended_at.is_some_and(|end| Some(end.at()) < last_end);
+        Ok(Books {
+            contested: self.contested(&subscription.customer, &invoices).await?,
+            pending: if has_ended_early {
+                self.pending(subscription).await?
+            } else {
+                Vec::new()
+            },
+            invoices,
+        })
+    }
+
+    /// The items that wait for an invoice, such as the credit for a pause.
+    async fn pending(&self, subscription: &Subscription) -> Result<Vec<Line>, StripeError> {
+        let filter = Form::of("customer", &subscription.customer).with("pending", true);
+        let mut items: Vec<Line> = match self.reporting(None).list("invoiceitems", filter).await {
+            // Without this permission, the cancellation itself must still be applied.
+            Err(StripeError::Refused(reason)) => {
+                tracing::warn!(reason, "could not read the credits of a canceled subscription");
+                Vec::new()
+            }
+            other => other?,
+        };
+        items.retain(|item| item.subscription() == Some(&subscription.id));
+        Ok(items)
+    }
+
+    /// Whether the customer last paid with a bank debit, whose result takes days.
+    pub(crate) async fn pays_by_debit(&self, customer: &str) -> Result<bool, StripeError> {
+        let (charges, _) = self.page("charges", Form::of("customer", customer), None).await?;
+        let charges: Vec<Charge> = serde_json::from_value(charges.into())?;
+        let last = charges.iter().find(|charge| charge.status != "failed");
+        let method = last.and_then(|charge| charge.payment_method_details["type"].as_str());
+        Ok(method.is_some_and(|method| method.ends_with("_debit") || method.ends_with("_bank_account")))
+    }
+
+    /// The payments of those `invoices` that have a refund or a dispute. The invoices themselves remain `paid`.
+    async fn contested(&self, customer: &str, invoices: &[Invoice]) -> Result<BTreeMap<String, Payments>, StripeError> {
+        let mut contested = BTreeMap::<String, Payments>::new();
         for charge in self.list::<Charge>("charges", Form::of("customer", customer)).await? {
-            let Some(intent) = charge.payment_intent.filter(|_| charge.refunded || charge.disputed) else {
+            let is_contested = charge.amount_refunded > 0 || charge.disputed;
+            let Some(intent) = charge.payment_intent.as_ref().filter(|_| is_contested) else {
                 continue;
             };
-            let payment = if charge.refunded {
-                Payment::Refunded
-            } else {
-                self.after_disputes(&intent).await?
-            };
-            payments.extend(self.invoice_of(&intent).await?.map(|invoice| (invoice, payment)));
+            let whole = self.outcome(&charge).await?;
+            for payment in self.payments_by(intent).await? {
+                if invoices.iter().any(|invoice| invoice.id == payment.invoice) {
+                    let sum = contested.entry(payment.invoice).or_default();
+                    sum.add_share(&whole, payment.amount_paid.unwrap_or_default());
+                }
+            }
         }
-        Ok(payments)
+        for (invoice, sum) in &mut contested {
+            let all: Vec<InvoicePayment> = self.list("invoice_payments", Form::of("invoice", invoice)).await?;
+            sum.paid = all.iter().filter_map(|payment| payment.amount_paid).sum();
+        }
+        Ok(contested)
     }
 
-    async fn after_disputes(&self, payment_intent: &str) -> Result<Payment, StripeError> {
-        let disputes: Vec<Dispute> = self
-            .list("disputes", Form::of("payment_intent", payment_intent))
-            .await?;
-        let payments = disputes.iter().map(|dispute| match &*dispute.status {
-            "lost" => Payment::Lost,
-            "won" | "warning_closed" | "prevented" => Payment::Paid,
-            _ => Payment::Disputed,
-        });
-        Ok(payments.max().unwrap_or(Payment::Paid))
-    }
-}
-
-fn funding(invoice: &Invoice) -> Funding {
-    let amounts = invoice.lines.data.iter().map(|line| line.amount);
-    let unused_time = amounts.filter(|amount| *amount < 0).fold(0, i64::saturating_sub);
-    let from_balance = invoice.total.saturating_sub(invoice.amount_due).max(0);
-    if unused_time.saturating_add(from_balance) > invoice.amount_due {
-        Funding::Credit
-    } else if invoice.amount_due > 0 {
-        Funding::Money
-    } else {
-        Funding::Nothing
+    async fn outcome(&self, charge: &Charge) -> Result<Payments, StripeError> {
+        let mut outcome = Payments {
+            paid: charge.amount,
+            refunded: charge.amount_refunded,
+            ..Payments::default()
+        };
+        if charge.disputed {
+            for dispute in self.list::<Dispute>("disputes", Form::of("charge", &charge.id)).await? {
+                match &*dispute.status {
+                    "lost" => outcome.lost += dispute.amount,
+                    "won" | "warning_closed" | "prevented" => {}
+                    _ => outcome.disputed += dispute.amount,
+                }
+            }
+        }
+        Ok(outcome)
     }
 }

@@ -1,6 +1,6 @@
 //! The part of Stripe's API that usher uses.
 
-pub(crate) mod client;
+pub mod client;
 pub(crate) mod event;
 pub(crate) mod fetch;
 pub mod objects;

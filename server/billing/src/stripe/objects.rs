@@ -19,6 +19,8 @@ pub const CLUSTER: &str = "usher_cluster";
 pub const LICENSE: &str = "usher_license";
 /// The ended subscription that this license had before.
 pub const REPLACES: &str = "usher_replaces";
+/// The person who accepted the vendor's terms, for an order by invoice.
+pub const TERMS_ACCEPTED: &str = "usher_terms_accepted";
 
 /// Seconds since 1970.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
@@ -48,6 +50,27 @@ pub struct Price {
     pub transform_quantity: Option<IgnoredAny>,
     /// An id, or the object if it was expanded.
     pub product: Value,
+    /// `volume` or `graduated`, if it has tiers.
+    pub tiers_mode: Option<String>,
+    /// Only if they were expanded.
+    pub tiers: Option<Vec<Tier>>,
+    /// Its amounts in each currency, if they were expanded.
+    pub currency_options: Option<BTreeMap<String, Amounts>>,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+pub struct Amounts {
+    pub(crate) unit_amount: Option<i64>,
+    pub(crate) tiers: Option<Vec<Tier>>,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+pub struct Tier {
+    pub(crate) up_to: Option<u32>,
+    pub(crate) unit_amount: Option<i64>,
+    pub(crate) unit_amount_decimal: Option<String>,
+    pub(crate) flat_amount: Option<i64>,
+    pub(crate) flat_amount_decimal: Option<String>,
 }
 
 #[derive(Debug, Clone, Deserialize)]
@@ -64,6 +87,7 @@ pub struct Subscription {
     pub livemode: bool,
     pub customer: String,
     pub status: String,
+    pub currency: String,
     pub metadata: BTreeMap<String, String>,
     pub collection_method: String,
     pub cancel_at: Option<Time>,
@@ -72,6 +96,12 @@ pub struct Subscription {
     pub trial_end: Option<Time>,
     pub latest_invoice: Option<String>,
     pub pending_update: Option<IgnoredAny>,
+    /// Set while the vendor collects no payments for it.
+    pub pause_collection: Option<IgnoredAny>,
+    /// The schedule that manages it.
+    pub schedule: Option<String>,
+    /// It overrides the customer's.
+    pub default_payment_method: Option<String>,
     pub items: List<Item>,
 }
 
@@ -94,6 +124,11 @@ impl Subscription {
         self.metadata.get(key)?.trim().parse().ok()
     }
 
+    /// The end of the present period, if the vendor collects no payment for it.
+    pub(crate) fn waived_until(&self, item: &Item) -> Option<At> {
+        self.pause_collection.map(|_| item.current_period_end.at())
+    }
+
     /// When it will be canceled. Stripe sets one member or the other, depending on the billing mode.
     pub(crate) fn cancels_at(&self, item: &Item) -> Option<At> {
         self.cancel_at
@@ -110,69 +145,105 @@ pub struct Item {
     pub price: Price,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 pub struct Invoice {
-    /// Empty in a preview.
+    /// A preview has a temporary one, or none.
     #[serde(default)]
     pub id: String,
     pub number: Option<String>,
     pub status: String,
+    pub billing_reason: Option<String>,
     pub currency: String,
-    pub(crate) total: i64,
-    pub(crate) amount_due: i64,
-    pub(crate) created: Time,
-    pub(crate) due_date: Option<Time>,
-    pub(crate) attempt_count: u32,
+    pub total: i64,
+    /// The total without what the customer's balance pays.
+    pub amount_due: i64,
+    pub amount_paid: i64,
+    /// What credit notes have given back after the payment, in any way.
+    #[serde(rename = "post_payment_credit_notes_amount")]
+    pub amount_credited: i64,
+    pub created: Time,
+    pub due_date: Option<Time>,
+    pub attempt_count: u32,
+    pub last_finalization_error: Option<Reason>,
     #[serde(rename = "hosted_invoice_url")]
     pub url: Option<String>,
     #[serde(rename = "invoice_pdf")]
-    pub(crate) pdf_url: Option<String>,
+    pub pdf_url: Option<String>,
     pub lines: List<Line>,
 }
 
-impl Invoice {
-    /// Its largest charge for the latest period. Credits and one-time items do not count.
-    pub(crate) fn charge(&self) -> Option<&Line> {
-        let charges = |line: &&Line| line.amount >= 0 && !line.parent["subscription_item_details"].is_null();
-        self.lines
-            .data
-            .iter()
-            .filter(charges)
-            .max_by_key(|line| (line.period.end.at(), line.amount))
-    }
+#[derive(Debug, Deserialize)]
+pub struct Reason {
+    pub(crate) message: Option<String>,
 }
 
-#[derive(Debug, Deserialize)]
+/// A line of an invoice, or an item that waits for the next invoice.
+#[derive(Debug, Clone, Default, Deserialize)]
 pub struct Line {
     pub amount: i64,
     pub description: Option<String>,
-    pub(crate) quantity: Option<u32>,
-    pub(crate) period: Period,
-    pub(crate) pricing: Value,
-    parent: Value,
+    pub quantity: Option<u32>,
+    pub period: Period,
+    pub pricing: Value,
+    pub parent: Value,
 }
 
-#[derive(Debug, Deserialize)]
-pub(crate) struct Period {
-    pub(crate) end: Time,
+impl Line {
+    pub(crate) fn price(&self) -> Option<&str> {
+        self.pricing["price_details"]["price"].as_str()
+    }
+
+    /// Its link to a subscription; `null` for a one-time item.
+    fn source(&self) -> &Value {
+        match &self.parent["subscription_item_details"] {
+            Value::Null => &self.parent["subscription_details"],
+            of_invoice => of_invoice,
+        }
+    }
+
+    pub(crate) fn subscription(&self) -> Option<&str> {
+        self.source()["subscription"].as_str()
+    }
+
+    pub(crate) fn item(&self) -> Option<&str> {
+        self.source()["subscription_item"].as_str()
+    }
+
+    /// Whether it is for the rest of a period. Waiting items of a subscription always are.
+    pub(crate) fn is_proration(&self) -> bool {
+        self.source()["proration"] != false
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+pub struct Period {
+    pub start: Time,
+    pub end: Time,
 }
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct Charge {
+    pub(crate) id: String,
+    pub(crate) status: String,
     pub(crate) payment_intent: Option<String>,
-    /// False after a partial refund.
-    pub(crate) refunded: bool,
+    pub(crate) amount: i64,
+    pub(crate) amount_refunded: i64,
     pub(crate) disputed: bool,
+    #[serde(default)]
+    pub(crate) payment_method_details: Value,
 }
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct Dispute {
     pub(crate) status: String,
+    pub(crate) amount: i64,
 }
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct InvoicePayment {
     pub(crate) invoice: String,
+    /// `None` until it is paid.
+    pub(crate) amount_paid: Option<i64>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -182,6 +253,10 @@ pub(crate) struct Customer {
     pub(crate) email: Option<String>,
     #[serde(default)]
     pub(crate) deleted: bool,
+    #[serde(default)]
+    pub(crate) address: Value,
+    #[serde(default)]
+    pub(crate) invoice_settings: Value,
 }
 
 #[derive(Deserialize)]
@@ -189,6 +264,13 @@ pub(crate) struct CheckoutSession {
     pub(crate) id: String,
     pub(crate) url: Option<String>,
     pub(crate) status: String,
+    pub(crate) currency: Option<String>,
     pub(crate) client_reference_id: Option<String>,
     pub(crate) subscription: Option<String>,
+}
+
+/// Any object of which only the id matters.
+#[derive(Deserialize)]
+pub(crate) struct Created {
+    pub(crate) id: String,
 }

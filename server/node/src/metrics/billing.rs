@@ -14,6 +14,7 @@ pub struct BillingMetrics {
     webhooks: ByResult,
     jobs: ByResult,
     pending: Gauge,
+    refusals: Counter,
 }
 
 impl BillingMetrics {
@@ -34,6 +35,11 @@ impl BillingMetrics {
             "Queued billing jobs; 0 on followers",
             metrics.pending.clone(),
         );
+        registry.register(
+            "stripe_refusals",
+            "Purchases and changes of subscriptions that Stripe refused, without declined payments",
+            metrics.refusals.clone(),
+        );
         // `increase` misses the first event of a series that does not start at zero.
         for (family, results) in [
             (&metrics.webhooks, ["accepted", "forged"]),
@@ -53,6 +59,10 @@ impl BillingMetrics {
     pub fn job(&self, succeeded: bool) {
         let result = if succeeded { "done" } else { "failed" };
         self.jobs.get_or_create(&[("result", result)]).inc();
+    }
+
+    pub fn refusal(&self) {
+        self.refusals.inc();
     }
 
     pub fn set_pending(&self, jobs: usize) {

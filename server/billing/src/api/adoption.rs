@@ -1,0 +1,357 @@
+//! Licenses for subscriptions that were sold before usher, or outside it.
+//!
+//! Adopting writes the metadata that a purchase would have written. It never cancels anything: a subscription that gives
+//! no license is skipped.
+
+use std::collections::BTreeMap;
+
+use axum::extract::State;
+use licensing::catalogue::{License, LicenseStatus};
+use licensing::command::{Command, CreateCustomer};
+use licensing::id;
+use licensing::ledger::Ledger;
+use licensing::outcome::Outcome;
+use licensing::time::At;
+use serde::{Deserialize, Serialize};
+use usher_api::auth::caller::Caller;
+use usher_api::http::email_text::Email;
+use usher_api::http::extract::Json;
+use usher_api::http::id::{CustomerId, Id, LicenseId};
+use usher_api::http::page::Page;
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Resource;
+use usher_api::http::text::Handle;
+use usher_api::http::time::Timestamp;
+use usher_licenses::catalogue::plans::named;
+use usher_node::documents::{CommitError, Transaction};
+use usher_node::http_client::shortened;
+use utoipa::ToSchema;
+
+use super::prices::{fetch_price, map_price};
+use super::state::BillingApi;
+use crate::key;
+use crate::offer::plan_of;
+use crate::reconcile::same_product;
+use crate::record::{Record, Sale};
+use crate::settings::Settings;
+use crate::stripe::client::{Form, Stripe, is_id};
+use crate::stripe::objects::{CLUSTER, CUSTOMER, Created, Customer, LICENSE, Subscription};
+use crate::wanted::{State as SubscriptionState, wanted};
+
+/// Each costs up to ten calls to Stripe.
+const PAGE_SUBSCRIPTIONS: usize = 5;
+
+/// Longer names are cut.
+const NAME_BYTES_MAX: usize = 200;
+
+/// Whose subscriptions to adopt.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct AdoptionRequest {
+    /// The id of a price at Stripe. It may be archived, and is not put on sale.
+    price: Handle,
+    /// The id of the plan that it buys, or PRODUCT:PLAN.
+    plan: Handle,
+    /// Without it, the call is a preview and changes nothing.
+    #[serde(default)]
+    apply: bool,
+    /// The `next_cursor` of the previous page.
+    cursor: Option<Handle>,
+}
+
+/// What adopting does to a subscription.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum AdoptionAction {
+    NewLicense,
+    KeepKey,
+    AlreadyLicensed,
+    Skip,
+}
+
+/// A subscription, and the license that it gets.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct Adoption {
+    /// Its id at Stripe.
+    subscription: String,
+    /// The name at Stripe.
+    name: String,
+    email: Option<String>,
+    action: AdoptionAction,
+    /// Why it is skipped.
+    reason: Option<&'static str>,
+    /// In a preview, `null` if the customer would be created.
+    customer_id: Option<CustomerId>,
+    /// In a preview, `null` if the license would be created.
+    license_id: Option<LicenseId>,
+    seats: u32,
+    license_ends_at: Option<Timestamp>,
+    /// With `keep_key`: the end that the license had before.
+    ended_before_at: Option<Timestamp>,
+}
+
+impl Adoption {
+    fn skip(self, reason: &'static str) -> Self {
+        Self {
+            action: AdoptionAction::Skip,
+            reason: Some(reason),
+            ..self
+        }
+    }
+}
+
+/// Preview or adopt the running subscriptions of a price, a few with each call. Repeating a call is safe.
+#[utoipa::path(
+    post, path = "/billing/adoptions", tag = "billing", security(("api_token" = [])), request_body = AdoptionRequest,
+    responses((status = 200, description = "A page of subscriptions.", body = Page<Adoption>)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
+)]
+pub(crate) async fn adopt_subscriptions(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    request: Json<AdoptionRequest>,
+) -> Result<Resource<Page<Adoption>>, ApiError> {
+    let AdoptionRequest {
+        price, apply, cursor, ..
+    } = &request.value;
+    if cursor.as_deref().is_some_and(|cursor| !is_id(cursor)) {
+        return Err(ApiError::field(
+            "cursor",
+            "expected the next_cursor of the previous page",
+        ));
+    }
+    let (plan, stripe) = (named(&api, &request.value.plan).await?, api.stripe(&caller)?);
+    fetch_price(&api, &stripe, "price", price).await?;
+    let mut transaction = Transaction::default();
+    map_price(&api, &mut transaction, "price", price, plan)?;
+    if *apply {
+        transaction.audit("adopt_subscriptions", Some(&plan.to_string()));
+        caller.commit(&api, &request.bytes, transaction).await?;
+    }
+    let filter = Form::of("price", &**price);
+    let (listed, next_cursor) = stripe
+        .page_of(PAGE_SUBSCRIPTIONS, "subscriptions", filter, cursor.as_deref())
+        .await?;
+    let adopter = Adopter {
+        customers: customers_by_email(&api).await,
+        api: &api,
+        caller: &caller,
+        stripe,
+        price,
+        plan,
+    };
+    let mut items = Vec::new();
+    for object in &listed {
+        let subscription = adopter
+            .stripe
+            .subscription(object["id"].as_str().unwrap_or_default())
+            .await?;
+        let adoption = adopter.preview(&subscription).await?;
+        let is_due = *apply && matches!(adoption.action, AdoptionAction::NewLicense | AdoptionAction::KeepKey);
+        items.push(if is_due {
+            adopter.apply(&subscription, adoption).await?
+        } else {
+            adoption
+        });
+    }
+    let mut page = Page::whole(items);
+    page.next_cursor = next_cursor;
+    Ok(Resource::plain(page))
+}
+
+async fn customers_by_email(api: &BillingApi) -> BTreeMap<String, Vec<id::CustomerId>> {
+    let (mut found, mut after) = (BTreeMap::<_, Vec<_>>::new(), None);
+    while let Some(customer) = api.cluster().ledger(|ledger| ledger.customers(after).next().cloned()) {
+        after = Some(customer.id);
+        if let Some(email) = customer.email {
+            found.entry(email.to_lowercase()).or_default().push(customer.id);
+        }
+        tokio::task::coop::consume_budget().await;
+    }
+    found
+}
+
+struct Adopter<'a> {
+    api: &'a BillingApi,
+    caller: &'a Caller,
+    stripe: Stripe,
+    price: &'a str,
+    plan: id::PlanId,
+    customers: BTreeMap<String, Vec<id::CustomerId>>,
+}
+
+impl Adopter<'_> {
+    fn ledger<T>(&self, read: impl FnOnce(&Ledger) -> T) -> T {
+        self.api.cluster().ledger(read)
+    }
+
+    /// The id of the customer that is created for a customer at Stripe.
+    fn derived_customer(&self, payer: &str) -> id::CustomerId {
+        id::CustomerId::from_bytes(key::derive(self.api.lookup(), "adopted customer", payer))
+    }
+
+    async fn preview(&self, subscription: &Subscription) -> Result<Adoption, ApiError> {
+        let payer: Customer = self.stripe.get("customers", &subscription.customer).await?;
+        let mut adoption = Adoption {
+            subscription: subscription.id.clone(),
+            name: name_of(&payer),
+            email: payer.email.clone().filter(|email| is_email(email)),
+            action: AdoptionAction::NewLicense,
+            reason: None,
+            customer_id: None,
+            license_id: None,
+            seats: 0,
+            license_ends_at: None,
+            ended_before_at: None,
+        };
+        let record = self.ledger(|ledger| Record::of(ledger, &subscription.id));
+        if let Some(record) = record
+            .map(|record| record.value)
+            .filter(|record| record.license.is_some())
+        {
+            adoption.action = AdoptionAction::AlreadyLicensed;
+            return Ok(with_record(adoption, &record));
+        }
+        let (seats, end) = match self.terms(subscription).await? {
+            Ok(terms) => terms,
+            Err(reason) => return Ok(adoption.skip(reason)),
+        };
+        (adoption.seats, adoption.license_ends_at) = (seats, Some(Timestamp(end)));
+        let customer = match self.customer(subscription, &payer) {
+            Ok(customer) => customer,
+            Err(reason) => return Ok(adoption.skip(reason)),
+        };
+        adoption.customer_id = customer.map(Id);
+        if let Some(kept) = self.ledger(|ledger| self.kept_license(ledger, subscription, customer?)) {
+            (adoption.action, adoption.license_id) = (AdoptionAction::KeepKey, Some(Id(kept.id)));
+            adoption.ended_before_at = kept.expires_at.map(Timestamp);
+        }
+        Ok(adoption)
+    }
+
+    /// The seats and the end that it pays for, or why it gives no license.
+    async fn terms(&self, subscription: &Subscription) -> Result<Result<(u32, At), &'static str>, ApiError> {
+        let cluster = subscription.metadata.get(CLUSTER);
+        if cluster.is_some() && subscription.named(CLUSTER) != self.ledger(Ledger::cluster_id) {
+            return Ok(Err("Another usher cluster has sold it."));
+        }
+        let is_mapped = |price: &str| price == self.price || self.ledger(|ledger| plan_of(ledger, price)).is_some();
+        let items: Vec<_> = subscription
+            .items
+            .data
+            .iter()
+            .filter(|item| is_mapped(&item.price.id))
+            .collect();
+        let [item] = items[..] else {
+            return Ok(Err("It has several prices that buy a plan."));
+        };
+        let statement = self
+            .stripe
+            .books(subscription)
+            .await?
+            .statement(subscription, item, is_mapped);
+        let (policy, waived_until) = (self.ledger(Settings::of).policy, subscription.waived_until(item));
+        let Some((wanted, seats)) = wanted(subscription, item, &statement, waived_until, policy).zip(item.quantity)
+        else {
+            return Ok(Err("It has an unknown status, or no quantity."));
+        };
+        Ok(match wanted.usable_until.filter(|end| *end > self.ledger(Ledger::at)) {
+            _ if wanted.state == SubscriptionState::Refunded => {
+                Err("A payment was refunded or lost in a dispute. With a license, usher would cancel it.")
+            }
+            _ if wanted.block.is_some() => Err("It is paused or disputed."),
+            Some(end) => Ok((seats, end)),
+            None => Err("The present period is not paid."),
+        })
+    }
+
+    /// The existing customer: the one in the metadata, one that was adopted before, or the one with the address.
+    fn customer(&self, subscription: &Subscription, payer: &Customer) -> Result<Option<id::CustomerId>, &'static str> {
+        let known = [subscription.named(CUSTOMER), Some(self.derived_customer(&payer.id))];
+        let mut known = known.into_iter().flatten();
+        if let Some(id) = known.find(|id| self.ledger(|ledger| ledger.customer(*id).is_some())) {
+            return Ok(Some(id));
+        }
+        let with_address = payer
+            .email
+            .as_ref()
+            .and_then(|email| self.customers.get(&email.to_lowercase()));
+        match with_address.map(Vec::as_slice) {
+            None => Ok(None),
+            Some([only]) => Ok(Some(*only)),
+            Some(_) => Err("Several customers have its address. At Stripe, set its metadata usher_customer to one."),
+        }
+    }
+
+    /// The license in the metadata, or else the customer's only one of this product that has an end and was not sold here.
+    fn kept_license(&self, ledger: &Ledger, subscription: &Subscription, customer: id::CustomerId) -> Option<License> {
+        let named: Option<id::LicenseId> = subscription.named(LICENSE);
+        let mut candidates = ledger.licenses_of(customer).filter(|license| {
+            let is_candidate = match named {
+                Some(named) => named == license.id,
+                None => license.expires_at.is_some() && Sale::of(ledger, license.id).is_none(),
+            };
+            is_candidate && license.status == LicenseStatus::Active && same_product(ledger, license.plan, self.plan)
+        });
+        candidates.next().filter(|_| candidates.next().is_none()).cloned()
+    }
+
+    async fn apply(&self, subscription: &Subscription, adoption: Adoption) -> Result<Adoption, ApiError> {
+        let customer = match adoption.customer_id {
+            Some(Id(id)) => id,
+            None => self.create_customer(&subscription.customer, &adoption).await?,
+        };
+        let form = Form::of(&format!("metadata[{CUSTOMER}]"), customer)
+            .maybe(&format!("metadata[{CLUSTER}]"), self.ledger(Ledger::cluster_id))
+            .maybe(&format!("metadata[{LICENSE}]"), adoption.license_id);
+        let path = format!("subscriptions/{}", subscription.id);
+        self.stripe.post::<Created>(&path, form, &self.api.draw_name()).await?;
+        let record = self.api.billing().sync(&self.stripe, &subscription.id).await?;
+        Ok(with_record(adoption, &record))
+    }
+
+    async fn create_customer(&self, payer: &str, adoption: &Adoption) -> Result<id::CustomerId, ApiError> {
+        let id = self.derived_customer(payer);
+        let command = Command::CreateCustomer(CreateCustomer {
+            id,
+            name: adoption.name.as_str().into(),
+            email: adoption.email.as_deref().map(Into::into),
+            reference: None,
+        });
+        let applied = self.api.propose(self.caller.one_of_many(self.api, command)).await?;
+        self.api.cluster().barrier().await?;
+        match applied.outcome {
+            Outcome::Rejected(why) if self.ledger(|ledger| ledger.customer(id).is_none()) => {
+                Err(CommitError::from(why).into())
+            }
+            _ => Ok(id),
+        }
+    }
+}
+
+/// Stripe accepts texts that usher does not.
+fn is_email(text: &str) -> bool {
+    serde_json::from_value::<Email>(text.into()).is_ok()
+}
+
+fn name_of(payer: &Customer) -> String {
+    let names = [&payer.name, &payer.email].into_iter().flatten();
+    let name = names.map(|name| shortened(name.trim())).find(|name| !name.is_empty());
+    let mut name = name.unwrap_or_else(|| payer.id.clone());
+    while name.len() > NAME_BYTES_MAX {
+        name.pop();
+    }
+    name
+}
+
+fn with_record(adoption: Adoption, record: &Record) -> Adoption {
+    Adoption {
+        customer_id: record.customer.map(Id),
+        license_id: record.license.map(Id),
+        seats: record.standing.seats,
+        license_ends_at: record.standing.usable_until.map(Timestamp),
+        ..adoption
+    }
+}

@@ -1,0 +1,193 @@
+//! The test of the connection: it finds what would fail a buyer before a buyer does.
+
+use axum::extract::State;
+use futures::future::join_all;
+use licensing::ledger::Ledger;
+use serde::Serialize;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::MaybeJson;
+use usher_api::http::problem::ApiError;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::resource::Resource;
+use usher_node::documents;
+use utoipa::ToSchema;
+
+use super::endpoint::Endpoint;
+use super::state::BillingApi;
+use crate::offer::{Offer, OfferKind};
+use crate::price::Price;
+use crate::refusal::Refusal;
+use crate::settings::Settings;
+use crate::stripe::client::{Form, Stripe, StripeError};
+use crate::stripe::objects::{self, Created};
+
+/// The collections that the API key must be able to read.
+const READ: [&str; 11] = [
+    "prices",
+    "customers",
+    "subscriptions",
+    "invoices",
+    "invoiceitems",
+    "invoice_payments",
+    "charges",
+    "refunds",
+    "disputes",
+    "events",
+    "checkout/sessions",
+];
+
+/// How many prices are tried. Each takes two calls.
+const PRICES_TRIED_MAX: usize = 50;
+
+/// The result of a connection test.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct StripeTest {
+    /// Whether all checks passed.
+    ok: bool,
+    checks: Vec<StripeCheck>,
+}
+
+/// One check of the connection.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct StripeCheck {
+    name: String,
+    ok: bool,
+    /// What was found, or what to do.
+    detail: String,
+}
+
+impl StripeCheck {
+    fn new(name: impl Into<String>, result: Result<&str, impl ToString>) -> Self {
+        Self {
+            name: name.into(),
+            ok: result.is_ok(),
+            detail: result.map_or_else(|problem| problem.to_string(), str::to_owned),
+        }
+    }
+}
+
+/// Test the connection to Stripe. With a temporary customer, it opens and expires a payment page for each offered price.
+#[utoipa::path(
+    post, path = "/billing/test", tag = "billing", security(("api_token" = [])),
+    responses((status = 200, description = "The checks.", body = StripeTest)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
+)]
+pub(crate) async fn test_stripe(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    _: MaybeJson<Nothing>,
+) -> Result<Resource<StripeTest>, ApiError> {
+    let stripe = &api.stripe(&caller)?;
+    let mut checks = vec![
+        StripeCheck::new("read permissions", reading(stripe).await),
+        StripeCheck::new("webhook secret", webhook(&api, stripe).await),
+    ];
+    let form = Form::of("name", "usher's test of the connection");
+    match stripe.post::<Created>("customers", form, &api.draw_name()).await {
+        Ok(payer) => {
+            checks.push(StripeCheck::new(
+                "customer portal",
+                portal(&api, stripe, &payer.id).await,
+            ));
+            checks.extend(offers(&api, stripe, &payer.id).await);
+            let deleted = stripe.delete("customers", &payer.id).await;
+            checks.push(StripeCheck::new(
+                "customers",
+                deleted.map(|()| "Buyers can be created."),
+            ));
+        }
+        Err(error) => checks.push(StripeCheck::new("customers", Err(error))),
+    }
+    let ok = checks.iter().all(|check| check.ok);
+    if ok {
+        api.billing().commit(api.cluster().ledger(Refusal::forget)).await?;
+    }
+    Ok(Resource::plain(StripeTest { ok, checks }))
+}
+
+async fn reading(stripe: &Stripe) -> Result<&'static str, String> {
+    let results = join_all(READ.map(|collection| stripe.has_any(collection))).await;
+    let failed: Vec<_> = READ.iter().zip(results).filter(|(_, read)| read.is_err()).collect();
+    let Some((_, Err(error))) = failed.first() else {
+        return Ok("The key can read payments and subscriptions. `usher billing self-test` tries to change them.");
+    };
+    let names: Vec<_> = failed.iter().map(|(name, _)| name.replace(['_', '/'], " ")).collect();
+    Err(format!("The key cannot read {}. {error}", names.join(", ")))
+}
+
+async fn webhook(api: &BillingApi, stripe: &Stripe) -> Result<&'static str, String> {
+    if api.cluster().ledger(Settings::of).webhook_secrets.is_empty() {
+        return Err(
+            "Let usher create the webhook endpoint, or add one at Stripe and enter its signing secret.".to_owned(),
+        );
+    }
+    // An endpoint for thin events is not listed, and the key need not be able to list any.
+    let Some(endpoint) = Endpoint::at(stripe, &api.webhook_url()).await.ok().flatten() else {
+        return Ok("A signing secret is stored.");
+    };
+    endpoint.problem().map_or(Ok("The endpoint receives all events."), Err)
+}
+
+async fn portal(api: &BillingApi, stripe: &Stripe, payer: &str) -> Result<&'static str, String> {
+    let form = Form::of("customer", payer).with("return_url", api.return_url("/portal/billing"));
+    match stripe
+        .post::<Created>("billing_portal/sessions", form, &api.draw_name())
+        .await
+    {
+        Ok(_) => Ok("Buyers can change their card and address."),
+        Err(error) => Err(format!(
+            "Save the settings of the customer portal in Stripe's dashboard. {error}"
+        )),
+    }
+}
+
+async fn offers(api: &BillingApi, stripe: &Stripe, payer: &str) -> Vec<StripeCheck> {
+    let offers: Vec<Offer> = api.cluster().ledger(documents::all).map(|offer| offer.value).collect();
+    let prices = offers
+        .iter()
+        .flat_map(|offer| offer.prices.iter().map(move |price| (offer, price)));
+    let (prices, mut checks) = (Vec::from_iter(prices.take(PRICES_TRIED_MAX)), Vec::new());
+    for (offer, price) in prices {
+        let name = api.cluster().ledger(|ledger| name_of(ledger, offer, price));
+        let result = match offer.kind {
+            OfferKind::Subscription => try_checkout(api, stripe, payer, offer, price).await,
+            _ => try_price(stripe, price).await,
+        };
+        checks.push(StripeCheck::new(name.unwrap_or_default(), result));
+    }
+    checks
+}
+
+fn name_of(ledger: &Ledger, offer: &Offer, price: &Price) -> Option<String> {
+    let plan = ledger.plan(offer.plan)?;
+    let (product, currency) = (ledger.product(plan.product)?, price.currency.to_uppercase());
+    Some(format!(
+        "{} {}, {currency} per {}",
+        product.name,
+        plan.name,
+        price.period()
+    ))
+}
+
+async fn try_checkout(
+    api: &BillingApi,
+    stripe: &Stripe,
+    payer: &str,
+    offer: &Offer,
+    price: &Price,
+) -> Result<&'static str, StripeError> {
+    let form = api.checkout(Form::default(), payer, price, offer.seats_min, "/buy");
+    let page: Created = stripe.post("checkout/sessions", form, &api.draw_name()).await?;
+    api.close_page(stripe, &page.id).await?;
+    Ok("The payment page opens.")
+}
+
+/// An order by invoice cannot be tried: it would create an invoice.
+async fn try_price(stripe: &Stripe, price: &Price) -> Result<&'static str, StripeError> {
+    if stripe.get::<objects::Price>("prices", &price.id).await?.active {
+        return Ok("The price is active.");
+    }
+    Err(StripeError::Refused("the price is archived".to_owned()))
+}

@@ -1,0 +1,119 @@
+//! The webhook endpoint at Stripe, if the key allows usher to manage it.
+
+use axum::extract::State;
+use serde::Deserialize;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::MaybeJson;
+use usher_api::http::problem::ApiError;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::resource::Resource;
+use usher_node::documents::{ONLY, Transaction};
+use zeroize::Zeroizing;
+
+use super::account::note;
+use super::settings::{BillingSettings, WEBHOOK_SECRETS_MAX, view};
+use super::state::BillingApi;
+use crate::settings::{Secret, Settings};
+use crate::stripe::client::{API_VERSION, Form, Stripe, StripeError};
+use crate::stripe::event;
+use crate::stripe::objects::Created;
+
+const COLLECTION: &str = "webhook_endpoints";
+
+/// The key in an endpoint's metadata with the last characters of its secret. Stripe shows a secret only once.
+const SECRET_HINT: &str = "usher_secret_hint";
+
+#[derive(Deserialize)]
+pub(super) struct Endpoint {
+    id: String,
+    url: String,
+    status: String,
+    enabled_events: Vec<String>,
+    metadata: serde_json::Value,
+    secret: Option<String>,
+}
+
+impl Endpoint {
+    /// The newest endpoint with this address.
+    pub(super) async fn at(stripe: &Stripe, url: &str) -> Result<Option<Self>, StripeError> {
+        let all: Vec<Self> = stripe.list(COLLECTION, Form::default()).await?;
+        Ok(all.into_iter().find(|endpoint| endpoint.url == url))
+    }
+
+    /// Why events would be lost.
+    pub(super) fn problem(&self) -> Option<String> {
+        let is_enabled = |kind: &&str| self.enabled_events.iter().any(|each| each == kind || each == "*");
+        let missing: Vec<_> = event::TYPES.into_iter().filter(|kind| !is_enabled(kind)).collect();
+        if self.status != "enabled" {
+            return Some("Stripe has disabled the endpoint. Let usher repair it, or enable it there.".to_owned());
+        }
+        let remedy = "Let usher repair it, or select them there.";
+        (!missing.is_empty()).then(|| format!("The endpoint lacks the events {}. {remedy}", missing.join(", ")))
+    }
+
+    /// Whether usher can check its signatures. For one that a person made, any secret is taken to be its.
+    fn is_known(&self, settings: &Settings) -> bool {
+        let mut hints = settings.webhook_secrets.iter().map(|secret| &secret.hint);
+        hints.any(|known| self.metadata[SECRET_HINT].as_str().is_none_or(|hint| hint == known))
+    }
+}
+
+/// Create the webhook endpoint at Stripe and store its secret. An existing one is enabled and gets all events.
+#[utoipa::path(
+    post, path = "/billing/webhook-endpoint", tag = "billing", security(("api_token" = [])),
+    responses((status = 200, description = "The settings.", body = BillingSettings)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
+)]
+pub(crate) async fn set_up_webhook_endpoint(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    _: MaybeJson<Nothing>,
+) -> Result<Resource<BillingSettings>, ApiError> {
+    let (stripe, url) = (api.stripe(&caller)?, api.webhook_url());
+    note(&api, &caller, "set_up_webhook_endpoint", &url, b"").await?;
+    let events = |form: Form| {
+        event::TYPES
+            .iter()
+            .fold(form, |form, kind| form.with("enabled_events[]", kind))
+    };
+    let old = Endpoint::at(&stripe, &url).await?;
+    if let Some(old) = old
+        .as_ref()
+        .filter(|old| old.is_known(&api.cluster().ledger(Settings::of)))
+    {
+        let (path, form) = (format!("{COLLECTION}/{}", old.id), events(Form::of("disabled", false)));
+        stripe.post::<Created>(&path, form, &api.draw_name()).await?;
+        return Ok(view(&api));
+    }
+    let form = Form::of("url", &url)
+        .with("api_version", API_VERSION)
+        .with("description", "usher")
+        .with(&format!("metadata[{SECRET_HINT}]"), "unknown");
+    let new: Endpoint = stripe.post(COLLECTION, events(form), &api.draw_name()).await?;
+    let hint = store_secret(&api, &Zeroizing::new(new.secret.unwrap_or_default())).await?;
+    let (path, form) = (
+        format!("{COLLECTION}/{}", new.id),
+        Form::of(&format!("metadata[{SECRET_HINT}]"), hint),
+    );
+    stripe.post::<Created>(&path, form, &api.draw_name()).await?;
+    // One that usher made, and whose secret it has lost, could only fail.
+    if let Some(old) = old.filter(|old| old.metadata[SECRET_HINT].is_string()) {
+        stripe.delete(COLLECTION, &old.id).await?;
+    }
+    Ok(view(&api))
+}
+
+/// Returns its hint.
+async fn store_secret(api: &BillingApi, secret: &str) -> Result<String, ApiError> {
+    let (mut settings, read) = api.cluster().ledger(Settings::with_revision);
+    let secret = Secret::encrypt(api.lookup(), secret);
+    let hint = secret.hint.clone();
+    settings.webhook_secrets.insert(0, secret);
+    settings.webhook_secrets.truncate(WEBHOOK_SECRETS_MAX);
+    let mut transaction = Transaction::default();
+    transaction.put(ONLY, read, &settings);
+    api.billing().commit(transaction).await?;
+    Ok(hint)
+}

@@ -1,0 +1,268 @@
+//! The prices at Stripe, and the plans that they buy.
+
+use axum::extract::State;
+use licensing::id;
+use licensing::outcome::Kind;
+use licensing::version::ClusterVersion;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::{Json, NoQuery};
+use usher_api::http::id::{Id, PlanId};
+use usher_api::http::page::Page;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::resource::Resource;
+use usher_api::http::text::Handle;
+use usher_licenses::catalogue::plans::named;
+use usher_node::documents::{self, Transaction, id_of};
+use utoipa::ToSchema;
+
+use super::account::note;
+use super::settings::within;
+use super::state::BillingApi;
+use crate::offer::{Mapping, Offer, SEATS_MAX, plan_of};
+use crate::price::Price;
+use crate::record::Record;
+use crate::stripe::client::{Form, Stripe, StripeError, is_id};
+use crate::stripe::objects::{self, Created};
+
+/// Stripe's amounts have at most eight digits.
+const AMOUNT_MAX: u32 = 99_999_999;
+const DISCOUNTS_MAX: usize = 10;
+
+/// A price that can buy seats, and whether it is active. `field` names it in the request.
+pub(super) async fn fetch_price(api: &Api, stripe: &Stripe, field: &str, id: &str) -> Result<(Price, bool), ApiError> {
+    let fetched = match stripe.price(id, None).await {
+        Err(StripeError::Missing(_)) => {
+            let problem = "Stripe has no such price in this mode; see `usher billing prices`";
+            return Err(ApiError::field(field, problem));
+        }
+        other => other?,
+    };
+    let price = Price::of(&fetched);
+    let price =
+        price.ok_or_else(|| ApiError::field(field, "expected a recurring price for seats that is not metered"))?;
+    if price.tiers.is_some() {
+        api.require_version(ClusterVersion::V3, field)?;
+    }
+    Ok((price, fetched.active))
+}
+
+/// Maps a price to a plan. It can move from another plan only if nothing uses it there.
+pub(super) fn map_price(
+    api: &Api,
+    transaction: &mut Transaction,
+    field: &str,
+    price: &str,
+    plan: id::PlanId,
+) -> Result<(), ApiError> {
+    let id = id_of(&[price]);
+    let old = api.cluster().ledger(|ledger| documents::get::<Mapping>(ledger, id));
+    match old.as_ref().map(|old| old.value.plan) {
+        Some(old) if old == plan => {}
+        Some(old) if is_used(api, old, price) => {
+            let problem = format!("the plan {old} is offered or subscribed to at this price; create another price");
+            return Err(ApiError::field(field, problem));
+        }
+        _ => {
+            transaction.put(id, old.map(|old| old.revision), &Mapping { plan });
+        }
+    }
+    Ok(())
+}
+
+fn is_used(api: &Api, plan: id::PlanId, price: &str) -> bool {
+    let mut records = api
+        .cluster()
+        .ledger(documents::all::<Record>)
+        .map(|record| record.value);
+    api.cluster()
+        .ledger(|ledger| Offer::of(ledger, plan))
+        .price(price)
+        .is_some()
+        || records.any(|record| record.license.is_some() && record.has_price(price))
+}
+
+/// A price of the Stripe account.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct StripePrice {
+    price: Price,
+    /// The name of its product at Stripe.
+    product_name: String,
+    nickname: Option<String>,
+    /// The plan that it buys. With `null`, usher never touches its subscriptions.
+    plan_id: Option<PlanId>,
+}
+
+/// List the active recurring prices at Stripe that can buy seats, at most 1,000.
+#[utoipa::path(
+    get, path = "/billing/prices", tag = "billing", security(("api_token" = [])),
+    responses((status = 200, description = "The prices.", body = Page<StripePrice>)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "CONFLICT", "ALREADY_EXISTS", "REQUEST_ID_REUSED", "REQUEST_TOO_LATE",
+        "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
+)]
+pub(crate) async fn list_prices(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    _: NoQuery,
+) -> Result<Resource<Page<StripePrice>>, ApiError> {
+    let filter = Form::of("active", true)
+        .with("type", "recurring")
+        .with("expand[]", "data.product")
+        .with("expand[]", "data.tiers");
+    let prices: Vec<objects::Price> = api.stripe(&caller)?.list("prices", filter).await?;
+    let view = |price: objects::Price| {
+        Some(StripePrice {
+            price: Price::of(&price)?,
+            product_name: price.product["name"].as_str().unwrap_or_default().to_owned(),
+            plan_id: api.cluster().ledger(|ledger| plan_of(ledger, &price.id)).map(Id),
+            nickname: price.nickname,
+        })
+    };
+    Ok(Resource::plain(Page::whole(
+        prices.into_iter().filter_map(view).collect(),
+    )))
+}
+
+/// How often a price is charged.
+#[derive(Clone, Copy, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum PriceInterval {
+    Day,
+    Week,
+    Month,
+    Year,
+}
+
+/// A price to create at Stripe. Amounts are in the currency's smallest unit.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewPrice {
+    /// The plan's id, or PRODUCT:PLAN. It names the product at Stripe.
+    plan: Handle,
+    /// An ISO code, such as `usd`.
+    #[schema(pattern = "^[A-Za-z]{3}$")]
+    currency: String,
+    interval: PriceInterval,
+    /// For each seat and period.
+    #[schema(minimum = 1, maximum = 99_999_999)]
+    unit_amount: u32,
+    /// Up to 10 other amounts for larger orders, fewest seats first.
+    #[serde(default)]
+    #[schema(max_items = 10)]
+    volume: Vec<VolumeAmount>,
+    /// Stripe's tax code for the product, such as `txcd_10202003`. Managed Payments needs one.
+    tax_code: Option<Handle>,
+}
+
+/// From this number of seats, every seat costs this amount.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct VolumeAmount {
+    #[schema(minimum = 2, maximum = 999_999)]
+    from_seats: u32,
+    #[schema(minimum = 1, maximum = 99_999_999)]
+    unit_amount: u32,
+}
+
+impl NewPrice {
+    fn form(&self, api: &Api) -> Result<Form, ApiError> {
+        if self.currency.len() != 3 || !self.currency.bytes().all(|byte| byte.is_ascii_alphabetic()) {
+            return Err(ApiError::field("currency", "expected an ISO code such as usd"));
+        }
+        if self
+            .tax_code
+            .as_ref()
+            .is_some_and(|code| !code.starts_with("txcd_") || !is_id(code))
+        {
+            return Err(ApiError::field(
+                "tax_code",
+                "expected a tax code of Stripe, such as txcd_10202003",
+            ));
+        }
+        let interval = match self.interval {
+            PriceInterval::Day => "day",
+            PriceInterval::Week => "week",
+            PriceInterval::Month => "month",
+            PriceInterval::Year => "year",
+        };
+        let form = Form::of("currency", self.currency.to_lowercase()).with("recurring[interval]", interval);
+        let mut amount = within("unit_amount", self.unit_amount, 1, AMOUNT_MAX)?;
+        if self.volume.is_empty() {
+            return Ok(form.with("unit_amount", amount));
+        }
+        api.require_version(ClusterVersion::V3, "volume")?;
+        if self.volume.len() > DISCOUNTS_MAX {
+            return Err(ApiError::field("volume", format!("expected at most {DISCOUNTS_MAX}")));
+        }
+        let tier = |form: Form, at: usize, up_to: String, amount: u32| {
+            form.with(&format!("tiers[{at}][up_to]"), up_to)
+                .with(&format!("tiers[{at}][unit_amount]"), amount)
+        };
+        let (mut form, mut from) = (form.with("billing_scheme", "tiered").with("tiers_mode", "volume"), 1);
+        for (at, next) in self.volume.iter().enumerate() {
+            from = within(
+                &format!("volume[{at}].from_seats"),
+                next.from_seats,
+                from + 1,
+                SEATS_MAX,
+            )?;
+            form = tier(form, at, (from - 1).to_string(), amount);
+            amount = within(&format!("volume[{at}].unit_amount"), next.unit_amount, 1, AMOUNT_MAX)?;
+        }
+        Ok(tier(form, self.volume.len(), "inf".to_owned(), amount))
+    }
+}
+
+/// Create a price at Stripe, and a product for its plan. The key must be able to write both. An offer puts it on sale.
+#[utoipa::path(
+    post, path = "/billing/prices", tag = "billing", security(("api_token" = [])), request_body = NewPrice,
+    responses((status = 200, description = "The price.", body = Price)),
+    extensions(("x-errors" = json!([
+        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
+)]
+pub(crate) async fn create_price(
+    State(api): State<BillingApi>,
+    caller: Caller,
+    request: Json<NewPrice>,
+) -> Result<Resource<Price>, ApiError> {
+    let form = request.value.form(&api)?;
+    let plan = named(&api, &request.value.plan).await?;
+    let stripe = api.stripe(&caller)?;
+    note(&api, &caller, "create_price", &plan.to_string(), &request.bytes).await?;
+    let product = product_of(&api, &stripe, plan).await?;
+    if let Some(code) = request.value.tax_code.as_deref() {
+        let (path, form) = (format!("products/{product}"), Form::of("tax_code", code));
+        stripe.post::<Created>(&path, form, &api.draw_name()).await?;
+    }
+    let (form, key) = (form.with("product", product), api.stripe_key(&caller, "price"));
+    let created: Created = stripe.post("prices", form, &key).await?;
+    Ok(Resource::plain(
+        fetch_price(&api, &stripe, "unit_amount", &created.id).await?.0,
+    ))
+}
+
+/// The product of the plan's offered prices, or else one whose id is derived from the plan's.
+async fn product_of(api: &Api, stripe: &Stripe, plan: id::PlanId) -> Result<String, ApiError> {
+    if let Some(offered) = api.cluster().ledger(|ledger| Offer::of(ledger, plan)).prices.first()
+        && let Ok(price) = stripe.get::<objects::Price>("prices", &offered.id).await
+        && let Some(product) = price.product.as_str()
+    {
+        return Ok(product.to_owned());
+    }
+    let id = format!("usher_{plan}");
+    match stripe.get::<Created>("products", &id).await {
+        Err(StripeError::Missing(_)) => {}
+        found => return Ok(found?.id),
+    }
+    let name = api.cluster().ledger(|ledger| {
+        let plan = ledger.plan(plan)?;
+        Some(format!("{} {}", ledger.product(plan.product)?.name, plan.name))
+    });
+    let form = Form::of("id", id).with("name", name.ok_or_else(|| not_found(Kind::Plan))?);
+    Ok(stripe.post::<Created>("products", form, &api.draw_name()).await?.id)
+}

@@ -1,0 +1,122 @@
+//! An invoice, reduced to what it says about a license.
+
+use licensing::time::At;
+
+/// What became of an invoice, in the order in which it can happen.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Payment {
+    /// It is a draft, or was written off.
+    #[default]
+    NotCollected,
+    /// The payment is expected.
+    Open,
+    /// It was paid, or marked as paid.
+    Paid,
+    /// It was paid, and a dispute is open.
+    Disputed,
+    /// It was paid, and the vendor has refunded all payments for it.
+    Refunded,
+    /// It was paid, and after a dispute the vendor keeps nothing.
+    Lost,
+}
+
+/// What pays for an invoice.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Funding {
+    /// It costs nothing, as in a trial.
+    #[default]
+    Nothing,
+    /// A payment covers at least half of it.
+    Money,
+    /// Credit for unused time, or the customer's balance, covers more than half of it.
+    Credit,
+}
+
+/// An invoice that charges for a period of the license.
+#[derive(Debug, Clone, Default)]
+pub struct Bill {
+    /// When it was created.
+    pub created: At,
+    /// The time that it charges for.
+    pub period_start: At,
+    pub period_end: At,
+    /// What it charges for that time, with its share of taxes and discounts.
+    pub amount: i64,
+    /// What went back to the customer, as money or as credit for unused time.
+    pub returned: i64,
+    /// Whether a dispute about all or part of it was lost.
+    pub has_lost_dispute: bool,
+    /// The quantity that it charges for.
+    pub seats: Option<u32>,
+    /// The id of the price that it charges.
+    pub price: Option<String>,
+    /// Its due date, if it is not charged automatically.
+    pub due: Option<At>,
+    /// How often Stripe has tried to charge it.
+    pub attempts: u32,
+    /// What became of it.
+    pub payment: Payment,
+    /// What pays for it.
+    pub funding: Funding,
+}
+
+impl Bill {
+    /// Whether the vendor has received something for it, and still has it.
+    pub(crate) fn is_revenue(&self) -> bool {
+        matches!(self.payment, Payment::Paid | Payment::Disputed) && self.funding != Funding::Nothing
+    }
+
+    pub(crate) fn has_other_item(&self, other: &Self) -> bool {
+        self.price != other.price || self.seats != other.seats
+    }
+
+    /// What it charges for the time after `at`.
+    pub(crate) fn value_after(&self, at: At) -> i64 {
+        let ms = |from: At| i64::try_from(self.period_end.since(from).ms()).unwrap_or(i64::MAX);
+        share(self.amount, ms(at.max(self.period_start)), ms(self.period_start))
+    }
+
+    fn can_give_credit_for(&self, earlier: &Self) -> bool {
+        self.price != earlier.price || self.seats < earlier.seats
+    }
+
+    /// Whether a change has turned its payment into the credit that pays for the periods of the `later` invoices.
+    ///
+    /// For example, a buyer pays 1,200 for a year of ten seats, and then changes to one seat, billed monthly. Stripe
+    /// credits the unused time, and pays the following months from this credit. A refund of the 1,200 therefore takes
+    /// back the payment for those months too, unless one of them was paid with money.
+    pub(crate) fn pays_through_credit(&self, later: &[Self]) -> bool {
+        let (mut has_changed, mut credit_follows_change) = (false, None);
+        for (at, bill) in later.iter().enumerate() {
+            has_changed |= bill.can_give_credit_for(self);
+            let is_later_period = begins_period(later, at) && bill.period_end != self.period_end;
+            if !is_later_period || bill.payment < Payment::Paid {
+                continue;
+            }
+            match bill.funding {
+                Funding::Money => return false,
+                // Credit that was used before a change has another source, such as a balance from the vendor.
+                Funding::Credit => credit_follows_change = credit_follows_change.or(Some(has_changed)),
+                Funding::Nothing => {}
+            }
+        }
+        credit_follows_change == Some(true)
+    }
+}
+
+/// The first invoice of each period, which pays for it, with all invoices after it. The others are for changed seats.
+pub(crate) fn firsts(bills: &[Bill]) -> impl Iterator<Item = (&Bill, &[Bill])> {
+    (0..bills.len())
+        .filter(|at| begins_period(bills, *at))
+        .map(|at| (&bills[at], &bills[at + 1..]))
+}
+
+pub(crate) fn begins_period(bills: &[Bill], at: usize) -> bool {
+    at == 0 || bills[at - 1].period_end != bills[at].period_end
+}
+
+/// `amount` times `part` divided by `whole`; 0 if there is no whole.
+pub(crate) fn share(amount: i64, part: i64, whole: i64) -> i64 {
+    let share = (i128::from(amount) * i128::from(part)).checked_div(whole.into());
+    share.and_then(|share| share.try_into().ok()).unwrap_or_default()
+}

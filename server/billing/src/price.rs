@@ -1,0 +1,158 @@
+//! What seats cost.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::stripe::objects;
+
+/// A recurring price at Stripe.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Price {
+    /// Its id at Stripe.
+    pub id: String,
+    /// The ISO code in lower case.
+    pub currency: String,
+    /// The amount per seat and period, in the currency's smallest unit. With `tiers`, it is the amount for one seat.
+    pub unit_amount: i64,
+    /// `day`, `week`, `month` or `year`.
+    pub interval: String,
+    /// The number of intervals in a period.
+    pub interval_count: u32,
+    /// How the amount depends on the seats; missing if every seat costs the same.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub tiers: Option<Tiers>,
+}
+
+/// The amounts of a price that depends on the number of seats. They are stored since cluster version 3.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = PriceTiers)]
+pub struct Tiers {
+    /// With `true`, each step prices the seats in its range. With `false`, the step of the last seat prices all.
+    graduated: bool,
+    /// Fewest seats first.
+    steps: Vec<Step>,
+}
+
+/// The amounts for a range of seats.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = PriceStep)]
+pub struct Step {
+    /// The last seat of the range; `null` for the last step.
+    up_to: Option<u32>,
+    /// For each seat.
+    unit_amount: i64,
+    /// Once for the step.
+    flat_amount: i64,
+}
+
+impl Step {
+    /// `None` if it has a fraction of the smallest unit.
+    fn of(tier: &objects::Tier) -> Option<Self> {
+        let whole = |amount: Option<i64>, decimal: &Option<String>| amount.or(decimal.is_none().then_some(0));
+        Some(Self {
+            up_to: tier.up_to,
+            unit_amount: whole(tier.unit_amount, &tier.unit_amount_decimal)?,
+            flat_amount: whole(tier.flat_amount, &tier.flat_amount_decimal)?,
+        })
+    }
+
+    fn times(&self, seats: u32) -> i64 {
+        let for_seats = self.unit_amount.saturating_mul(seats.into());
+        for_seats.saturating_add(self.flat_amount)
+    }
+}
+
+impl Tiers {
+    fn times(&self, seats: u32) -> i64 {
+        let (mut sum, mut counted) = (0_i64, 0);
+        for step in &self.steps {
+            let last = step.up_to.unwrap_or(u32::MAX).min(seats);
+            if self.graduated {
+                sum = sum.saturating_add(step.times(last.saturating_sub(counted)));
+            } else {
+                sum = step.times(seats);
+            }
+            counted = last;
+            if last == seats {
+                break;
+            }
+        }
+        sum
+    }
+}
+
+impl Price {
+    /// `None` for prices that are one-time, metered or per package, and if tiers were not fetched.
+    pub(crate) fn of(price: &objects::Price) -> Option<Self> {
+        let is_per_seat =
+            |recurring: &&objects::Recurring| recurring.usage_type == "licensed" && price.transform_quantity.is_none();
+        let recurring = price.recurring.as_ref().filter(is_per_seat)?;
+        let tiers = match &price.tiers_mode {
+            Some(mode) => Some(Tiers {
+                graduated: mode == "graduated",
+                steps: price.tiers.as_ref()?.iter().map(Step::of).collect::<Option<_>>()?,
+            }),
+            None => None,
+        };
+        Some(Self {
+            id: price.id.clone(),
+            currency: price.currency.clone(),
+            unit_amount: tiers.as_ref().map(|tiers| tiers.times(1)).or(price.unit_amount)?,
+            interval: recurring.interval.clone(),
+            interval_count: recurring.interval_count,
+            tiers,
+        })
+    }
+
+    /// The amount for one period.
+    pub(crate) fn times(&self, seats: u32) -> i64 {
+        match &self.tiers {
+            Some(tiers) => tiers.times(seats),
+            None => self.unit_amount.saturating_mul(seats.into()),
+        }
+    }
+
+    /// The amount for twelve months.
+    pub(crate) fn yearly(&self, seats: u32) -> i64 {
+        let intervals = match &*self.interval {
+            "day" => 365,
+            "week" => 52,
+            "month" => 12,
+            _ => 1,
+        };
+        self.times(seats).saturating_mul(intervals) / i64::from(self.interval_count.max(1))
+    }
+
+    /// The period as the buying page writes it in addresses: `month`, `3-months`.
+    pub(crate) fn period(&self) -> String {
+        match self.interval_count {
+            1 => self.interval.clone(),
+            count => format!("{count}-{}s", self.interval),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The examples of Stripe's guide to tiered prices.
+    #[test]
+    fn tiers_cost_what_stripe_documents() {
+        let step = |(up_to, unit_amount, flat_amount)| Step {
+            up_to,
+            unit_amount,
+            flat_amount,
+        };
+        let steps = [(Some(5), 500, 1_000), (Some(10), 400, 2_000), (None, 300, 3_000)].map(step);
+        for (graduated, amounts) in [
+            (false, [1_500, 3_500, 4_400, 6_600]),
+            (true, [1_500, 3_500, 5_900, 11_100]),
+        ] {
+            let steps = steps.to_vec();
+            let tiers = Tiers { graduated, steps };
+            assert_eq!([1, 5, 6, 12].map(|seats| tiers.times(seats)), amounts);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! Tells the vendor when Stripe refuses what a buyer does. Otherwise only the buyer would see it.
+
+use std::sync::Arc;
+
+use licensing::document::Collection;
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
+use licensing::version::ClusterVersion;
+use raft::Cluster;
+use raft::seams::Entropy;
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, ONLY, Transaction};
+use usher_node::metrics::Metrics;
+
+use crate::days;
+
+/// How long a refusal is shown, unless a test of the connection passes before.
+const SHOWN: Span = days(7);
+
+/// Any buyer can cause a refusal, so they are not stored more often than this.
+const STORED_EVERY: Span = Span::from_secs(10);
+
+/// The last refusal. It is stored since cluster version 3.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Refusal {
+    pub at: At,
+    /// Stripe's text.
+    pub reason: String,
+}
+
+impl Document for Refusal {
+    const COLLECTION: Collection = Collection::named("stripe_refusal");
+}
+
+impl Refusal {
+    /// The refusal that the vendor should look at.
+    pub fn recent(ledger: &Ledger) -> Option<Self> {
+        let last = documents::get::<Self>(ledger, ONLY)?.value;
+        (ledger.at().since(last.at) < SHOWN).then_some(last)
+    }
+
+    pub(crate) fn forget(ledger: &Ledger) -> Transaction {
+        let mut transaction = Transaction::default();
+        if let Some(last) = documents::get::<Self>(ledger, ONLY) {
+            transaction.delete(&last);
+        }
+        transaction
+    }
+
+    fn remember(ledger: &Ledger, reason: &str) -> Option<Transaction> {
+        let (last, at) = (documents::get::<Self>(ledger, ONLY), ledger.at());
+        let is_too_soon = last.as_ref().is_some_and(|last| at.since(last.value.at) < STORED_EVERY);
+        (!is_too_soon && ledger.has_reached(ClusterVersion::V3)).then(|| {
+            let (mut transaction, reason) = (Transaction::default(), reason.to_owned());
+            transaction.put(ONLY, last.map(|last| last.revision), &Self { at, reason });
+            transaction
+        })
+    }
+}
+
+/// Where the refusals of one request go.
+#[derive(Clone)]
+pub(crate) struct Refusals {
+    pub(crate) cluster: Cluster,
+    pub(crate) entropy: Arc<dyn Entropy>,
+    pub(crate) metrics: Arc<Metrics>,
+    /// Stripe's texts are written for the vendor, and can name its settings.
+    pub(crate) is_for_buyer: bool,
+}
+
+impl Refusals {
+    pub(crate) async fn report(&self, reason: &str) {
+        tracing::warn!(reason, "Stripe refused a purchase or a change of a subscription");
+        self.metrics.billing().refusal();
+        if let Some(transaction) = self.cluster.ledger(|ledger| Refusal::remember(ledger, reason))
+            && let Err(error) = transaction.commit(&self.cluster, &*self.entropy).await
+        {
+            tracing::debug!(%error, "the refusal was not stored");
+        }
+    }
+}

@@ -1,0 +1,205 @@
+//! The pure function from Stripe's invoices and payments to the [`Bill`]s of a license.
+//!
+//! Only the lines of the license count: other items of the subscription have their own periods and payments. Whether
+//! a payment was returned follows from amounts, because an invoice can have several payments, and each can go back in part.
+
+use std::collections::BTreeMap;
+
+use usher_node::http_client::shortened;
+
+use crate::bill::{Bill, Funding, Payment, share};
+use crate::stripe::objects::{Invoice, Item, Line, Subscription, Time};
+
+/// What Stripe has recorded for a subscription.
+#[derive(Debug, Default)]
+pub struct Books {
+    /// Its invoices with all their lines, newest first.
+    pub invoices: Vec<Invoice>,
+    /// The payments of the invoices that have a refund or a dispute, by the invoice's id.
+    pub contested: BTreeMap<String, Payments>,
+    /// The items that wait for an invoice. They are fetched only if the subscription has ended early.
+    pub pending: Vec<Line>,
+}
+
+/// The sums of some payments, in the currency's smallest unit.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Payments {
+    pub paid: i64,
+    pub refunded: i64,
+    /// In disputes that were lost.
+    pub lost: i64,
+    /// In disputes that are open.
+    pub disputed: i64,
+}
+
+impl Payments {
+    /// Adds what went back of the `part` of a charge that paid one invoice.
+    pub(crate) fn add_share(&mut self, charge: &Self, part: i64) {
+        let of = |amount: i64| share(amount.min(charge.paid), part, charge.paid);
+        let refunded = of(charge.refunded);
+        self.refunded += refunded;
+        self.lost += of(charge.lost).min(part - refunded);
+        self.disputed += of(charge.disputed);
+    }
+}
+
+/// What the books say about the license.
+#[derive(Debug, Clone, Default)]
+pub struct Statement {
+    /// Oldest first.
+    pub bills: Vec<Bill>,
+    /// What the customer can pay now, for all items.
+    pub(crate) payable: i64,
+    /// Whether the only invoice was voided after an attempt to collect it, as Stripe does when a bank debit fails.
+    pub(crate) has_failed_at_once: bool,
+    /// Why Stripe cannot finalize an invoice.
+    pub(crate) finalization_error: Option<String>,
+}
+
+impl Books {
+    /// `item` buys the license. Lines of other items count too if `is_mapped` accepts their price: the vendor may have
+    /// replaced the item.
+    pub fn statement(&self, subscription: &Subscription, item: &Item, is_mapped: impl Fn(&str) -> bool) -> Statement {
+        let is_ours = |line: &Line| {
+            let of_item = line.item();
+            of_item.is_some_and(|id| id == item.id || line.price().is_some_and(&is_mapped))
+        };
+        let valid = || self.invoices.iter().rev().filter(|invoice| invoice.status != "void");
+        let mut bills = Vec::from_iter(self.time_before_invoices(subscription, item, &is_ours));
+        bills.extend(valid().filter_map(|invoice| self.bill(invoice, &is_ours)));
+        let lines = valid().flat_map(|invoice| &invoice.lines.data).chain(&self.pending);
+        let prorations: Vec<_> = lines.filter(|line| is_ours(line) && line.is_proration()).collect();
+        add_credits(&mut bills, &prorations);
+        // Paying also finalizes the newest invoice.
+        let is_payable =
+            |(at, invoice): &(usize, &Invoice)| invoice.status == "open" || (*at == 0 && invoice.status == "draft");
+        let payable = self.invoices.iter().enumerate().filter(is_payable);
+        let drafts = self.invoices.iter().filter(|invoice| invoice.status == "draft");
+        let mut errors = drafts.filter_map(|invoice| invoice.last_finalization_error.as_ref());
+        Statement {
+            bills,
+            payable: payable.fold(0, |sum, (_, invoice)| sum.saturating_add(invoice.amount_due)),
+            has_failed_at_once: matches!(
+                &self.invoices[..],
+                [only] if only.status == "void" && only.attempt_count > 0 && reason(only) == "subscription_create"
+            ),
+            finalization_error: errors
+                .next()
+                .map(|error| shortened(error.message.as_deref().unwrap_or("no reason was given"))),
+        }
+    }
+
+    fn bill(&self, invoice: &Invoice, is_ours: &impl Fn(&Line) -> bool) -> Option<Bill> {
+        let line = charge(invoice, is_ours)?;
+        let payments = self.contested.get(&invoice.id).copied().unwrap_or_default();
+        let paid = payments.paid.max(invoice.amount_paid);
+        let kept = paid - payments.refunded - payments.lost;
+        let is_returned = kept <= 0 && kept < paid;
+        let payment = match &*invoice.status {
+            "paid" if is_returned && payments.lost > 0 => Payment::Lost,
+            "paid" if is_returned => Payment::Refunded,
+            "paid" if payments.disputed > 0 && kept - payments.disputed < invoice.amount_due => Payment::Disputed,
+            "paid" => Payment::Paid,
+            "open" => Payment::Open,
+            _ => Payment::NotCollected,
+        };
+        let shortfall = (invoice.amount_due - kept).clamp(0, (paid - kept).max(0));
+        let subtotal = invoice.lines.data.iter().map(|line| line.amount).sum::<i64>();
+        Some(Bill {
+            created: invoice.created.at(),
+            period_start: line.period.start.at(),
+            period_end: line.period.end.at(),
+            amount: if subtotal > 0 {
+                share(line.amount, invoice.total, subtotal)
+            } else {
+                line.amount
+            },
+            // A refund can be made with a credit note.
+            returned: shortfall.max(invoice.amount_credited),
+            has_lost_dispute: payments.lost > 0 && shortfall > 0,
+            seats: line.quantity,
+            price: line.price().map(str::to_owned),
+            due: invoice.due_date.map(Time::at),
+            attempts: invoice.attempt_count,
+            payment,
+            funding: funding(invoice),
+        })
+    }
+
+    /// A subscription that was migrated to Stripe can begin without an invoice. That time was paid elsewhere.
+    fn time_before_invoices(
+        &self,
+        subscription: &Subscription,
+        item: &Item,
+        is_ours: &impl Fn(&Line) -> bool,
+    ) -> Option<Bill> {
+        let oldest_first = || self.invoices.iter().rev();
+        let begins_without = match oldest_first().next() {
+            Some(first) => matches!(reason(first), "subscription_cycle" | "subscription_update"),
+            None => subscription.latest_invoice.is_none() && subscription.status != "trialing",
+        };
+        if !begins_without {
+            return None;
+        }
+        let first = oldest_first().find_map(|invoice| Some((invoice, charge(invoice, is_ours)?)));
+        let (end, seats, price) = match first {
+            Some((invoice, line)) if reason(invoice) == "subscription_cycle" => {
+                (line.period.start, line.quantity, line.price())
+            }
+            Some((invoice, line)) => {
+                // The credit of a change describes the item before it.
+                let mut lines = invoice.lines.data.iter();
+                let before = lines.find(|line| line.amount < 0 && is_ours(line)).unwrap_or(line);
+                (before.period.end, before.quantity, before.price())
+            }
+            None => (item.current_period_end, item.quantity, Some(&*item.price.id)),
+        };
+        Some(Bill {
+            created: subscription.created.at(),
+            period_start: subscription.created.at(),
+            period_end: end.at(),
+            seats,
+            price: price.map(str::to_owned),
+            payment: Payment::Paid,
+            ..Bill::default()
+        })
+    }
+}
+
+fn reason(invoice: &Invoice) -> &str {
+    invoice.billing_reason.as_deref().unwrap_or_default()
+}
+
+/// The largest charge for the license's latest period.
+fn charge<'a>(invoice: &'a Invoice, is_ours: &impl Fn(&Line) -> bool) -> Option<&'a Line> {
+    let lines = invoice.lines.data.iter();
+    let charges = lines.filter(|line| line.amount >= 0 && is_ours(line));
+    charges.max_by_key(|line| (line.period.end.at(), line.amount))
+}
+
+/// Adds the credits for unused time to the last bill of their period. A credit with a charge for the same time is only
+/// a change of seats or plan.
+fn add_credits(bills: &mut [Bill], prorations: &[&Line]) {
+    for credit in prorations.iter().filter(|line| line.amount < 0) {
+        let is_change = prorations
+            .iter()
+            .any(|line| line.amount >= 0 && line.period.start == credit.period.start);
+        let bill = bills.iter_mut().rfind(|bill| bill.period_end == credit.period.end.at());
+        if let Some(bill) = bill.filter(|_| !is_change) {
+            bill.returned = bill.returned.saturating_sub(credit.amount);
+        }
+    }
+}
+
+fn funding(invoice: &Invoice) -> Funding {
+    let amounts = invoice.lines.data.iter().map(|line| line.amount);
+    let unused_time = amounts.filter(|amount| *amount < 0).fold(0, i64::saturating_sub);
+    let from_balance = invoice.total.saturating_sub(invoice.amount_due).max(0);
+    if unused_time.saturating_add(from_balance) > invoice.amount_due {
+        Funding::Credit
+    } else if invoice.amount_due > 0 {
+        Funding::Money
+    } else {
+        Funding::Nothing
+    }
+}

@@ -1,0 +1,60 @@
+//! Amounts as people write them, and in Stripe's smallest units.
+
+use serde_json::Value;
+
+/// Stripe's decimals, which differ from those of ISO 4217 for a few currencies.
+fn decimals(currency: &str) -> usize {
+    match &*currency.to_uppercase() {
+        "BIF" | "CLP" | "DJF" | "GNF" | "JPY" | "KMF" | "KRW" | "MGA" | "PYG" | "RWF" | "VND" | "VUV" | "XAF"
+        | "XOF" | "XPF" => 0,
+        "BHD" | "JOD" | "KWD" | "OMR" | "TND" => 3,
+        _ => 2,
+    }
+}
+
+/// An amount in the smallest unit, for people.
+pub(super) fn money(amount: &Value, currency: &str) -> String {
+    let decimals = decimals(currency);
+    let digits = format!("{:01$}", amount.as_u64().unwrap_or_default(), decimals + 1);
+    let (whole, fraction) = digits.split_at(digits.len() - decimals);
+    let point = if fraction.is_empty() { "" } else { "." };
+    format!("{whole}{point}{fraction} {}", currency.to_uppercase())
+}
+
+/// The smallest units of an amount such as `29` or `29.90`.
+pub(super) fn smallest_units(text: &str, currency: &str) -> Result<u32, String> {
+    let (decimals, (whole, fraction)) = (decimals(currency), text.split_once('.').unwrap_or((text, "")));
+    let digits = format!("{whole}{fraction:0<decimals$}");
+    let is_plain = !whole.is_empty() && fraction.len() <= decimals && digits.bytes().all(|byte| byte.is_ascii_digit());
+    digits.parse().ok().filter(|_| is_plain).ok_or_else(|| {
+        let currency = currency.to_uppercase();
+        format!("expected an amount in {currency}: digits, and at most {decimals} decimals after a point")
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn amounts_have_the_decimals_of_their_currency() {
+        for (typed, currency, units, shown) in [
+            ("29", "usd", 2_900, "29.00 USD"),
+            ("0.5", "eur", 50, "0.50 EUR"),
+            ("3000", "jpy", 3_000, "3000 JPY"),
+            ("1.25", "kwd", 1_250, "1.250 KWD"),
+        ] {
+            assert_eq!(smallest_units(typed, currency), Ok(units));
+            assert_eq!(money(&units.into(), currency), shown);
+        }
+        for (typed, currency) in [
+            ("29,90", "eur"),
+            ("1.000", "eur"),
+            ("1.5", "jpy"),
+            ("+1", "usd"),
+            ("", "usd"),
+        ] {
+            assert!(smallest_units(typed, currency).is_err(), "{typed}");
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! `usher billing prices` and `create-price`.
+
+use clap::Args;
+use serde_json::{Value, json};
+
+use super::money::{money, smallest_units};
+use super::table;
+use crate::cli::output::{Cell, Output};
+use crate::cli::resource::{Column, cell, set, text};
+use crate::cli::{Answered, Failure};
+use crate::client::{Call, Client};
+
+const PATH: &str = "/billing/prices";
+
+const PRICES: &[Column] = &[
+    ("PRICE", |item| cell(item, "/price/id")),
+    ("PRODUCT", |item| cell(item, "/product_name")),
+    ("PER SEAT", |item| Cell::number(per_seat(&item["price"]))),
+    ("EVERY", |item| {
+        Cell::new(format!(
+            "{} {}",
+            item["price"]["interval_count"],
+            text(item, "/price/interval")
+        ))
+    }),
+    ("PLAN", |item| {
+        Cell::new(item["plan_id"].as_str().unwrap_or("not mapped"))
+    }),
+];
+
+fn per_seat(price: &Value) -> String {
+    let amount = money(&price["unit_amount"], &text(price, "/currency"));
+    if price["tiers"].is_null() {
+        return amount;
+    }
+    format!("{amount} (tiered)")
+}
+
+pub(super) async fn list(client: &Client, output: Output) -> Answered {
+    table(output, &client.call(Call::get(PATH)).await?, "items", PRICES)
+}
+
+/// Create a price for a plan at Stripe
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  usher billing create-price coditect:pro --amount 29 --currency usd --interval month
+  usher billing create-price coditect:pro --amount 290 --currency eur --interval year --volume 10=250 --volume 50=200
+
+`usher plan offer` puts the price on sale.")]
+pub(super) struct NewPrice {
+    /// The plan
+    plan: String,
+
+    /// What one seat costs in each period, such as 29.90
+    #[arg(long)]
+    amount: String,
+
+    /// An ISO code, such as usd
+    #[arg(long, value_name = "CODE")]
+    currency: String,
+
+    /// The billing period
+    #[arg(long, value_parser = ["day", "week", "month", "year"])]
+    interval: String,
+
+    /// From this number of seats, every seat costs this amount; can be repeated
+    #[arg(long, value_name = "SEATS=AMOUNT")]
+    volume: Vec<String>,
+
+    /// Stripe's tax code for the product, which Managed Payments needs, such as txcd_10202003
+    #[arg(long, value_name = "CODE")]
+    #[allow(clippy::doc_markdown, reason = "it is the text of --help")]
+    tax_code: Option<String>,
+}
+
+impl NewPrice {
+    fn body(self) -> Result<Value, Failure> {
+        let amount = |flag: &str, text: &str| {
+            smallest_units(text, &self.currency).map_err(|problem| Failure::Usage(format!("{flag}: {problem}")))
+        };
+        let mut volume = Vec::new();
+        for step in &self.volume {
+            let parsed = step
+                .split_once('=')
+                .and_then(|(seats, rest)| Some((seats.parse::<u32>().ok()?, rest)));
+            let (seats, text) =
+                parsed.ok_or_else(|| Failure::Usage("--volume: expected a form such as 10=25".to_owned()))?;
+            volume.push((seats, amount("--volume", text)?));
+        }
+        volume.sort_unstable();
+        let volume = volume
+            .into_iter()
+            .map(|(seats, amount)| json!({"from_seats": seats, "unit_amount": amount}));
+        let mut body = json!({
+            "plan": self.plan, "currency": self.currency, "interval": self.interval,
+            "unit_amount": amount("--amount", &self.amount)?, "volume": Value::from_iter(volume),
+        });
+        set(&mut body, "tax_code", self.tax_code);
+        Ok(body)
+    }
+
+    pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
+        let price = client.call(Call::post(PATH, &self.body()?)).await?;
+        let lines = [
+            ("price", cell(&price, "/id")),
+            ("per seat", Cell::new(per_seat(&price))),
+            ("every", cell(&price, "/interval")),
+        ];
+        Ok(output.answer(&price, |page| page.details(&lines))?)
+    }
+}

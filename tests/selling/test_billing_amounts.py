@@ -1,0 +1,155 @@
+"""Decisions follow from amounts, and only from the lines of the license."""
+
+import pytest
+
+from .stand_in import DAY, Stripe
+from .vendor import Sale, Vendor
+
+GRACE = 15 * DAY
+YEAR = 3 * 29000
+
+
+def refund(stripe: Stripe, sale: Sale, **amount: int) -> None:
+    stripe.call("POST", "/v1/refunds", {"charge": stripe.last_charge(sale.subscription), **amount})
+
+
+def runs(sale: Sale) -> bool:
+    return (sale.outcome(), sale.at_stripe("GET")["status"]) == (("active", "granted"), "active")
+
+
+def test_a_renewal_after_ten_prorations_extends_the_license(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(price=vendor.yearly)
+    item = sale.at_stripe("GET")["items"]["data"][0]["id"]
+    for seats in range(4, 9):
+        stripe.advance(DAY)
+        sale.at_stripe("POST", "", {"items.0.id": item, "items.0.quantity": seats})
+    stripe.advance(sale.period_end() - stripe.store.now + DAY)
+    assert stripe.store.all("invoice")[0]["lines"]["has_more"]
+    assert sale.end() == sale.period_end() + GRACE
+
+
+def test_an_add_on_does_not_move_the_end_and_its_refund_ends_nothing(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(price=vendor.yearly)
+    stripe.add_item(sale.subscription, stripe.add_price("Support", 500))
+    stripe.advance(32 * DAY)
+    assert sale.end() == sale.period_end() + GRACE
+    refund(stripe, sale)
+    assert runs(sale) and not sale.seen()["alert"]
+
+
+def test_a_longer_add_on_gives_no_time(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy()
+    stripe.add_item(sale.subscription, stripe.add_price("Support", 500, "year"))
+    sale.at_stripe("DELETE")
+    assert sale.end() == sale.period_end()
+
+
+def test_a_refund_of_the_license_without_its_add_on_is_left_to_a_person(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy()
+    stripe.add_item(sale.subscription, stripe.add_price("Support", 500))
+    stripe.advance(32 * DAY)
+    refund(stripe, sale, amount=3 * 2900)
+    assert runs(sale)
+    assert sale.seen()["alert"] and "not the whole invoice" in sale.seen()["explanation"]
+
+
+def test_the_refund_of_a_second_payment_ends_nothing(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(price=vendor.yearly)
+    first = stripe.last_charge(sale.subscription)
+    stripe.pay_again(sale.subscription)
+    refund(stripe, sale)
+    assert runs(sale) and not sale.seen()["alert"]
+    stripe.call("POST", "/v1/refunds", {"charge": first})
+    assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
+
+
+def test_a_lost_dispute_about_a_part_is_shown_and_ends_nothing(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(price=vendor.yearly)
+    stripe.close_dispute(stripe.open_dispute(stripe.last_charge(sale.subscription), amount=500), won=False)
+    assert runs(sale) and "part of a payment" in sale.seen()["explanation"]
+    refund(stripe, sale, amount=YEAR - 500)
+    assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
+
+
+@pytest.mark.parametrize("how", ["refund", "credit", "invoiced credit", "credit note", "pause"])
+def test_an_early_end_with_money_back_ends_the_license(vendor: Vendor, stripe: Stripe, how: str) -> None:
+    stripe.store.now -= 3 * DAY
+    sale = vendor.buy(price=vendor.yearly)
+    stripe.advance(2 * DAY)
+    if how == "pause":
+        sale.at_stripe("POST", "/pause")
+        assert sale.outcome() == ("paused", "LICENSE_SUSPENDED")
+    if how == "credit note":
+        stripe.store.all("invoice")[0]["post_payment_credit_notes_amount"] = 86523
+    is_prorated = how in ("credit", "invoiced credit")
+    sale.at_stripe("DELETE", "", {"prorate": is_prorated, "invoice_now": how == "invoiced credit"})
+    if how == "refund":
+        refund(stripe, sale, amount=86523)
+    assert sale.outcome() == ("ended", "LICENSE_EXPIRED")
+    assert sale.buyer.must("GET", f"/licenses/{sale.license}/billing")["can_buy"]
+
+
+def test_an_early_end_with_little_or_other_money_back_keeps_the_paid_time(vendor: Vendor, stripe: Stripe) -> None:
+    little, changed = sales = [vendor.buy(price=vendor.yearly) for _ in range(2)]
+    refund(stripe, little, amount=500)
+    changed.change(seats=30)
+    refund(stripe, changed)
+    for sale in sales:
+        sale.at_stripe("DELETE")
+        assert (sale.outcome(), sale.end()) == (("ended", "granted"), sale.period_end())
+    assert [sale.seen()["alert"] for sale in sales] == [True, False]
+
+
+def test_a_refund_as_goodwill_keeps_the_subscription_also_after_the_rule_changes(
+    vendor: Vendor, stripe: Stripe
+) -> None:
+    vendor.usher.must("PATCH", "/billing/settings", {"on_refund": "keep"})
+    kept, canceled, disputed = (vendor.buy() for _ in range(3))
+    for sale in (kept, canceled):
+        refund(stripe, sale)
+        assert runs(sale)
+    canceled.at_stripe("DELETE")
+    stripe.close_dispute(stripe.open_dispute(stripe.last_charge(disputed.subscription)), won=False)
+    assert (canceled.outcome(), disputed.outcome()) == (("ended", "LICENSE_EXPIRED"), ("refunded", "LICENSE_EXPIRED"))
+    vendor.usher.must("PATCH", "/billing/settings", {"on_refund": "end"})
+    assert runs(kept)
+
+
+@pytest.mark.parametrize("behaviour", ["void", "keep_as_draft"])
+def test_a_period_without_collection_is_licensed(vendor: Vendor, stripe: Stripe, behaviour: str) -> None:
+    sale = vendor.buy()
+    sale.at_stripe("POST", "", {"pause_collection.behavior": behaviour})
+    stripe.advance(65 * DAY)
+    assert sale.end() == sale.period_end() + GRACE
+    sale.at_stripe("POST", "", {"pause_collection": ""})
+    assert (sale.end(), sale.seen()["alert"]) == (sale.period_end() + GRACE, False)
+
+
+def test_a_migrated_subscription_is_licensed_before_its_first_invoice(vendor: Vendor, stripe: Stripe) -> None:
+    order = {"customer": stripe.call("POST", "/v1/customers", {"name": "Old"})["id"], "items.0.price": vendor.yearly}
+    order |= {"backdate_start_date": stripe.store.now - 100 * DAY, "proration_behavior": "none"}
+    id = stripe.call("POST", "/v1/subscriptions", order | {"metadata.usher_customer": vendor.customer()})["id"]
+    assert vendor.subscriptions()[id]["state"] == "active"
+    sale = vendor.complete(id)
+    paid = sale.period_end()
+    assert sale.end() == paid + GRACE
+    stripe.advance(paid - stripe.store.now + DAY)
+    assert (sale.outcome(), sale.end()) == (("payment_failed", "granted"), paid + GRACE)
+
+
+def test_a_renewal_that_stripe_cannot_finalize_shows_the_reason(vendor: Vendor, stripe: Stripe) -> None:
+    vendor.usher.must("PATCH", "/billing/settings", {"automatic_tax": True})
+    sale = vendor.buy()
+    stripe.store.all("customer")[0]["address"] = None
+    stripe.advance(sale.period_end() - stripe.store.now + 1)
+    assert not sale.seen()["alert"]
+    stripe.advance(DAY)
+    assert sale.seen()["alert"] and "location isn't recognized" in sale.seen()["explanation"]
+
+
+def test_a_subscription_from_elsewhere_is_not_canceled_when_it_is_connected(vendor: Vendor, stripe: Stripe) -> None:
+    id = vendor.subscribe_elsewhere(vendor.monthly, "Old")
+    stripe.close_dispute(stripe.open_dispute(stripe.last_charge(id)), won=False)
+    stripe.call("POST", f"/v1/subscriptions/{id}", {"metadata.usher_customer": vendor.customer()})
+    seen = vendor.subscriptions()[id]
+    assert (seen["status"], seen["license_id"], seen["alert"]) == ("active", None, True)

@@ -1,0 +1,156 @@
+"""What a real Stripe account does to purchases, payments and cancellations."""
+
+import time
+
+from usher_kit import until
+
+from .relay import Relay
+from .servers import OneNode
+from .stand_in import DAY, Json, Refused, Stripe
+from .vendor import Vendor, sign_up
+
+
+def last_checkout(stripe: Stripe) -> Json:
+    return next(call.form for call in reversed(stripe.requests) if call[:2] == ("POST", "/v1/checkout/sessions"))
+
+
+def test_an_account_with_managed_payments_by_default_sells_as_the_vendor(vendor: Vendor, stripe: Stripe) -> None:
+    stripe.store.managed_by_default = True
+    vendor.usher.must("PATCH", "/billing/settings", {"automatic_tax": True})
+    assert vendor.buy().outcome() == ("active", "granted")
+    assert stripe.store.all("checkout.session")[0]["managed_payments"] == {"enabled": False}
+
+
+def test_stripe_is_the_seller_if_the_rule_says_so(vendor: Vendor, stripe: Stripe) -> None:
+    rules = {"managed_payments": True, "automatic_tax": True, "require_address": True}
+    vendor.usher.must("PATCH", "/billing/settings", rules)
+    for product in stripe.store.all("product"):
+        product["tax_code"] = "txcd_10202003"
+    assert vendor.buy().outcome() == ("active", "granted")
+    assert stripe.store.all("checkout.session")[0]["managed_payments"] == {"enabled": True}
+
+
+def test_the_vendor_learns_of_a_refusal_and_the_buyer_does_not_read_it(usher: OneNode, stripe: Stripe) -> None:
+    vendor = Vendor(usher, stripe)
+    stripe.call("POST", f"/v1/prices/{vendor.monthly}", {"active": False})
+    order = {"plan_id": vendor.pro, "price": vendor.monthly}
+    refused = vendor.admin().call("POST", "/billing/purchases", order).body
+    assert refused["code"] == "STRIPE_REFUSED" and "prices" not in refused["detail"]
+    assert "active recurring prices" in vendor.usher.must("GET", "/billing/settings")["last_refusal"]["reason"]
+    assert "usher_stripe_refusals_total 1\n" in usher.node.metrics()
+    for_staff = vendor.usher.call("POST", "/billing/purchases", order | {"customer_id": vendor.customer()})
+    assert "active recurring prices" in for_staff.body["detail"]
+
+    failed = [check["name"] for check in vendor.usher.must("POST", "/billing/test")["checks"] if not check["ok"]]
+    assert len(failed) == 1 and "USD per month" in failed[0]
+    stripe.call("POST", f"/v1/prices/{vendor.monthly}", {"active": True})
+    assert vendor.usher.must("POST", "/billing/test")["ok"]
+    assert vendor.usher.must("GET", "/billing/settings")["last_refusal"] is None
+
+
+def test_a_failed_first_debit_is_canceled_and_the_buyer_can_order_again(vendor: Vendor, stripe: Stripe) -> None:
+    admin = vendor.admin()
+    purchase = vendor.start(admin)
+    subscription = stripe.complete_checkout(purchase, by_debit=True)
+    assert vendor.subscriptions()[subscription]["state"] == "waiting"
+    stripe.settle_debit(subscription, succeeds=False)
+    assert vendor.subscriptions()[subscription]["status"] == "canceled"
+    assert admin.must("POST", f"/billing/purchases/{purchase}/complete")["status"] == "expired"
+    assert vendor.buy(admin).outcome() == ("active", "granted")
+
+
+def test_seats_are_added_with_a_bank_debit_and_at_an_archived_price(vendor: Vendor, stripe: Stripe) -> None:
+    purchase = vendor.start()
+    stripe.settle_debit(stripe.complete_checkout(purchase, by_debit=True), succeeds=True)
+    sale = vendor.complete(purchase)
+    stripe.call("POST", f"/v1/prices/{vendor.monthly}", {"active": False})
+    assert sale.change(seats=5)["applied"] and sale.terms()["seats"]["limit"] == 5
+    assert not [call for call in stripe.requests if "items.0.price" in call.form]
+
+
+def test_a_buyer_changes_the_currency_until_they_subscribe(vendor: Vendor, stripe: Stripe) -> None:
+    euros, admin = stripe.add_price("Pro", 2700, currency="eur"), vendor.admin()
+    vendor.offer("pro", kind="subscription", prices=[vendor.monthly, euros])
+    vendor.start(admin, price=euros)
+    assert "interval=month&currency=eur" in last_checkout(stripe)["cancel_url"]
+    vendor.buy(admin)
+    refused = admin.call("POST", "/billing/purchases", {"plan_id": vendor.pro, "price": euros})
+    assert refused.body["errors"][0]["field"] == "price"
+
+
+def test_amounts_are_shown_in_the_currency_of_the_subscription(vendor: Vendor, stripe: Stripe) -> None:
+    product = stripe.call("POST", "/v1/products", {"name": "Pro"})["id"]
+    price = {"product": product, "currency": "usd", "unit_amount": 2900, "recurring.interval": "month"}
+    both = stripe.call("POST", "/v1/prices", price | {"currency_options.jpy.unit_amount": 4500})["id"]
+    vendor.offer("pro", kind="subscription", prices=[both])
+    id = vendor.subscribe_elsewhere(both, "Tokyo", currency="jpy", **{"metadata.usher_customer": vendor.customer()})
+    shown = vendor.subscriptions()[id]["price"]
+    assert (shown["currency"], shown["unit_amount"]) == ("jpy", 4500)
+    preview = vendor.complete(id).post("billing/preview", {"seats": 5}).body
+    assert (preview["currency"], preview["recurring_amount"]) == ("jpy", 5 * 4500)
+    vendor.start(price=both)
+    assert last_checkout(stripe)["currency"] == "usd"
+
+
+def test_a_subscription_with_a_schedule_can_be_canceled(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(vendor.admin())
+    stripe.add_schedule(sale.subscription)
+    assert sale.post("billing/cancel").body["subscription"]["state"] == "canceling"
+    stripe.add_schedule(sale.subscription)
+    assert sale.post("billing/resume").body["subscription"]["state"] == "active"
+
+
+def test_a_retry_uses_the_card_from_the_portal_and_keeps_it(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(vendor.admin())
+    stripe.set_card(sale.subscription, works=False)
+    stripe.advance(32 * DAY)
+    assert sale.post("billing/pay").body["detail"] == "Your card was declined."
+    assert vendor.usher.must("GET", "/billing/settings")["last_refusal"] is None
+    stripe.save_card_in_portal(sale.subscription)
+    assert sale.post("billing/pay").body["subscription"]["state"] == "active"
+    stripe.advance(31 * DAY)
+    assert sale.seen()["state"] == "active"
+
+
+def test_a_retry_that_the_bank_wants_confirmed_leads_to_the_invoice(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(vendor.admin())
+    stripe.set_card(sale.subscription, works=True, needs_confirmation=True)
+    stripe.advance(32 * DAY)
+    assert sale.post("billing/pay").body["payment_url"] == stripe.store.all("invoice")[0]["hosted_invoice_url"]
+
+
+def test_a_payment_may_take_longer_than_a_read(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy()
+    stripe.after = lambda call: "payment_behavior" in call.form and time.sleep(8.5)  # type: ignore[func-returns-value]
+    assert sale.change(seats=5)["applied"]
+
+
+def test_terms_and_address_are_asked_for_on_both_ways_of_buying(vendor: Vendor, stripe: Stripe, relay: Relay) -> None:
+    vendor.usher.must("PATCH", "/billing/settings", {"require_terms": True, "require_address": True})
+    assert "terms of service" in str(vendor.usher.must("POST", "/billing/test")["checks"])
+    stripe.store.terms_url = "https://vendor.example/terms"
+    vendor.start()
+    asked = {"consent_collection.terms_of_service", "billing_address_collection", "tax_id_collection.enabled"}
+    assert asked <= set(last_checkout(stripe))
+
+    admin = sign_up(vendor.usher, relay, "ann@acme.example")
+    free = {"plan_id": vendor.offer("free", kind="free")}
+    order = {"plan_id": vendor.offer("enterprise", kind="invoice", prices=[stripe.add_price("Enterprise", 50000)])}
+    assert admin.call("POST", "/billing/purchases", order).body["detail"] == "Enter your billing address first."
+    stripe.store.all("customer")[0]["address"] = {"country": "DE"}
+    for each in (free, order):
+        assert admin.call("POST", "/billing/purchases", each).body["errors"][0]["field"] == "accept_terms"
+        assert admin.must("POST", "/billing/purchases", each | {"accept_terms": True})["key"]
+    assert stripe.store.all("subscription")[0]["metadata"]["usher_terms_accepted"] == admin.must("GET", "/me")["id"]
+
+
+def test_a_cancellation_is_applied_without_the_permission_to_read_credits(vendor: Vendor, stripe: Stripe) -> None:
+    def refuse(call: tuple[str, str, Json]) -> None:
+        if call[1] == "/v1/invoiceitems":
+            raise Refused("The provided key does not have the required permissions.", 403)
+
+    sale = vendor.buy()
+    stripe.before = refuse
+    sale.at_stripe("DELETE")
+    until(lambda: sale.seen()["state"] == "ended")
+    assert "cannot read invoiceitems" in vendor.usher.must("POST", "/billing/test")["checks"][0]["detail"]
