@@ -137,7 +137,8 @@ def test_an_invited_admin_pays_by_bank_debit_and_revives_the_expired_key(shop: S
     tab.page.route("**/api/v1/me", lambda route: route.fulfill(status=503), times=1)
     tab.page.goto(f"{shop.url}/buy/done?session={session}")
     tab.sees("Waiting for the payment to be confirmed")
-    shop.stripe.call("POST", f"/v1/invoices/{shop.subscription()['latest_invoice']}/pay", {"paid_out_of_band": True})
+    shop.stripe.settle_debit(shop.subscription()["id"], succeeds=True)
+    shop.stripe.set_card(shop.subscription()["id"], works=False)
     expire_and_buy_again(shop, tab, tab.key())
 
 
@@ -197,6 +198,7 @@ def test_an_owner_sets_up_selling_in_the_console_and_sees_a_sale(shop: Shop, tab
 def connect_stripe(shop: Shop, tab: Tab) -> None:
     tab.follow("Connect Stripe")
     tab.press("Connect Stripe")
+    tab.page.get_by_text("Add the webhook endpoint yourself").click()
     url, events = (str(tab.page.get_by_test_id(f"webhook-{name}").text_content()) for name in ("url", "events"))
     tab.fill("Signing secret", f" {shop.stripe.add_endpoint(url, types=events.split(), thin=True).secret} ")
     tab.fill("API key", "pk_test_publishable")

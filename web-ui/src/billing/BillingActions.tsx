@@ -19,7 +19,7 @@ function useAction(id: string, onDone?: () => void) {
   return useSave({
     send: (action: 'cancel' | 'resume' | 'pay', header) =>
       api.POST(`/api/v1/licenses/{id}/billing/${action}`, { params: { path: { id }, header } }),
-    onDone,
+    onDone: ({ payment_url }) => (payment_url ? location.assign(payment_url) : onDone?.()),
   });
 }
 
@@ -66,6 +66,11 @@ export function BillingActions({ license, sold }: { license: License; sold: Lice
         )}
       </Group>
       {action.error && <ErrorMessage error={action.error} />}
+      {isBuyer && action.variables === 'pay' && action.error?.code === 'STRIPE_REFUSED' && (
+        <div>
+          <StripePortalButton>Change the card</StripePortalButton>
+        </div>
+      )}
       {dialog === `show:${id}` && <ShowKeyDialog id={id} onClose={close} />}
       {dialog === `seats:${id}` && subscription && (
         <ChangeForm license={license} subscription={subscription} onClose={close} />

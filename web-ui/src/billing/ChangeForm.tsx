@@ -26,7 +26,7 @@ interface Props {
 function choicesOf(offers: Offer[], { license, subscription: { price: current, by_invoice } }: Props) {
   const choice = (plan: string, price: Price, offer?: Offer) => ({
     value: price.id,
-    label: `${plan}: ${priceText(price)} for each seat`,
+    label: `${plan}: ${priceText(price)} for ${price.tiers ? 'a single seat' : 'each seat'}`,
     offer,
   });
   const fits = (price: Price) => price.currency === current?.currency && price.id !== current.id;

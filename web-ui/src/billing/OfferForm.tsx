@@ -12,6 +12,7 @@ import { useFieldErrors } from '../forms/useFieldErrors';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
+import { NewPrice } from './NewPrice';
 import { StripeLink } from './StripeLink';
 import { OFFER_KINDS } from './states';
 
@@ -98,6 +99,7 @@ function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
           </Stack>
         </Checkbox.Group>
       )}
+      {isPaid(form.values) && <NewPrice plan={offer.plan_id} onDone={({ id }) => form.insertListItem('prices', id)} />}
       {kind !== 'not_for_sale' && (
         <>
           <SimpleGrid cols={{ base: 2, xs: 3 }}>
@@ -138,7 +140,7 @@ function Prices({ offer }: { offer: Offer }) {
                 key={price.id}
                 value={price.id}
                 label={`${product_name}: ${priceText(price)}`}
-                description={nickname ?? price.id}
+                description={`${nickname ?? price.id}${price.tiers ? ', depends on the seats' : ''}`}
               />
             ))}
           {offer.prices
@@ -147,8 +149,7 @@ function Prices({ offer }: { offer: Offer }) {
               <Checkbox key={price.id} value={price.id} label={priceText(price)} description="Not active at Stripe" />
             ))}
           <Text size="xs" c="dimmed">
-            Prices of other plans are not listed. <StripeLink to="products">Add a recurring price at Stripe</StripeLink>
-            , then{' '}
+            Prices of other plans are not listed. After <StripeLink to="products">adding one at Stripe</StripeLink>,{' '}
             <Anchor component="button" type="button" inherit td="underline" onClick={() => prices.refetch()}>
               read the prices again
             </Anchor>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Price } from '../api/billing';
-import { choosePrice, money, periodsOf, priceText, saving } from './price';
+import { amountOf, choosePrice, money, nextDiscount, periodsOf, priceText, saving } from './price';
 
 const monthly: Price = { id: 'm', currency: 'usd', unit_amount: 2900, interval: 'month', interval_count: 1 };
 const yearly: Price = { ...monthly, id: 'y', unit_amount: 29_000, interval: 'year' };
@@ -22,4 +22,19 @@ test('the closest price is chosen, and the shortest period by default', () => {
 
 test('savings are rounded down and compare one currency', () => {
   expect(all.map((price) => saving(all, price))).toEqual([16, 0, 0]);
+});
+
+test('tiers cost what Stripe documents', () => {
+  const steps = [5, 10, null].map((up_to, at) => ({ up_to, unit_amount: 500 - 100 * at, flat_amount: 1000 * (at + 1) }));
+  const amounts = (graduated: boolean) =>
+    [1, 5, 6, 12].map((seats) => amountOf({ ...monthly, tiers: { graduated, steps } }, seats));
+  expect(amounts(false)).toEqual([1500, 3500, 4400, 6600]);
+  expect(amounts(true)).toEqual([1500, 3500, 5900, 11_100]);
+});
+
+test('the next discount is announced if the offer reaches it', () => {
+  const steps = [9, null].map((up_to, at) => ({ up_to, unit_amount: 2900 - 400 * at, flat_amount: 0 }));
+  const price = { ...monthly, tiers: { graduated: false, steps } };
+  expect(nextDiscount(price, 9, 10)).toBe('From 10 seats, each costs $25.');
+  expect([nextDiscount(price, 10, 99), nextDiscount(price, 1, 9)]).toEqual([undefined, undefined]);
 });

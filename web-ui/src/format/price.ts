@@ -5,8 +5,11 @@ import type { Offer, Price } from '../api/billing';
 const NO_DECIMALS = 'bif clp djf gnf jpy kmf krw mga pyg rwf vnd vuv xaf xof xpf'.split(' ');
 const THREE_DECIMALS = 'bhd jod kwd omr tnd'.split(' ');
 
+export const decimalsOf = (currency: string) =>
+  NO_DECIMALS.includes(currency) ? 0 : THREE_DECIMALS.includes(currency) ? 3 : 2;
+
 export function money(minorUnits: number, currency: string): string {
-  const decimals = NO_DECIMALS.includes(currency) ? 0 : THREE_DECIMALS.includes(currency) ? 3 : 2;
+  const decimals = decimalsOf(currency);
   const amount = minorUnits / 10 ** decimals;
   const minimumFractionDigits = Number.isInteger(amount) ? 0 : decimals;
   return amount.toLocaleString('en', { style: 'currency', currency, minimumFractionDigits });
@@ -22,8 +25,37 @@ const ADVERBS: { [period: string]: string } = { day: 'Daily', week: 'Weekly', mo
 
 export const periodName = (period: string) => ADVERBS[period] ?? `Every ${period.replace('-', ' ')}`;
 
+/** What the seats cost in one period. */
+export function amountOf({ unit_amount, tiers }: Price, seats: number): number {
+  if (!tiers) return unit_amount * seats;
+  let [sum, counted] = [0, 0];
+  for (const { up_to, unit_amount, flat_amount } of tiers.steps) {
+    const last = Math.min(up_to ?? seats, seats);
+    sum = flat_amount + (tiers.graduated ? sum + unit_amount * (last - counted) : unit_amount * seats);
+    counted = last;
+    if (last === seats) break;
+  }
+  return sum;
+}
+
+/** What one of the seats costs on average. */
+export const seatText = (price: Price, seats: number) =>
+  money(Math.round(amountOf(price, seats) / seats), price.currency);
+
+/** The next number of seats from which a seat is cheaper, if it is at most `max`. */
+export function nextDiscount(price: Price, seats: number, max: number): string | undefined {
+  const steps = price.tiers?.steps ?? [];
+  const at = steps.findIndex(({ up_to }) => seats <= (up_to ?? seats));
+  const [step, next] = [steps[at], steps[at + 1]];
+  if (!step?.up_to || step.up_to >= max || !next || next.flat_amount || next.unit_amount >= step.unit_amount) return;
+  const amount = money(next.unit_amount, price.currency);
+  return price.tiers?.graduated
+    ? `Each seat after the first ${step.up_to} costs ${amount}.`
+    : `From ${step.up_to + 1} seats, each costs ${amount}.`;
+}
+
 export const priceText = (price: Price, seats = 1) =>
-  `${money(price.unit_amount * seats, price.currency)} ${perPeriod(price)}`;
+  `${money(amountOf(price, seats), price.currency)} ${perPeriod(price)}`;
 
 const PER_YEAR: { [interval: string]: number } = { day: 365, week: 52, month: 12, year: 1 };
 const paymentsPerYear = (price: Price) => (PER_YEAR[price.interval] ?? 1) / price.interval_count;

@@ -5,6 +5,14 @@ import { ShortId } from './CopyIcon';
 
 export function ErrorMessage({ error, again }: { error: Error; again?: () => void }) {
   const problem = error instanceof Problem ? error : null;
+  // These texts are complete, and buyers read them.
+  if (problem?.code === 'STRIPE_REFUSED') {
+    return (
+      <Callout tone="bad" alert>
+        {problem.message}
+      </Callout>
+    );
+  }
   return (
     <Callout
       tone={problem?.isTemporary ? 'warn' : 'bad'}
@@ -47,7 +55,6 @@ const TITLES: { [code: string]: string } = {
   OVERLOADED: 'The server is overloaded',
   OUTCOME_UNKNOWN: 'The result is unknown',
   FORBIDDEN: 'Your role does not allow this',
-  STRIPE_REFUSED: 'Stripe did not accept this',
   INTERNAL: 'Server error',
   NOT_FOUND: 'Not found',
   SIGN_IN_REFUSED: 'Sign-in failed',

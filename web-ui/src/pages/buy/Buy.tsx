@@ -5,7 +5,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { billing, type Offer } from '../../api/billing';
 import type { BuyChoice } from '../../filters';
-import { choosePrice, isPaid, money, perPeriod, priceText, saving, seatsOf } from '../../format/price';
+import { choosePrice, isPaid, money, perPeriod, priceText, saving, seatsOf, seatText } from '../../format/price';
 import { quantity } from '../../format/refusal';
 import { Callout } from '../../ui/Callout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
@@ -118,7 +118,7 @@ function Cost({ offer, choice }: { offer: Offer; choice: BuyChoice }) {
   return (
     <div>
       <div className="offer-price">
-        {money(price.unit_amount, price.currency)} {saved > 0 && <span className="offer-saving">Save {saved}%</span>}
+        {seatText(price, seats)} {saved > 0 && <span className="offer-saving">Save {saved}%</span>}
       </div>
       <p className="dim">
         per seat {perPeriod(price)}

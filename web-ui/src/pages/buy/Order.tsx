@@ -11,7 +11,7 @@ import { type Account, signOut, useAccount } from '../../auth/login';
 import { AmountList } from '../../billing/AmountList';
 import { StripePortalButton } from '../../billing/StripePortalButton';
 import { useSoldLicenses } from '../../billing/useSoldLicenses';
-import { choosePrice, isPaid, money, priceText, seatsOf } from '../../format/price';
+import { choosePrice, isPaid, nextDiscount, priceText, seatsOf, seatText } from '../../format/price';
 import { quantity } from '../../format/refusal';
 import { Callout } from '../../ui/Callout';
 import { ErrorMessage } from '../../ui/ErrorMessage';
@@ -30,7 +30,9 @@ interface Chosen {
 export function Order({ offer }: { offer: Offer }) {
   const choice = useSearch({ from: '/buy' });
   const account = useAccount();
-  const price = isPaid(offer) ? choosePrice(offer.prices, choice) : undefined;
+  // Stripe keeps a subscriber to one currency.
+  const currency = useOwnCurrency(account);
+  const price = isPaid(offer) ? choosePrice(offer.prices, { ...choice, currency: currency ?? choice.currency }) : undefined;
   const seats = seatsOf(offer, choice.seats);
   return (
     <ShopLayout title={`${offer.product_name} ${offer.plan_name}`} about={offer.description} narrow>
@@ -44,15 +46,15 @@ export function Order({ offer }: { offer: Offer }) {
           }
         >
           <Stack>
-            <Choices offers={[offer]} justify="space-between" />
+            <Choices offers={[{ ...offer, prices: offer.prices.filter((each) => !currency || each.currency === price?.currency) }]} justify="space-between" />
             <AmountList
               lines={[
-                [quantity(seats, 'seat'), price ? `${money(price.unit_amount, price.currency)} each` : ''],
+                [quantity(seats, 'seat'), price ? `${seatText(price, seats)} each` : ''],
                 ['Total', price ? priceText(price, seats) : 'Free'],
               ]}
             />
             <Text size="sm" c="dimmed">
-              {termsOf(offer)}
+              {price && nextDiscount(price, seats, offer.seats_max)} {termsOf(offer)}
             </Text>
           </Stack>
         </Panel>
@@ -60,6 +62,12 @@ export function Order({ offer }: { offer: Offer }) {
       </div>
     </ShopLayout>
   );
+}
+
+function useOwnCurrency(account?: Account | null) {
+  const subscriptions = useQuery({ ...billing.allSubscriptions, enabled: account?.role === 'member-admin' }).data?.items;
+  const running = subscriptions?.find(({ status }) => status !== 'canceled' && status !== 'incomplete_expired');
+  return account?.role === 'member-admin' ? running?.price?.currency : undefined;
 }
 
 function termsOf({ kind, trial_days, days_until_due }: Offer): string {
@@ -143,10 +151,12 @@ const ACTIONS: { [kind in Offer['kind']]?: string } = {
 
 function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
   const [keepsKey, setKeepsKey] = useState(true);
+  const [accepts, setAccepts] = useState(false);
   const navigate = useNavigate();
   const { searchStr } = useLocation();
   const order = {
     plan_id: offer.plan_id,
+    ...(accepts && { accept_terms: true }),
     ...(price && { price: price.id, seats, license_id: keepsKey ? old?.id : undefined }),
   };
   const purchase = useSave({
@@ -157,6 +167,7 @@ function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
       void navigate({ to: '/buy/done', search, replace: true });
     },
   });
+  const lacksTerms = purchase.error?.fields.some(({ field }) => field === 'accept_terms');
   return (
     <>
       {old && (
@@ -167,6 +178,14 @@ function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
           onChange={(event) => setKeepsKey(event.currentTarget.checked)}
         />
       )}
+      {offer.requires_terms && (
+        <Checkbox
+          label="I accept the terms"
+          checked={accepts}
+          error={lacksTerms && !accepts && 'Accept the terms to order.'}
+          onChange={(event) => setAccepts(event.currentTarget.checked)}
+        />
+      )}
       {purchase.error?.code === 'FORBIDDEN' ? (
         <Callout tone="warn" alert>
           <div>{purchase.error.message}</div>
@@ -175,7 +194,7 @@ function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
           </Link>
         </Callout>
       ) : (
-        purchase.error && <ErrorMessage error={purchase.error} />
+        purchase.error && !lacksTerms && <ErrorMessage error={purchase.error} />
       )}
       <Button size="md" variant="filled" loading={purchase.isPending} onClick={() => purchase.mutate(order)}>
         {ACTIONS[offer.kind]}

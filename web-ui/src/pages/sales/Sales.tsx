@@ -5,6 +5,7 @@ import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { billing, type Subscription } from '../../api/billing';
 import type { Schemas } from '../../api/client';
+import { LastRefusal } from '../../billing/LastRefusal';
 import { StripeLink } from '../../billing/StripeLink';
 import { STATES, SubscriptionStatus } from '../../billing/states';
 import { money, priceText } from '../../format/price';
@@ -64,6 +65,7 @@ export function Page() {
           {settings.last_error}
         </Callout>
       )}
+      <LastRefusal />
       <FirstSteps />
       <QueryResult query={useQuery(billing.figures)}>
         {(figures) => (

@@ -2,11 +2,13 @@
 import { Button, Group, Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
 import { type BillingSettings, billing } from '../../api/billing';
 import { api } from '../../api/client';
 import { queries } from '../../api/queries';
 import { useSave } from '../../api/useSave';
 import { usePermissions } from '../../auth/login';
+import { LastRefusal } from '../../billing/LastRefusal';
 import { priceText } from '../../format/price';
 import { quantity } from '../../format/refusal';
 import { Callout } from '../../ui/Callout';
@@ -19,15 +21,16 @@ import { Status } from '../../ui/Status';
 import { Table } from '../../ui/Table';
 import { RelativeTime } from '../../ui/Time';
 import { useDialog } from '../../ui/useDialog';
+import { AdoptForm } from './AdoptForm';
 import { ConnectForm, DisconnectForm, ON_DISPUTE, ON_REFUND, RulesForm } from './stripeForms';
 
-type Dialog = 'connect' | 'rules' | 'disconnect';
+type Dialog = 'connect' | 'rules' | 'disconnect' | 'adopt';
 
 export function Page() {
   const { dialog, open, close } = useDialog<Dialog>();
-  const isOwner = usePermissions().administer;
+  const may = usePermissions();
   const button = (name: Dialog, text: string) =>
-    isOwner && (
+    may.administer && (
       <Button variant="default" onClick={() => open(name)}>
         {text}
       </Button>
@@ -53,17 +56,18 @@ export function Page() {
                 <Panel title="Rules" actions={button('rules', 'Edit rules')}>
                   <Rules settings={settings} />
                 </Panel>
-                <Prices />
+                <Prices action={may.sell && <Button variant="default" onClick={() => open('adopt')}>Adopt existing subscribers</Button>} />
               </>
             ) : (
               <Panel>
                 <EmptyState title="Stripe is not connected" action={button('connect', 'Connect Stripe')}>
-                  An owner connects it with an API key and a webhook. Free plans and trials work without Stripe.
+                  An owner connects it with an API key. Free plans and trials work without Stripe.
                 </EmptyState>
               </Panel>
             )}
             {dialog === 'connect' && <ConnectForm settings={settings} onClose={close} />}
             {dialog === 'rules' && <RulesForm settings={settings} onClose={close} />}
+            {dialog === 'adopt' && <AdoptForm onClose={close} />}
             {dialog === 'disconnect' && <DisconnectForm onClose={close} />}
           </>
         )}
@@ -79,7 +83,12 @@ function Connection({ settings }: { settings: BillingSettings }) {
     send: (_: undefined, header) => api.POST('/api/v1/billing/sync', { params: { header }, body: { full: true } }),
     successMessage: () => 'The comparison has started.',
   });
-  const error = test.error ?? compare.error;
+  const repair = useSave({
+    send: (_: undefined, header) => api.POST('/api/v1/billing/webhook-endpoint', { params: { header } }),
+    onDone: () => test.mutate(undefined),
+  });
+  const needsRepair = test.data?.checks.some(({ name, ok }) => name === 'webhook secret' && !ok);
+  const error = test.error ?? compare.error ?? repair.error;
   return (
     <Stack>
       <FactList
@@ -95,6 +104,7 @@ function Connection({ settings }: { settings: BillingSettings }) {
         }}
       />
       {settings.last_error && <Callout tone="bad">{settings.last_error}</Callout>}
+      <LastRefusal />
       {may.sell && (
         <Group gap="xs">
           {may.administer && (
@@ -105,6 +115,11 @@ function Connection({ settings }: { settings: BillingSettings }) {
           <Button variant="default" loading={compare.isPending} onClick={() => compare.mutate(undefined)}>
             Compare with Stripe now
           </Button>
+          {needsRepair && (
+            <Button variant="default" loading={repair.isPending} onClick={() => repair.mutate(undefined)}>
+              Set up the webhook endpoint
+            </Button>
+          )}
         </Group>
       )}
       {error && <ErrorMessage error={error} />}
@@ -132,14 +147,17 @@ function Rules({ settings }: { settings: BillingSettings }) {
         'Grace after the paid period': quantity(settings.grace_days, 'day'),
         'Full refund or lost dispute': ON_REFUND[settings.on_refund],
         'Open dispute': ON_DISPUTE[settings.on_dispute],
+        'Seller on the payment page': settings.managed_payments ? 'Stripe (Managed Payments)' : 'You',
         'Stripe Tax': settings.automatic_tax ? 'On' : 'Off',
+        'Billing address': settings.require_address ? 'Required' : 'Optional',
+        'Your terms': settings.require_terms ? 'Must be accepted' : 'Not asked for',
         'Promotion codes': settings.promotion_codes ? 'On' : 'Off',
       }}
     />
   );
 }
 
-function Prices() {
+function Prices({ action }: { action: ReactNode }) {
   const plans = useQuery(queries.allPlans).data?.items;
   const planLink = (id: string) => {
     const plan = plans?.find((plan) => plan.id === id);
@@ -152,7 +170,7 @@ function Prices() {
     );
   };
   return (
-    <Panel title="Prices at Stripe" flush>
+    <Panel title="Prices at Stripe" actions={action} flush>
       <Text size="sm" c="dimmed" p="md">
         usher never changes a subscription whose price has no plan. To sell a price, add it to the offer of a plan under{' '}
         <Link to="/products">Products</Link>.

@@ -1,5 +1,5 @@
 // The dialogs of the Stripe settings.
-import { Checkbox, NativeSelect, NumberInput, PasswordInput, Text, TextInput } from '@mantine/core';
+import { Checkbox, NativeSelect, NumberInput, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import type { BillingSettings } from '../../api/billing';
 import { api, type Schemas } from '../../api/client';
@@ -11,7 +11,7 @@ import { useFieldErrors } from '../../forms/useFieldErrors';
 import { CopyIcon } from '../../ui/CopyIcon';
 import { FormDialog } from '../../ui/FormDialog';
 
-export const ON_REFUND = { end: 'End the license', revoke: 'Revoke the license' };
+export const ON_REFUND = { end: 'End the license', revoke: 'Revoke the license', keep: 'Keep it after a refund, end it after a dispute' };
 export const ON_DISPUTE = { flag: 'Show it as at risk', suspend: 'Suspend the license' };
 
 interface Props {
@@ -19,7 +19,7 @@ interface Props {
   onClose: () => void;
 }
 
-const useSaveSettings = (onDone: () => void) =>
+const useSaveSettings = (onDone: (settings: BillingSettings) => void) =>
   useSave({
     send: (body: Schemas['BillingSettingsChange'], header) =>
       api.PATCH('/api/v1/billing/settings', { params: { header }, body }),
@@ -32,10 +32,18 @@ export function ConnectForm({ settings, onClose }: Props) {
   const needed = (text: string) => (connected || text.trim() ? null : 'Paste it from Stripe.');
   const form = useForm({
     initialValues: { return_url: settings.return_url ?? SERVER_URL, api_key: '', webhook_secrets: '' },
-    validate: { api_key: needed, webhook_secrets: needed },
+    validate: { api_key: needed },
   });
   useDraft(form, ['api_key', 'webhook_secrets']);
-  const save = useSaveSettings(onClose);
+  const createWebhook = useSave({
+    send: (_: undefined, header) => api.POST('/api/v1/billing/webhook-endpoint', { params: { header } }),
+    onDone: onClose,
+  });
+  const save = useSaveSettings(({ webhook_secret_hints, webhook_url }) =>
+    form.values.webhook_secrets.trim() || (webhook_secret_hints.length && webhook_url === settings.webhook_url && !form.values.api_key.trim())
+      ? onClose()
+      : createWebhook.mutate(undefined),
+  );
   const error = useFieldErrors(form, save.error, { return_url: {}, api_key: {}, webhook_secrets: {} });
   const return_url = form.values.return_url.trim().replace(/\/+$/, '');
   const webhook = `${return_url}/api/v1/billing/webhook`;
@@ -49,8 +57,8 @@ export function ConnectForm({ settings, onClose }: Props) {
     <FormDialog
       title="Connect Stripe"
       submit="Save"
-      busy={save.isPending}
-      error={error}
+      busy={save.isPending || createWebhook.isPending}
+      error={error ?? createWebhook.error}
       onSubmit={form.onSubmit(submit)}
       onClose={onClose}
     >
@@ -61,8 +69,7 @@ export function ConnectForm({ settings, onClose }: Props) {
       />
       <Text size="sm">
         1. <StripeLink to="apikeys">Create a restricted key</StripeLink> that may write Checkout Sessions, Customers,
-        Customer portal, Invoices and Subscriptions, and read Charges, Disputes, Events, Payment Intents, Prices,
-        Products and Refunds.
+        Customer portal, Invoices, Prices, Products, Subscriptions and Webhook Endpoints, and read Charges, Disputes, Events, Payment Intents and Refunds. usher then creates its webhook endpoint.
       </Text>
       <PasswordInput
         label="API key"
@@ -71,8 +78,13 @@ export function ConnectForm({ settings, onClose }: Props) {
         data-autofocus
         {...form.getInputProps('api_key')}
       />
+      <details open={Boolean(createWebhook.error || save.error?.fields.some(({ field }) => field === 'webhook_secrets')) || undefined}>
+      <Text component="summary" size="sm">
+        Add the webhook endpoint yourself
+      </Text>
+      <Stack gap="sm" mt="sm">
       <Text size="sm">
-        2. <StripeLink to="webhooks">Add a webhook endpoint</StripeLink> with this address:
+        <StripeLink to="webhooks">Add an endpoint at Stripe</StripeLink> with this address:
       </Text>
       <div className="secret">
         <span data-testid="webhook-url">{webhook}</span>
@@ -93,8 +105,10 @@ export function ConnectForm({ settings, onClose }: Props) {
         autoComplete="off"
         {...form.getInputProps('webhook_secrets')}
       />
+      </Stack>
+      </details>
       <Text size="sm">
-        3. <StripeLink to="settings/billing/portal">Save the settings of the customer portal</StripeLink> once, so that
+        2. <StripeLink to="settings/billing/portal">Save the settings of the customer portal</StripeLink> once, so that
         buyers can change their card.
       </Text>
     </FormDialog>
@@ -106,7 +120,9 @@ const options = (names: { [value: string]: string }) =>
 
 export function RulesForm({ settings, onClose }: Props) {
   const { grace_days, on_refund, on_dispute, automatic_tax, promotion_codes } = settings;
-  const form = useForm({ initialValues: { grace_days, on_refund, on_dispute, automatic_tax, promotion_codes } });
+  const { managed_payments, require_terms, require_address } = settings;
+  const purchases = { managed_payments, automatic_tax, require_address, require_terms, promotion_codes };
+  const form = useForm({ initialValues: { grace_days, on_refund, on_dispute, ...purchases } });
   useDraft(form);
   const save = useSaveSettings(onClose);
   const error = useFieldErrors(form, save.error, { grace_days: { message: 'Enter 1 to 90 days.' } });
@@ -135,9 +151,23 @@ export function RulesForm({ settings, onClose }: Props) {
       />
       <NativeSelect label="While a dispute is open" data={options(ON_DISPUTE)} {...form.getInputProps('on_dispute')} />
       <Checkbox
+        label="Let Stripe be the seller (Managed Payments)"
+        description="Stripe collects and files taxes for purchases on its payment page. Each product needs a tax code."
+        {...form.getInputProps('managed_payments', { type: 'checkbox' })}
+      />
+      <Checkbox
         label="Calculate taxes with Stripe Tax"
         description="Add your tax registrations at Stripe first."
         {...form.getInputProps('automatic_tax', { type: 'checkbox' })}
+      />
+      <Checkbox
+        label="Require a billing address, and ask for a VAT id"
+        {...form.getInputProps('require_address', { type: 'checkbox' })}
+      />
+      <Checkbox
+        label="Buyers must accept your terms"
+        description="Enter their address under Settings, and in Stripe's public details."
+        {...form.getInputProps('require_terms', { type: 'checkbox' })}
       />
       <Checkbox label="Accept promotion codes" {...form.getInputProps('promotion_codes', { type: 'checkbox' })} />
     </FormDialog>
