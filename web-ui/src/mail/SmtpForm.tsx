@@ -4,6 +4,7 @@ import { api, type Schemas } from '../api/client';
 import { useSave } from '../api/useSave';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { FormDialog } from '../ui/FormDialog';
+import { MailLinks } from './MailLinks';
 
 const MODES = [
   { value: 'starttls', label: 'STARTTLS' },
@@ -82,12 +83,7 @@ export function SmtpForm({ settings, onClose }: { settings: Schemas['MailSetting
         <TextInput label="From" placeholder="licenses@example.com" {...form.getInputProps('from')} />
         <TextInput label="Reply to" placeholder="Optional" {...form.getInputProps('reply_to')} />
       </SimpleGrid>
-      <TextInput
-        label="Public URL"
-        description="Where customers reach this server. Links in mails start with it."
-        placeholder={settings.links_to}
-        {...form.getInputProps('public_url')}
-      />
+      <MailLinks settings={settings} {...form.getInputProps('public_url')} />
       <Textarea
         label="CA certificate"
         description="Only for a server with a private certificate, in PEM format"

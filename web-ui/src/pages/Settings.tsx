@@ -1,13 +1,16 @@
-// Settings: branding, identity providers, retention.
+// Settings: branding, public address, identity providers, retention.
+
 import { PageLayout } from '../ui/PageLayout';
 import { Branding } from './settings/Branding';
 import { IdentityProviders } from './settings/IdentityProviders';
+import { PublicAddress } from './settings/PublicAddress';
 import { Retention } from './settings/Retention';
 
 export function Page() {
   return (
     <PageLayout title="Settings" about="Changes apply to all nodes immediately">
       <Branding />
+      <PublicAddress />
       <IdentityProviders />
       <Retention />
     </PageLayout>

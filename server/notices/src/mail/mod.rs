@@ -11,6 +11,7 @@ mod kind;
 pub mod license_full;
 pub mod message;
 mod notice;
+mod public_address;
 pub(crate) mod render;
 pub mod sender;
 pub(crate) mod settings;

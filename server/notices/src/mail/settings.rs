@@ -76,6 +76,7 @@ pub fn can_send(ledger: &Ledger) -> bool {
 /// The start of links in mails, without a final slash. It never comes from a request, whose `Host` header can be forged.
 pub fn public_url(ledger: &Ledger) -> String {
     let configured = Settings::active(ledger).and_then(|settings| settings.public_url);
+    let configured = configured.or_else(|| super::public_address::of(ledger));
     let first = ledger.nodes().find(|node| node.removed_at.is_none());
     let url = configured.or_else(|| first.map(|node| node.api_url.to_string()));
     url.unwrap_or_default().trim_end_matches('/').to_owned()

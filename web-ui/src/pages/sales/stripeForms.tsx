@@ -54,11 +54,13 @@ export function ConnectForm({ settings, onClose }: Props) {
       onSubmit={form.onSubmit(submit)}
       onClose={onClose}
     >
-      <TextInput
-        label="Public address of this server"
-        description="Stripe sends buyers and webhooks here."
-        {...form.getInputProps('return_url')}
-      />
+      {!settings.return_url && (
+        <TextInput
+          label="Public address of this server"
+          description="Stripe sends buyers and webhooks here, and links in mails start with it."
+          {...form.getInputProps('return_url')}
+        />
+      )}
       <Text size="sm">
         1. <StripeLink to="apikeys">Create a restricted key</StripeLink> that may write Checkout Sessions, Customers,
         Customer portal, Invoices and Subscriptions, and read Charges, Disputes, Events, Payment Intents, Prices,
