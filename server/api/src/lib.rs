@@ -7,6 +7,7 @@
 
 pub mod auth;
 pub mod http;
+pub mod license_billing;
 
 use std::any::Any;
 use std::net::IpAddr;
@@ -42,6 +43,7 @@ use auth::shares::Shares;
 use http::middleware::{self, CallIds};
 use http::problem::ApiError;
 use http::trace::Trace;
+use license_billing::BillingLookup;
 
 pub use auth::access::access_table;
 pub use http::code::Code;
@@ -101,6 +103,7 @@ struct Inner {
     explained: Failures<IpAddr>,
     shares: Shares,
     uses: Uses,
+    billing: BillingLookup,
 }
 
 /// The state of a router: [`Api`] itself, or the state of a subject, which contains it and dereferences to it.
@@ -123,13 +126,14 @@ impl<S: Deref<Target = Api> + Send + Sync> ApiState for S {
 
 impl Api {
     /// Creates the API's state.
-    pub fn new(config: ApiConfig) -> Self {
+    pub fn new(config: ApiConfig, billing: BillingLookup) -> Self {
         Self(Arc::new(Inner {
             call_ids: CallIds::new(&*config.seams.entropy),
             strangers: auth::lookup_limit::strangers(&config.limits),
             explained: auth::lookup_limit::explained(),
             shares: Shares::default(),
             uses: Uses::default(),
+            billing,
             config,
         }))
     }

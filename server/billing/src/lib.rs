@@ -22,6 +22,7 @@ pub mod reconcile;
 pub mod record;
 pub mod settings;
 pub mod stripe;
+pub mod summary;
 mod sync;
 pub mod wanted;
 pub mod worker;

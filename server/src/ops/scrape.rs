@@ -15,6 +15,7 @@ use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::{Registry, Unit};
 use raft::{Cluster, ClusterStatus};
 use storage::log::FSYNC_BOUNDS;
+use usher_api::license_billing::BillingSummary;
 use usher_licenses::catalogue::license_status::expires_by;
 use usher_node::backups::report::Report;
 use usher_node::metrics::encode::{count, counter, gauge, info, time, whole};
@@ -97,7 +98,13 @@ async fn count_seats(cluster: &Cluster) -> Vec<ProductSeats> {
     let mut products: Vec<ProductSeats> = cluster.ledger(|ledger| ledger.products(None).map(new).collect());
     let mut after = None;
     loop {
-        let last = cluster.ledger(|ledger| count_part(ledger, after, &mut products));
+        let mut expiring = Vec::new();
+        let last = cluster.ledger(|ledger| count_part(ledger, after, &mut products, &mut expiring));
+        // The ledger is locked for one license at a time, because its subscription must be decoded.
+        for (place, id) in expiring {
+            let billing = cluster.ledger(|ledger| usher_billing::summary::of(ledger, ledger.license(id)?));
+            products[place].ending += u64::from(!billing.is_some_and(BillingSummary::renews));
+        }
         if last.is_none() {
             return products;
         }
@@ -106,20 +113,29 @@ async fn count_seats(cluster: &Cluster) -> Vec<ProductSeats> {
     }
 }
 
-/// Adds up one batch. Returns its last license, or `None` if there are no more.
-fn count_part(ledger: &Ledger, after: Option<LicenseId>, products: &mut [ProductSeats]) -> Option<LicenseId> {
+/// Adds up one batch. Returns its last license, or `None` if there are no more. Licenses that expire soon are added to
+/// `expiring`, with the place of their product.
+fn count_part(
+    ledger: &Ledger,
+    after: Option<LicenseId>,
+    products: &mut [ProductSeats],
+    expiring: &mut Vec<(usize, LicenseId)>,
+) -> Option<LicenseId> {
     let mut last = None;
     for license in ledger.licenses(after).take(LICENSES_PER_LOCK) {
         last = Some(license.id);
         let (Some(plan), Some(seats)) = (ledger.plan(license.plan), ledger.seats(license.id)) else {
             continue;
         };
-        if let Some(product) = products.iter_mut().find(|product| product.id == plan.product) {
+        if let Some(place) = products.iter().position(|product| product.id == plan.product) {
+            let product = &mut products[place];
             product.limit += u64::from(seats.limit);
             product.in_use += u64::from(seats.in_use);
             product.sessions += u64::from(seats.sessions);
             product.ghosts += u64::from(seats.ghosts);
-            product.ending += u64::from(expires_by(ledger, license, ledger.at().after(ENDING_WITHIN)));
+            if expires_by(ledger, license, ledger.at().after(ENDING_WITHIN)) {
+                expiring.push((place, license.id));
+            }
         }
     }
     last

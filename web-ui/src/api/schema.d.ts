@@ -2823,6 +2823,16 @@ export interface components {
             /** @description The signing secrets of up to 5 webhook endpoints. Replaces all. */
             webhook_secrets?: components["schemas"]["ClientSecret"][];
         };
+        /**
+         * @description What a subscription means for the end of its license.
+         * @enum {string}
+         */
+        BillingState: "renews" | "invoice_open" | "payment_failed" | "canceling" | "ended" | "other";
+        /** @description The subscription that a license follows. */
+        BillingSummary: {
+            renews_at?: components["schemas"]["Timestamp"] | null;
+            state: components["schemas"]["BillingState"];
+        };
         /** @description What to fetch from Stripe. */
         BillingSync: {
             /** @description Also compare all subscriptions. */
@@ -3181,7 +3191,7 @@ export interface components {
         DocumentId: string;
         /** @description An e-mail address. */
         Email: string;
-        /** @description Active licenses that expire soon. */
+        /** @description Active licenses that expire soon, except those that a subscription renews. */
         Ending: {
             /**
              * Format: int64
@@ -3733,6 +3743,7 @@ export interface components {
         Kind: "operator" | "member" | "token";
         /** @description A license: the right to a number of seats of a plan until a date. */
         License: {
+            billing?: components["schemas"]["BillingSummary"] | null;
             /**
              * Format: int64
              * @description The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
@@ -3740,6 +3751,8 @@ export interface components {
             borrow_days?: number | null;
             created_at: components["schemas"]["Timestamp"];
             customer: components["schemas"]["Licensee"];
+            /** @description The customer's e-mail address. Missing if it has none. */
+            customer_email?: string | null;
             /** @description The license's own entitlements. They override those of the plan. */
             entitlements: components["schemas"]["Entitlements"];
             expires_at?: components["schemas"]["Timestamp"] | null;
@@ -4769,6 +4782,7 @@ export interface components {
         Page_License: {
             /** @description The items of this page. */
             items: {
+                billing?: components["schemas"]["BillingSummary"] | null;
                 /**
                  * Format: int64
                  * @description The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
@@ -4776,6 +4790,8 @@ export interface components {
                 borrow_days?: number | null;
                 created_at: components["schemas"]["Timestamp"];
                 customer: components["schemas"]["Licensee"];
+                /** @description The customer's e-mail address. Missing if it has none. */
+                customer_email?: string | null;
                 /** @description The license's own entitlements. They override those of the plan. */
                 entitlements: components["schemas"]["Entitlements"];
                 expires_at?: components["schemas"]["Timestamp"] | null;
@@ -5654,7 +5670,7 @@ export interface components {
             about_name?: string | null;
             /** @description The actor: `system`, `client`, or the id of a person or an API token. */
             actor: string;
-            /** @description The current name of that person or API token. */
+            /** @description The current name of that person or API token; `Stripe` for a change that follows from a subscription. */
             actor_name?: string | null;
             /** @description When the command was applied, on the cluster clock. */
             at: components["schemas"]["Timestamp"];
@@ -8803,9 +8819,11 @@ export interface operations {
                 plan?: components["schemas"]["Handle"];
                 /** @description Only licenses with this status. */
                 status?: components["schemas"]["Status"];
+                /** @description Only licenses whose subscription has this state. */
+                billing?: components["schemas"]["BillingState"];
                 /**
-                 * @description Only licenses that are not revoked or expired yet and expire by this time. A date without a time means its last
-                 *     moment in UTC.
+                 * @description Only licenses that are not revoked or expired yet, expire by this time, and are not renewed by a subscription. A
+                 *     date without a time means its last moment in UTC.
                  */
                 ends_by?: components["schemas"]["Timestamp"];
                 /**

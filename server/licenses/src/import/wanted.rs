@@ -59,7 +59,16 @@ pub(super) const COLUMNS: [Column; 15] = [
 ];
 
 /// The columns of the console's lists that are only for reading.
-const ONLY_EXPORTED: [&str; 5] = ["Seats in use", "Ghosts", "Key ends with", "Licenses", "Since"];
+const ONLY_EXPORTED: [&str; 8] = [
+    "Seats in use",
+    "Offline apps",
+    "Ghosts",
+    "Key ends with",
+    "Billing",
+    "Renews",
+    "Licenses",
+    "Since",
+];
 
 /// The unknown headings that may be about terms. In a table from another system, `Licenses` can mean seats.
 pub(super) fn unknown_columns(table: &Table) -> Vec<&str> {

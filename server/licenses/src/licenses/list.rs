@@ -22,6 +22,7 @@ use usher_api::http::seat_text::KeyText;
 use usher_api::http::sorted_page::{Order, SortBy, SortKey, list_among, list_by};
 use usher_api::http::text::{Handle, Reference, Search};
 use usher_api::http::time::{Timestamp, end};
+use usher_api::license_billing::BillingState;
 use usher_node::email;
 use utoipa::{IntoParams, ToSchema};
 
@@ -98,8 +99,10 @@ pub(crate) struct LicenseQuery {
     plan: Option<Handle>,
     /// Only licenses with this status.
     status: Option<Status>,
-    /// Only licenses that are not revoked or expired yet and expire by this time. A date without a time means its last
-    /// moment in UTC.
+    /// Only licenses whose subscription has this state.
+    billing: Option<BillingState>,
+    /// Only licenses that are not revoked or expired yet, expire by this time, and are not renewed by a subscription. A
+    /// date without a time means its last moment in UTC.
     #[serde(default, deserialize_with = "end")]
     #[param(value_type = Option<Timestamp>)]
     ends_by: Option<Timestamp>,
@@ -215,6 +218,14 @@ impl<'a> Filter<'a> {
                     || found(ledger, license, search)
                     || self.is_assigned(ledger, license.id)
             })
+            && self.matches_billing(ledger, license)
+    }
+
+    /// Checked last, because it decodes documents.
+    fn matches_billing(&self, ledger: &Ledger, license: &Row) -> bool {
+        let state = || self.api.billing_of(ledger, license).map(|billing| billing.state);
+        self.query.billing.is_none_or(|wanted| state() == Some(wanted))
+            && !(self.query.ends_by.is_some() && self.api.renews(ledger, license))
     }
 
     /// Whether a seat of the license is assigned to the searched address.
@@ -287,13 +298,14 @@ pub(crate) async fn list_licenses(
         let filter = filter.get_or_init(|| Filter::new(&api, ledger, &query, &keys));
         caller.sees(license.customer) && filter.matches(ledger, license)
     };
+    let show = |ledger: &Ledger, license: &Row| License::of(&api, ledger, license);
     let sort = query.sort.map(|sort| (sort, query.order));
     let (limit, cursor) = (query.limit, query.cursor.as_deref());
     let Some(customer) = caller.customer() else {
-        return list_by(&api, limit, cursor, sort, matches, License::of).await;
+        return list_by(&api, limit, cursor, sort, matches, show).await;
     };
     let own: Vec<_> = api.cluster().ledger(|ledger| ledger.license_ids_of(customer).collect());
-    list_among(&api, &own, limit, cursor, sort, matches, License::of).await
+    list_among(&api, &own, limit, cursor, sort, matches, show).await
 }
 
 /// Create a license. The response contains the license key, which the server does not store.

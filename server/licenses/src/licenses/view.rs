@@ -13,6 +13,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
 use usher_api::http::time::Timestamp;
+use usher_api::license_billing::BillingSummary;
 use utoipa::ToSchema;
 
 use crate::catalogue::entitlements::EntitlementsBody;
@@ -30,6 +31,9 @@ pub struct License {
     product: LicensedProduct,
     plan: LicensedPlan,
     customer: Licensee,
+    /// The customer's e-mail address. Missing if it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    customer_email: Option<String>,
     /// The current status.
     status: Status,
     /// The operator's reason for the suspension or revocation.
@@ -38,6 +42,9 @@ pub struct License {
     starts_at: Timestamp,
     /// When it expires; `null` means never.
     expires_at: Option<Timestamp>,
+    /// The subscription that the license follows. Missing if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    billing: Option<BillingSummary>,
     seats: SeatCount,
     /// The license's own entitlements. They override those of the plan.
     entitlements: EntitlementsBody,
@@ -160,7 +167,7 @@ pub(crate) struct SeatCount {
 
 impl License {
     /// The license with its plan, product and customer.
-    pub fn of(ledger: &Ledger, license: &licensing::catalogue::License) -> Option<Self> {
+    pub fn of(api: &Api, ledger: &Ledger, license: &licensing::catalogue::License) -> Option<Self> {
         let plan = ledger.plan(license.plan)?;
         let product = ledger.product(plan.product)?;
         let customer = ledger.customer(license.customer)?;
@@ -181,10 +188,12 @@ impl License {
             product: LicensedProduct::of(product),
             plan: LicensedPlan::of(plan),
             customer: Licensee::of(customer),
+            customer_email: customer.email.as_deref().map(str::to_owned),
             status: Status::of(ledger, license),
             reason: reason(&license.status),
             starts_at: Timestamp(license.starts_at),
             expires_at: license.expires_at.map(Timestamp),
+            billing: api.billing_of(ledger, license),
             seats: SeatCount {
                 limit,
                 overage,
@@ -225,7 +234,7 @@ pub(crate) fn shown(api: &Api, id: LicenseId) -> Result<Resource<License>, ApiEr
 pub(crate) fn view(api: &Api, id: LicenseId) -> Result<License, ApiError> {
     let license = api
         .cluster()
-        .ledger(|ledger| ledger.license(id).and_then(|license| License::of(ledger, license)));
+        .ledger(|ledger| ledger.license(id).and_then(|license| License::of(api, ledger, license)));
     license.ok_or_else(|| not_found(Kind::License))
 }
 

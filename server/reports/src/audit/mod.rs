@@ -243,7 +243,7 @@ pub(crate) async fn list_audit(
         hashes.extend(gone.iter().map(Subtree::of));
     }
     let (size, root, kept_from) = api.cluster().ledger(|ledger: &Ledger| {
-        names::add(ledger, &mut found.items);
+        names::add(&api, ledger, &mut found.items);
         let kept_from = since(ledger.kept_from().sessions);
         (ledger.audit_size(), ledger.audit_root().to_string(), kept_from)
     });

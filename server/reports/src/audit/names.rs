@@ -5,13 +5,25 @@ use std::collections::BTreeSet;
 use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
 use serde_json::{Value, json};
+use usher_api::Api;
 
 use super::record::Record;
 
+/// The commands with which billing makes a license follow its subscription.
+const BILLING_COMMANDS: [&str; 6] = [
+    "create_license",
+    "update_license",
+    "extend_license",
+    "suspend_license",
+    "reinstate_license",
+    "revoke_license",
+];
+
 /// Adds the current names. Removed objects have none.
-pub(super) fn add(ledger: &Ledger, records: &mut [Record]) {
+pub(super) fn add(api: &Api, ledger: &Ledger, records: &mut [Record]) {
     for record in records {
-        record.actor_name = name_of(ledger, &record.actor);
+        record.actor_name =
+            name_of(ledger, &record.actor).or_else(|| is_by_stripe(api, ledger, record).then(|| "Stripe".to_owned()));
         let about = record.license.as_ref().or(record.subject.as_ref());
         record.about_name = about.and_then(|id| name_of(ledger, id));
         for change in record.changes.iter_mut().filter(|change| change.field == "plan") {
@@ -20,6 +32,17 @@ pub(super) fn add(ledger: &Ledger, records: &mut [Record]) {
             }
         }
     }
+}
+
+/// Billing acts in the name of the cluster, so its records do not name Stripe themselves.
+fn is_by_stripe(api: &Api, ledger: &Ledger, record: &Record) -> bool {
+    let license = || ledger.license(record.subject.as_ref()?.parse().ok()?);
+    record.actor == "system"
+        && record
+            .command
+            .as_deref()
+            .is_some_and(|command| BILLING_COMMANDS.contains(&command))
+        && license().is_some_and(|license| api.billing_of(ledger, license).is_some())
 }
 
 /// The ids of a customer's licenses. Empty for the id of anything else.

@@ -27,13 +27,13 @@ pub(crate) struct Record {
     pub(crate) at: Timestamp,
     /// The actor: `system`, `client`, or the id of a person or an API token.
     pub(super) actor: String,
-    /// The current name of that person or API token.
+    /// The current name of that person or API token; `Stripe` for a change that follows from a subscription.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) actor_name: Option<String>,
     event: EventKind,
     /// The name of the command that was executed or refused.
     #[serde(skip_serializing_if = "Option::is_none")]
-    command: Option<String>,
+    pub(super) command: Option<String>,
     /// The id of the object.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) subject: Option<String>,

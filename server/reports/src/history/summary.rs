@@ -11,6 +11,7 @@ use licensing::ledger::Ledger;
 use licensing::time::{At, Hour, Span};
 use licensing::usage::Refusal;
 use serde::Serialize;
+use tokio::task::coop::consume_budget;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::NoQuery;
@@ -84,7 +85,7 @@ pub(crate) struct ProductFigures {
     figures: Figures,
 }
 
-/// Active licenses that expire soon.
+/// Active licenses that expire soon, except those that a subscription renews.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Ending {
     /// Within 30 days.
@@ -183,7 +184,7 @@ pub(crate) async fn get_summary(
         at: Timestamp(at),
         all,
         products,
-        ending: ending(&api, at, &gathered.ending),
+        ending: ending(&api, at, &gathered.ending).await,
         refusals: refusals(&api, &sums, at).await,
         counted_from: counted_from.map(Timestamp),
     }))
@@ -257,20 +258,25 @@ async fn refusals(api: &Api, sums: &Sums, at: At) -> Refusals {
     refusals
 }
 
-fn ending(api: &Api, at: At, ending: &[(At, LicenseId)]) -> Ending {
-    let within = |days: u64| {
-        let end = at.after(Span::from_ms(days * DAY.ms()));
-        ending.iter().filter(|(ends, _)| *ends <= end).count() as u64
-    };
-    let named = ending
-        .iter()
-        .take(usize::try_from(within(90)).unwrap_or(ENDING_NAMED).min(ENDING_NAMED));
+async fn ending(api: &Api, at: At, expiring: &[(At, LicenseId)]) -> Ending {
+    let after = |days: u64| at.after(Span::from_ms(days * DAY.ms()));
+    let mut ending = Vec::new();
+    for &(end, id) in &expiring[..expiring.partition_point(|(end, _)| *end <= after(90))] {
+        // The ledger is locked for one license at a time, because its subscription must be decoded.
+        let renews = |ledger: &Ledger| ledger.license(id).is_some_and(|license| api.renews(ledger, license));
+        if !api.cluster().ledger(renews) {
+            ending.push((end, id));
+        }
+        consume_budget().await;
+    }
+    let within = |days: u64| ending.iter().filter(|(end, _)| *end <= after(days)).count() as u64;
+    let named = ending.iter().take(ENDING_NAMED);
     Ending {
         days_30: within(30),
         days_60: within(60),
         days_90: within(90),
         next: api.cluster().ledger(|ledger| {
-            let views = named.filter_map(|(_, id)| License::of(ledger, ledger.license(*id)?));
+            let views = named.filter_map(|(_, id)| License::of(api, ledger, ledger.license(*id)?));
             views.collect()
         }),
     }

@@ -203,7 +203,7 @@ fn next_for_operators(rejection: &Rejection, terms: &PlanTerms, status: Status, 
         Rejection::GhostLimitReached { .. } => {
             next.push("Ask a user to reconnect one of the offline machines, or wait until its grace ends.");
             if terms.ghosts_max.is_some() {
-                next.push("Or allow more offline clients in the plan (`--ghosts-max`).");
+                next.push("Or allow more offline apps in the plan (`--offline-apps-max`).");
             }
         }
         Rejection::HolderLimitReached { .. } if is_person(terms.holder) => {
