@@ -48,7 +48,7 @@ pub(super) struct Offer {
     description: Option<String>,
 
     /// A line that says what the plan includes; can be repeated. Replaces all lines
-    #[arg(long = "feature", value_name = "TEXT")]
+    #[arg(long = "highlight", alias = "feature", value_name = "TEXT")]
     features: Option<Vec<String>>,
 
     /// Its place among the offers, lowest first [default: 0]
@@ -70,7 +70,7 @@ const KIND: Kind = Kind {
             _ => cell(item, "/seats"),
         }),
         ("description", |item| cell(item, "/description")),
-        ("features", |item| joined(&item["features"], |line| text(line, ""))),
+        ("highlights", |item| joined(&item["features"], |line| text(line, ""))),
         ("position", |item| cell(item, "/position")),
     ],
     order: |_| String::new(),

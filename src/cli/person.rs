@@ -172,7 +172,7 @@ enum Role {
     Support,
     /// Reads everything
     Auditor,
-    /// Frees and assigns the customer's seats, rotates license keys, manages its people
+    /// A team admin: frees and assigns the customer's seats, rotates license keys, manages its people
     MemberAdmin,
     /// Reads the customer's data
     Member,

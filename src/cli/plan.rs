@@ -147,8 +147,8 @@ struct Terms {
     #[arg(long, value_name = "TIME", value_parser = parse::seconds)]
     grace: Option<u64>,
 
-    /// Maximum number of clients in offline grace beyond the seats, or `any` [default: any]
-    #[arg(long, value_name = "N|any", value_parser = count_or_any)]
+    /// Maximum number of offline apps beyond the seats, or `any` [default: any]
+    #[arg(long = "offline-apps-max", alias = "ghosts-max", value_name = "N|any", value_parser = count_or_any)]
     ghosts_max: Option<Value>,
 
     /// Maximum number of live sessions per holder [default: 10000]
@@ -229,7 +229,7 @@ const KIND: Kind = Kind {
         ("heartbeat", |item| span(item, "/heartbeat_seconds")),
         ("offline", |item| cell(item, "/offline")),
         ("grace", |item| Cell::new(grace(item))),
-        ("ghosts", |item| {
+        ("offline apps", |item| {
             if item["ghosts_max"].is_null() {
                 Cell::new("any number")
             } else {

@@ -167,10 +167,10 @@ fn at_terminal(field: &str) -> String {
         "expires_seconds" => "--expires",
         "starts_at" => "--starts",
         "expires_at" => "--expires or --until",
+        "ghosts_max" => "--offline-apps-max",
         "entitlements" => "--entitlement",
         "seats"
         | "overage_max"
-        | "ghosts_max"
         | "sessions_per_holder_max"
         | "key_prefix"
         | "renewal_url"

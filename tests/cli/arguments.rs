@@ -101,7 +101,7 @@ fn a_wrong_call_exits_64_and_names_what_is_wrong() {
         ("license suspend lic_1", "--reason"),
         ("license update lic_1", "nothing to change"),
         ("plan create coditect x --ttl 1500ms", "--ttl"),
-        ("plan create coditect x --ghosts-max few", "--ghosts-max"),
+        ("plan create coditect x --ghosts-max few", "--offline-apps-max"),
         ("plan update coditect:x", "nothing to change"),
         (
             "product update coditect --renewal-url https://a --no-renewal-url",

@@ -201,10 +201,11 @@ fn exported_lists_change_nothing_here_and_are_created_on_another_server() {
         let table = dev.usher("license list --customer A --csv").out;
         table
             .lines()
-            .map(|line| line.rsplit_once(',').unwrap().0.to_owned())
+            .map(|line| line.split(",lic_").next().unwrap().to_owned())
             .collect()
     };
     assert_eq!(without_ids(&here), without_ids(&there));
+    assert!(without_ids(&there).concat().contains(",2099-12-31,"));
     assert!(without_ids(&there).concat().contains(r#"{""gpu"":2}"#));
 }
 

@@ -1,6 +1,7 @@
 //! `usher license`: manages licenses, which grant a number of seats until a date.
 
 mod assignments;
+mod billing;
 mod loans;
 mod temporary;
 mod usage;
@@ -82,7 +83,9 @@ Example:
     /// Change when a license expires, to a later or an earlier time
     #[command(after_help = "\
 Example:
-  usher license extend lic_… --until 2028-12-31")]
+  usher license extend lic_… --until 2028-12-31
+
+If the license follows a subscription, Stripe sets its end again at the next payment.")]
     Extend {
         #[command(flatten)]
         which: Which,
@@ -258,7 +261,7 @@ struct List {
     #[arg(long, value_enum)]
     status: Option<Status>,
 
-    /// Only licenses that expire within this time, such as 30d or 3mo
+    /// Only licenses that expire within this time, such as 30d or 3mo, and that no subscription renews
     #[arg(long, value_name = "TIME", value_parser = parse::until)]
     ends_within: Option<jiff::Timestamp>,
 
@@ -323,7 +326,7 @@ const KIND: Kind = Kind {
         ("PLAN", |item| Cell::new(plan(item))),
         ("SEATS", |item| Cell::number(seats(item))),
         ("EXPIRES", |item| end(item, "/expires_at")),
-        ("STATUS", |item| state(item, "/status")),
+        ("STATUS", billing::status),
     ],
     lines: &[
         ("license", |item| cell(item, "/id")),
@@ -334,6 +337,7 @@ const KIND: Kind = Kind {
         ("previous key", temporary::previous_key),
         ("previous key ends", |item| minute(item, "/previous_key/until")),
         ("status", |item| state(item, "/status")),
+        ("billing", billing::line),
         ("reason", |item| cell(item, "/reason")),
         ("customer", |item| cell(item, "/customer/name")),
         ("customer id", |item| cell(item, "/customer/id")),
@@ -343,7 +347,7 @@ const KIND: Kind = Kind {
         ("extra seats end", |item| minute(item, "/seats/extra/until")),
         ("seats assigned", assigned),
         ("sessions", |item| cell(item, "/seats/sessions")),
-        ("ghosts", |item| cell(item, "/seats/ghosts")),
+        ("offline apps", |item| cell(item, "/seats/ghosts")),
         ("starts", |item| minute(item, "/starts_at")),
         ("expires", |item| end(item, "/expires_at")),
         ("own entitlements", |item| entitlements(item, "/entitlements")),
@@ -449,7 +453,11 @@ impl Noun {
             Verb::EndExtraSeats(which) => act(&which, "end-extra-seats", json!({})).await?,
             Verb::EndPreviousKey(which) => act(&which, "end-previous-key", json!({})).await?,
             Verb::Reinstate(which) => act(&which, "reinstate", json!({})).await?,
-            Verb::Extend { which, until } => act(&which, "extend", json!({"expires_at": until.to_json()})).await?,
+            Verb::Extend { which, until } => {
+                let item = act(&which, "extend", json!({"expires_at": until.to_json()})).await?;
+                billing::warn_of_new_end(&item);
+                item
+            }
         };
         KIND.show(output, &item)
     }
