@@ -1,10 +1,13 @@
 // Sets the values before an edit of a license or plan again.
+
 import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { api, body } from '../api/client';
 import type { Record } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
+import { StripeSetsEnd } from '../billing/StripeSetsEnd';
+import { followsStripe } from '../format/billing';
 import { canUndo, fieldName, fieldText, licenseField } from '../format/changes';
 import { FormDialog } from '../ui/FormDialog';
 import { useDialog } from '../ui/useDialog';
@@ -27,10 +30,15 @@ async function readCurrent({ command, subject }: Record) {
   const params = { path: { id: subject ?? '' } };
   if (command === 'update_plan') {
     const plan = await body(api.GET('/api/v1/plans/{id}', { params }));
-    return { version: plan.version, field: (name: string) => (plan as { [field: string]: unknown })[name] };
+    const field = (name: string) => (plan as { [field: string]: unknown })[name];
+    return { version: plan.version, field, isSubscribed: false };
   }
   const license = await body(api.GET('/api/v1/licenses/{id}', { params }));
-  return { version: license.version, field: (name: string) => licenseField(license, name) };
+  return {
+    version: license.version,
+    field: (name: string) => licenseField(license, name),
+    isSubscribed: followsStripe(license),
+  };
 }
 
 function UndoDialog({ record, onClose }: { record: Record; onClose: () => void }) {
@@ -61,6 +69,7 @@ function UndoDialog({ record, onClose }: { record: Record; onClose: () => void }
       onSubmit={() => now && save.mutate(now.version)}
       onClose={onClose}
     >
+      {command === 'extend_license' && now?.isSubscribed && <StripeSetsEnd />}
       <table className="diff">
         <thead>
           <tr>

@@ -28,7 +28,7 @@ export function BillingPanel({ license }: { license: License }) {
     >
       <Stack className="inside">
         {subscription ? (
-          <Facts subscription={subscription} />
+          <SubscriptionFacts subscription={subscription} />
         ) : (
           <Text size="sm">The customer signed up for this {sold.source} license.</Text>
         )}
@@ -39,7 +39,7 @@ export function BillingPanel({ license }: { license: License }) {
   );
 }
 
-function Facts({ subscription }: { subscription: Subscription }) {
+export function SubscriptionFacts({ subscription }: { subscription: Subscription }) {
   const { price, seats } = subscription;
   return (
     <>

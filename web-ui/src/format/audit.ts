@@ -136,6 +136,8 @@ const PAST: { [name: string]: string } = {
   cancel_subscription: 'Cancellation requested',
   resume_subscription: 'Cancellation withdrawn',
   pay_open_invoices: 'Payment retried',
+  payment_declined: 'Payment retried and declined',
+  open_billing_portal: "Stripe's page for card and address opened",
   change_billing_settings: 'Stripe settings changed',
   disconnect_stripe: 'Stripe disconnected',
   sync_with_stripe: 'Comparison with Stripe started',
@@ -197,12 +199,14 @@ export function recordText(record: Record): string {
     case 'dropped':
       return `${DROPPED[record.history ?? ''] ?? 'History'} before ${record.before ? dateText(record.before) : ''} deleted`;
     case 'refused':
-      return `Refused: ${commandText(command)}`;
+      return command.startsWith('acquire') ? 'Seat refused' : `Could not ${commandText(command)}`;
     default:
       if (record.changes?.some(({ field }) => field === 'key_hint')) return 'License key replaced';
-      return `${PAST[command] ?? commandText(command)}${whose(record)}`;
+      return `${PAST[command] ?? capitalized(commandText(command))}${whose(record)}`;
   }
 }
+
+const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
 function whose({ command, email }: Record): string {
   if (!email) return '';
@@ -214,7 +218,7 @@ export const recordReason = ({ command, reason }: Record) =>
   command === 'replace_key' || command === 'borrow_seat' ? reason?.replace(/\d{4}-\S+Z$/, dateText) : reason;
 
 export function recordTone(record: Record): Tone {
-  if (record.event === 'refused') return 'bad';
+  if (record.event === 'refused' || record.command === 'payment_declined') return 'bad';
   if (record.event === 'granted') return 'good';
   if (record.event === 'ended') return record.cause === 'released' ? 'quiet' : 'warn';
   return 'quiet';

@@ -19,3 +19,19 @@ export function csv<T>(rows: T[], columns: Columns<T>): string {
   const lines = [head, ...rows.map((row) => columns.map(([, of]) => field(of(row))))];
   return lines.map((line) => `${line.join(',')}\r\n`).join('');
 }
+
+type Time = string | null | undefined;
+
+/** A time in UTC as spreadsheets read it, such as `2027-06-30 14:05:09`. */
+export const sheetTime = (time: Time) => time && new Date(time).toISOString().slice(0, 19).replace('T', ' ');
+
+/** A start. The beginning of a day is only its date, which the import reads as the same moment. */
+export const sheetStart = (time: Time) => sheetTime(time)?.replace(' 00:00:00', '');
+
+/** An end. The end of a day is only its date. Any other is rounded up, so that it stays after its start. */
+export function sheetEnd(time: Time): Time {
+  if (!time) return time;
+  const at = new Date(time);
+  const [date, rest] = at.toISOString().split('T');
+  return rest === '23:59:59.999Z' ? date : sheetTime(new Date(at.getTime() + 999).toISOString());
+}

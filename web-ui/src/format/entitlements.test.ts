@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { entitlementsText, parseEntitlements } from './entitlements';
+import { entitlementsText, joinBorrowing, parseEntitlements, splitBorrowing } from './entitlements';
 
 test('features survive being written and read', () => {
   const entitlements = { gpu: true as const, projects: 20, edition: 'pro plus', build: '7' };
@@ -16,4 +16,11 @@ test('a value may be a switch, a number or text', () => {
 
 test('an invalid line is quoted in the error', () => {
   expect(() => parseEntitlements('two words')).toThrow('two words');
+});
+
+test('the days of borrowing are taken out and put back in their place', () => {
+  const all = { gpu: true as const, 'usher.borrow_days': 14, vr: true as const };
+  expect(splitBorrowing(all)).toEqual({ borrow_days: 14, entitlements: 'gpu\nvr' });
+  expect(JSON.stringify(joinBorrowing('gpu\nvr', 14))).toBe(JSON.stringify(all));
+  expect(joinBorrowing('gpu', '')).toEqual({ gpu: true });
 });

@@ -1,4 +1,4 @@
-// Features as text: one per line, either `name` or `name = value`.
+// Entitlements as text: one per line, either `name` or `name = value`.
 import type { Schemas } from '../api/client';
 
 export type Entitlements = Schemas['Entitlements'];
@@ -9,7 +9,7 @@ export function entitlementsText(entitlements: Entitlements): string {
     .join('\n');
 }
 
-/** Parses features; throws an error that quotes the invalid line. */
+/** Parses entitlements; throws an error that quotes the invalid line. */
 export function parseEntitlements(text: string): Entitlements {
   const entitlements: Entitlements = {};
   for (const line of text.split('\n').map((line) => line.trim())) {
@@ -27,7 +27,7 @@ function parseValue(value: string): true | number | string {
   return value.replace(/^"(.*)"$/, '$1');
 }
 
-/** The error message for invalid features, or null. */
+/** The error message for invalid entitlements, or null. */
 export function entitlementsProblem(text: string): string | null {
   try {
     parseEntitlements(text);
@@ -35,4 +35,20 @@ export function entitlementsProblem(text: string): string | null {
   } catch (error) {
     return (error as Error).message;
   }
+}
+
+const BORROW_DAYS = 'usher.borrow_days';
+
+/** The longest loan in days, and the text of the other entitlements. */
+export function splitBorrowing(all: Entitlements): { borrow_days: number | ''; entitlements: string } {
+  const { [BORROW_DAYS]: days, ...others } = all;
+  return typeof days === 'number'
+    ? { borrow_days: days, entitlements: entitlementsText(others) }
+    : { borrow_days: '', entitlements: entitlementsText(all) };
+}
+
+/** The reverse of `splitBorrowing`, in the server's order. */
+export function joinBorrowing(text: string, days: number | ''): Entitlements {
+  const all = { ...parseEntitlements(text), ...(days !== '' && { [BORROW_DAYS]: days }) };
+  return Object.fromEntries(Object.entries(all).sort(([one], [other]) => (one < other ? -1 : 1)));
 }

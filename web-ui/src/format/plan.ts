@@ -22,15 +22,15 @@ export const HOLDERS: { value: Plan['holder']; label: string }[] = [
 export const TERMS: { [field: string]: string } = {
   name: 'Name',
   seats: 'Seats',
-  overage_max: 'Extra seats allowed over the limit',
+  overage_max: 'Overage',
   ttl_seconds: 'Free the seat after',
   heartbeat_seconds: 'App reports every',
   offline: 'When an app loses its connection',
   grace_seconds: 'App may run offline for',
-  ghosts_max: 'Offline apps still allowed to run',
+  ghosts_max: 'Limit of offline apps',
   sessions_per_holder_max: 'Copies one user or device may run',
   holder: 'One seat for',
-  entitlements: 'Features',
+  entitlements: 'Entitlements',
 };
 
 /** What happens when an app of this plan loses its connection. */

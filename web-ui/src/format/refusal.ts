@@ -53,6 +53,9 @@ export function explainToUser({ reason, limit, in_use }: Pick<Explanation, 'reas
   }
 }
 
+/** The name for a computer that reported none. A part of its holder's id distinguishes it from others. */
+export const unnamedComputer = (holder: string) => `Unnamed computer ${holder.slice(4, 10)}`;
+
 export const isReason = (text: unknown): text is Reason => typeof text === 'string' && Object.hasOwn(REASONS, text);
 
 /** Such as "1 attempt" or "4 attempts". */

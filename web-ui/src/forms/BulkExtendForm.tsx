@@ -2,7 +2,9 @@ import { Radio, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { api, body, Problem } from '../api/client';
 import type { License } from '../api/queries';
+import { StripeSetsEnd } from '../billing/StripeSetsEnd';
 import { useDraftValue } from '../drafts';
+import { followsStripe } from '../format/billing';
 import { extendedUntil, licenseName } from '../format/license';
 import { quantity } from '../format/refusal';
 import { dateText, endOfDay, today } from '../format/time';
@@ -28,6 +30,7 @@ export function BulkExtendForm(props: { licenses: License[]; onClose: () => void
   const [isChecked, setChecked] = useState(false);
   const licenses = props.licenses.filter(({ expires_at }) => choice === 'date' || expires_at);
   const endless = props.licenses.length - licenses.length;
+  const subscribed = licenses.filter(followsStripe).length;
   return (
     <BulkDialog
       title={`Extend ${quantity(props.licenses.length, 'license')}`}
@@ -45,6 +48,7 @@ export function BulkExtendForm(props: { licenses: License[]; onClose: () => void
       onClose={props.onClose}
       onDone={props.onDone}
     >
+      {subscribed > 0 && <StripeSetsEnd title={`${quantity(subscribed, 'license')} with a subscription`} />}
       <Radio.Group label="New end" value={choice} onChange={(value) => setEnd({ choice: value as Choice, date })}>
         <Stack gap={6} mt={6}>
           <Radio value="12" label="One year later" data-autofocus />

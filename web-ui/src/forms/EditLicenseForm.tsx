@@ -5,6 +5,7 @@ import { api, body } from '../api/client';
 import { type License, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
+import { followsStripe } from '../format/billing';
 import { entitlementsProblem, entitlementsText, parseEntitlements } from '../format/entitlements';
 import { licenseChangeEffects } from '../format/plan';
 import { Callout } from '../ui/Callout';
@@ -58,6 +59,12 @@ export function EditLicenseForm({ license, onClose }: { license: License; onClos
       onSubmit={form.onSubmit((values) => save.mutate(values))}
       onClose={onClose}
     >
+      {followsStripe(base) && (
+        <Callout tone="warn" title="This license follows a subscription">
+          A change here charges nothing, and lasts until the plan or seats change at Stripe. To charge for it, use the
+          license's Billing panel.
+        </Callout>
+      )}
       <Select
         label="Plan"
         allowDeselect={false}
@@ -76,8 +83,8 @@ export function EditLicenseForm({ license, onClose }: { license: License; onClos
         </Callout>
       )}
       <Textarea
-        label="Features"
-        description="One per line: a name, or name = value. They override the plan's features."
+        label="Entitlements"
+        description="One per line: a name, or name = value. They override those of the plan."
         autosize
         minRows={2}
         {...form.getInputProps('entitlements')}

@@ -2,7 +2,9 @@ import { Button, Group, TextInput } from '@mantine/core';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
+import { StripeSetsEnd } from '../billing/StripeSetsEnd';
 import { useDraftValue } from '../drafts';
+import { followsStripe } from '../format/billing';
 import { addMonths, dateInputValue, dateText, endOfDay, today } from '../format/time';
 import { FormDialog } from '../ui/FormDialog';
 import { fieldErrors } from './fieldErrors';
@@ -28,7 +30,7 @@ export function ExtendForm({ license, onClose }: { license: License; onClose: ()
   const { at, all } = fieldErrors(save.error, ['expires_at']);
   return (
     <FormDialog
-      title="Change end date"
+      title="Extend the license"
       submit="Save"
       busy={save.isPending}
       error={all ? null : save.error}
@@ -36,6 +38,7 @@ export function ExtendForm({ license, onClose }: { license: License; onClose: ()
       onSubmit={() => (until === before ? onClose() : save.mutate(until))}
       onClose={onClose}
     >
+      {followsStripe(license) && <StripeSetsEnd />}
       <TextInput
         label="Last day"
         description="Leave empty for a license that never ends."

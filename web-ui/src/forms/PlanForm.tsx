@@ -8,7 +8,7 @@ import type { Plan, Product } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { codeFor } from '../format/code';
-import { entitlementsProblem, entitlementsText, parseEntitlements } from '../format/entitlements';
+import { entitlementsProblem, joinBorrowing, splitBorrowing } from '../format/entitlements';
 import { HOLDERS, OFFLINE_MODES } from '../format/plan';
 import { FormDialog } from '../ui/FormDialog';
 import { PlanDifference } from './PlanDifference';
@@ -32,6 +32,7 @@ interface Values {
   ghosts_max: number | '';
   sessions_per_holder_max: number;
   entitlements: string;
+  borrow_days: number | '';
 }
 
 /** Enough for every process of a large machine. */
@@ -49,16 +50,16 @@ const toValues = (plan?: Plan): Values => ({
   grace_hours: (plan?.grace_seconds ?? 86_400) / 3600,
   ghosts_max: plan?.ghosts_max ?? '',
   sessions_per_holder_max: plan?.sessions_per_holder_max ?? SESSIONS_PER_HOLDER,
-  entitlements: entitlementsText(plan?.entitlements ?? {}),
+  ...splitBorrowing(plan?.entitlements ?? {}),
 });
 
 /** The plan's terms as the API expects them. */
-const toTerms = ({ name, code, grace_hours, ghosts_max, entitlements, ...rest }: Values) => ({
+const toTerms = ({ name, code, grace_hours, ghosts_max, entitlements, borrow_days, ...rest }: Values) => ({
   name: name.trim(),
   ...rest,
   grace_seconds: Math.round(grace_hours * 3600),
   ghosts_max: ghosts_max === '' ? null : ghosts_max,
-  entitlements: parseEntitlements(entitlements),
+  entitlements: joinBorrowing(entitlements, borrow_days),
 });
 
 /** The terms that differ from the plan's. */
@@ -69,7 +70,7 @@ function changeOf(plan: Plan, values: Values): Change {
 }
 
 /** Inputs that are always visible. */
-const BASIC = ['name', 'code', 'seats'];
+const BASIC = ['name', 'code', 'seats', 'holder', 'entitlements'];
 
 export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => void }) {
   const { plan } = props;
@@ -183,6 +184,21 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
           {...form.getInputProps('seats')}
         />
       </SimpleGrid>
+      <Select
+        label="One seat for"
+        description="Who or what takes a seat"
+        allowDeselect={false}
+        data={HOLDERS}
+        {...form.getInputProps('holder')}
+      />
+      <Textarea
+        label="Entitlements"
+        description="Features and limits that your application reads. One per line: a name, or name = value."
+        placeholder={'gpu\nprojects = 20'}
+        autosize
+        minRows={2}
+        {...form.getInputProps('entitlements')}
+      />
       {!plan && (
         <div>
           <Button
@@ -205,32 +221,17 @@ function Advanced({ form, plan }: { form: UseFormReturnType<Values>; plan?: Plan
   const isLow = plan !== undefined && plan.sessions_per_holder_max < SESSIONS_PER_HOLDER;
   return (
     <Stack gap="sm">
-      <Select
-        label="One seat for"
-        description="Who or what takes a seat"
-        allowDeselect={false}
-        data={HOLDERS}
-        {...form.getInputProps('holder')}
-      />
-      <Textarea
-        label="Features"
-        description="One per line: a name, or name = value. With usher.borrow_days = 14, seats can be borrowed for 14 days."
-        placeholder={'gpu\nprojects = 20'}
-        autosize
-        minRows={2}
-        {...form.getInputProps('entitlements')}
-      />
       <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
         <NumberInput
-          label="Extra seats"
-          description="Allowed over the limit"
+          label="Overage"
+          description="Seats allowed over the limit"
           min={0}
           {...form.getInputProps('overage_max')}
         />
         <div>
           <NumberInput
             label="Copies one user or device may run"
-            description="Each copy is a session"
+            description="They share one seat. 10,000 is enough for any machine"
             min={1}
             thousandSeparator=","
             {...form.getInputProps('sessions_per_holder_max')}
@@ -261,6 +262,16 @@ function Advanced({ form, plan }: { form: UseFormReturnType<Values>; plan?: Plan
           {...form.getInputProps('ttl_seconds')}
         />
       </SimpleGrid>
+      <NumberInput
+        label="Seats can be borrowed for"
+        description="A borrowed seat works without a connection. At most 365 days."
+        placeholder="No borrowing"
+        suffix=" days"
+        min={0}
+        max={365}
+        allowDecimal={false}
+        {...form.getInputProps('borrow_days')}
+      />
       <Radio.Group label="When an app loses its connection" {...form.getInputProps('offline')}>
         <Stack gap={6} mt={6}>
           {OFFLINE_MODES.map(({ value, label }) => (
@@ -278,8 +289,9 @@ function Advanced({ form, plan }: { form: UseFormReturnType<Values>; plan?: Plan
             {...form.getInputProps('grace_hours')}
           />
           <NumberInput
-            label="Offline apps still allowed to run"
-            description="Leave empty for no limit"
+            label="Limit of offline apps"
+            description="How many may run beyond the seats"
+            placeholder="No limit"
             min={0}
             {...form.getInputProps('ghosts_max')}
           />

@@ -1,4 +1,5 @@
 // The audit log, newest first.
+
 import { Button, SegmentedControl, Select, TextInput } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
@@ -9,6 +10,7 @@ import { type AuditFilter, queries, type Record, readNewestRecords } from '../ap
 import { tokenName } from '../format/apiToken';
 import { recordReason, recordText, recordTone } from '../format/audit';
 import { changesLine } from '../format/changes';
+import { sheetTime } from '../format/csv';
 import { quantity, reasonText } from '../format/refusal';
 import { dateInputValue, endOfDay, startOfDay } from '../format/time';
 import { ShortId } from '../ui/CopyIcon';
@@ -64,7 +66,7 @@ export function Page() {
           }}
           columns={[
             ['Record', ({ index }) => index],
-            ['When', ({ at }) => at],
+            ['When', ({ at }) => sheetTime(at)],
             ['Who', ({ actor, actor_name }) => (actor_name ? tokenName(actor_name) : actor)],
             ['Computer', ({ host }) => host],
             ['What', recordText],
@@ -190,7 +192,7 @@ function Who({ value, onChange }: { value?: string; onChange: (actor?: string) =
       group: 'Other',
       items: [
         { value: 'client', label: 'Applications' },
-        { value: 'system', label: 'The cluster' },
+        { value: 'system', label: 'The cluster and Stripe' },
       ],
     },
   ];
@@ -216,6 +218,7 @@ const OTHERS: { [actor: string]: string } = { client: 'an application', system: 
 
 function Actor({ id, name }: { id: string; name?: string | null }) {
   if (!name) return /^(tok|per)_/.test(id) ? <ShortId value={id} /> : <span className="dim">{OTHERS[id] ?? id}</span>;
+  if (id === 'system') return <span>{name}</span>;
   return <Link to={id.startsWith('per_') ? '/people' : '/tokens'}>{name}</Link>;
 }
 

@@ -6,6 +6,7 @@ import { Timeline } from '../activity/Timeline';
 import { type Customer, queries } from '../api/queries';
 import { refusals } from '../api/refusals';
 import { usePermissions } from '../auth/login';
+import { CustomerBilling } from '../billing/CustomerBilling';
 import { quantity } from '../format/refusal';
 import { CustomerForm } from '../forms/CustomerForm';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
@@ -97,6 +98,7 @@ function Detail({ customer }: { customer: Customer }) {
           }
         />
       </Panel>
+      <CustomerBilling licenses={licenses.data?.pages.flatMap(({ items }) => items) ?? []} />
       <Persons customer={customer} />
       <Panel title="Live seats" flush>
         <LiveSeatTable

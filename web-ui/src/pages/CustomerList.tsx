@@ -5,6 +5,7 @@ import { api, body, type Schemas } from '../api/client';
 import { type Customer, queries } from '../api/queries';
 import { usePermissions } from '../auth/login';
 import type { CustomerFilters } from '../filters';
+import { sheetTime } from '../format/csv';
 import { quantity } from '../format/refusal';
 import { CustomerForm } from '../forms/CustomerForm';
 import { CopyIcon } from '../ui/CopyIcon';
@@ -88,7 +89,7 @@ export function Page() {
               ['Licenses', ({ holding }) => holding.licenses],
               ['Seats in use', ({ holding }) => holding.in_use],
               ['Seats', ({ holding }) => holding.limit],
-              ['Since', ({ created_at }) => created_at],
+              ['Since', ({ created_at }) => sheetTime(created_at)],
               ['Id', ({ id }) => id],
             ]}
           />

@@ -4,7 +4,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
 import type { Problem, Schemas } from '../api/client';
 import { checkTable, importTable, type Report, type TableFile } from '../api/importTable';
-import type { Columns } from '../format/csv';
+import { type Columns, sheetEnd, sheetStart } from '../format/csv';
 import { quantity } from '../format/refusal';
 import { Callout } from '../ui/Callout';
 import { downloadCsv } from '../ui/download';
@@ -46,8 +46,8 @@ const KEYS: Columns<Imported> = [
   ['Customer', ({ customer }) => customer],
   ['Plan', ({ plan }) => plan],
   ['Seats', ({ seats }) => seats],
-  ['Starts', ({ starts_at }) => starts_at],
-  ['Ends', ({ expires_at }) => expires_at],
+  ['Starts', ({ starts_at }) => sheetStart(starts_at)],
+  ['Ends', ({ expires_at }) => sheetEnd(expires_at)],
   ['Key', ({ license_key }) => license_key],
   ['Id', ({ id }) => id],
 ];

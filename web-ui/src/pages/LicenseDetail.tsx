@@ -1,4 +1,4 @@
-import { Button, Menu } from '@mantine/core';
+import { Button, Menu, Text } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
@@ -9,6 +9,8 @@ import { type License, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
 import { BillingPanel } from '../billing/BillingPanel';
+import { LicenseEnd } from '../billing/LicenseEnd';
+import { billingText } from '../format/billing';
 import { quantity } from '../format/refusal';
 import { dateText } from '../format/time';
 import { EditLicenseForm } from '../forms/EditLicenseForm';
@@ -70,13 +72,14 @@ function Shown({ license }: { license: License }) {
       )}
       <Panel>
         <FactList
-          wide={['Ends']}
+          wide={['Ends', 'Subscription']}
           facts={{
             Status: <LicenseStatus status={license.status} />,
             'Seats in use': <SeatUsage inUse={license.seats.in_use} limit={license.seats.limit} />,
-            'Offline, still running': license.seats.ghosts,
+            'Offline apps': license.seats.ghosts,
             Starts: dateText(license.starts_at),
             Ends: license.expires_at ? <Until time={license.expires_at} /> : 'never',
+            ...(billingText(license) && { Subscription: <LicenseEnd license={license} /> }),
             'Key ends with': <span className="mono">{license.key_hint}</span>,
             'Number of seats from': license.seats.own == null ? 'the plan' : 'this license',
             Id: <ShortId value={license.id} />,
@@ -86,7 +89,7 @@ function Shown({ license }: { license: License }) {
       </Panel>
       <BillingPanel license={license} />
       {Object.keys(license.entitlements).length > 0 && (
-        <Panel title="Features of this license">
+        <Panel title="Entitlements of this license">
           <FactList
             facts={Object.fromEntries(
               Object.entries(license.entitlements).map(([name, value]) => [
@@ -138,9 +141,17 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
   if (license.status === 'revoked') return null;
   if (!may.sell) {
     return may.support ? (
-      <Button variant="default" onClick={() => onOpen('key')}>
-        New key
-      </Button>
+      <>
+        <Text id="who-extends" size="xs" c="dimmed" mr={4}>
+          Only owners and operators can extend a license.
+        </Text>
+        <Button variant="default" disabled aria-describedby="who-extends">
+          Extend
+        </Button>
+        <Button variant="default" onClick={() => onOpen('key')}>
+          New key
+        </Button>
+      </>
     ) : null;
   }
   return (

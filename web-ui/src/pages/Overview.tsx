@@ -1,9 +1,11 @@
 // Key figures of all licenses.
+
 import { Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { queries, type Summary } from '../api/queries';
 import { refusals } from '../api/refusals';
+import { LicenseEnd } from '../billing/LicenseEnd';
 import { clusterHealth } from '../format/cluster';
 import { reasonText } from '../format/refusal';
 import { PageLayout, Panel } from '../ui/PageLayout';
@@ -12,8 +14,9 @@ import { refusalColumns } from '../ui/refusalColumns';
 import { SeatUsage, UsageBar } from '../ui/SeatUsage';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
-import { EndDate } from '../ui/Time';
 import { SuccessMetrics } from './cluster/SuccessMetrics';
+import { FirstLicense } from './overview/FirstLicense';
+import { SalesSummary } from './overview/SalesSummary';
 
 const LATEST = 8;
 
@@ -25,10 +28,10 @@ export function Page() {
         {(all) =>
           all.all.licenses === 0 ? (
             <>
+              <FirstLicense />
               <div className="cards">
                 <ClusterCard />
               </div>
-              <Welcome />
             </>
           ) : (
             <>
@@ -39,6 +42,7 @@ export function Page() {
                 <RefusalsCard summary={all} />
                 <ClusterCard />
               </div>
+              <SalesSummary />
               <div className="split">
                 <ByProduct summary={all} />
                 <Ending summary={all} />
@@ -50,26 +54,6 @@ export function Page() {
         }
       </QueryResult>
     </PageLayout>
-  );
-}
-
-function Welcome() {
-  return (
-    <Panel>
-      <EmptyState title="Create your first license">
-        <ol className="steps">
-          <li>
-            <Link to="/products">Create a product</Link>, and a plan with a number of seats.
-          </li>
-          <li>
-            <Link to="/customers">Create a customer</Link>.
-          </li>
-          <li>
-            <Link to="/licenses">Create a license</Link> and send its key to the customer.
-          </li>
-        </ol>
-      </EmptyState>
-    </Panel>
   );
 }
 
@@ -252,7 +236,7 @@ function Ending({ summary: { ending } }: Of) {
               ),
             },
             { label: 'Customer', wrap: true, cell: ({ customer }) => customer.name },
-            { label: 'Ends', cell: ({ expires_at }) => <EndDate time={expires_at} /> },
+            { label: 'Ends', cell: (license) => <LicenseEnd license={license} /> },
           ]}
         />
       )}

@@ -94,7 +94,7 @@ export function Page() {
                         cell: offlineText,
                       },
                       {
-                        label: 'Features',
+                        label: 'Entitlements',
                         wrap: true,
                         cell: ({ entitlements }) => entitlementsText(entitlements).split('\n').join(', ') || null,
                       },

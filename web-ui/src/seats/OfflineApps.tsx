@@ -10,7 +10,7 @@ import { PagedTable } from '../ui/Table';
 export function OfflineApps({ license }: { license: License }) {
   const query = useInfiniteQuery({ ...queries.ghosts(license.id), refetchInterval: 5000 });
   return (
-    <Panel title={`Offline apps still allowed to run · ${license.seats.ghosts}`} flush>
+    <Panel title={`Offline apps · ${license.seats.ghosts}`} flush>
       <PagedTable
         label="Offline apps"
         query={query}

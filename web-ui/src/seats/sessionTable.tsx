@@ -1,4 +1,5 @@
 // The table of live sessions, and ending one.
+
 import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
 import { memo, useMemo, useState } from 'react';
@@ -6,6 +7,7 @@ import { api } from '../api/client';
 import type { Session } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useAccount, usePermissions } from '../auth/login';
+import { unnamedComputer } from '../format/refusal';
 import { dateTimeText, durationText } from '../format/time';
 import { CopyIcon } from '../ui/CopyIcon';
 import { ReasonDialog } from '../ui/FormDialog';
@@ -15,7 +17,7 @@ import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 import { type LiveRows, useRow, useRowIds } from './liveRows';
 
-export const hostName = ({ client, holder }: Session) => client?.hostname || holder.slice(0, 12);
+export const hostName = ({ client, holder }: Session) => client?.hostname || unnamedComputer(holder);
 
 function Host({ session }: { session: Session }) {
   return (

@@ -1,4 +1,5 @@
 // Header, navigation and search around every page.
+
 import {
   ActionIcon,
   AppShell,
@@ -25,6 +26,7 @@ import { Status } from '../ui/Status';
 import { supportLink, useBranding } from './branding';
 import { Logo } from './Logo';
 import { CONSOLE_PAGES, type NavigationItem, PORTAL_PAGES } from './navigation';
+import { useFailedPayment } from './useFailedPayment';
 
 const AccountMenu = lazy(() => import('./AccountMenu').then((module) => ({ default: module.AccountMenu })));
 const Toasts = lazy(() => import('../ui/Toasts').then((module) => ({ default: module.Toasts })));
@@ -33,6 +35,7 @@ const Search = lazy(() => import('./Search').then((module) => ({ default: module
 export function Shell({ account }: { account: Account }) {
   const portal = account.customer !== undefined;
   const places = usePages(account);
+  const hasFailedPayment = useFailedPayment(account);
   const [open, { toggle, close }] = useDisclosure(false);
   const { pathname } = useLocation();
   useEffect(() => {
@@ -94,6 +97,7 @@ export function Shell({ account }: { account: Account }) {
                 >
                   <Icon size={17} stroke={1.7} aria-hidden />
                   {name}
+                  {to === '/portal/billing' && hasFailedPayment && <Status tone="bad">unpaid</Status>}
                 </Link>
               </div>
             ))}

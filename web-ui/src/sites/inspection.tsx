@@ -89,7 +89,7 @@ function Grant({ grant }: { grant: Schemas['SiteGrant'] }) {
           { label: 'Ends', cell: ({ expires_at }) => dateText(expires_at) },
           { label: 'Offline', wrap: true, cell: ({ terms }) => offlineText(terms) },
           {
-            label: 'Features',
+            label: 'Entitlements',
             wrap: true,
             cell: ({ terms }) => entitlementsText(terms.entitlements).replaceAll('\n', ', ') || 'none',
           },

@@ -1,4 +1,5 @@
 import type { Refusal } from '../api/refusals';
+import { unnamedComputer } from '../format/refusal';
 
 /** Who requested a seat: the e-mail address if it is known, otherwise the device. */
 export function Requester({ refusal }: { refusal: Pick<Refusal, 'email' | 'host' | 'holder'> }) {
@@ -6,5 +7,5 @@ export function Requester({ refusal }: { refusal: Pick<Refusal, 'email' | 'host'
 }
 
 export function DeviceName({ refusal: { host, holder } }: { refusal: Pick<Refusal, 'host' | 'holder'> }) {
-  return host ? <span>{host}</span> : <span className="mono" title={holder}>{`${holder.slice(0, 12)}…`}</span>;
+  return <span title={host ? undefined : holder}>{host || unnamedComputer(holder)}</span>;
 }

@@ -2,12 +2,12 @@
 import { Link } from '@tanstack/react-router';
 import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import type { Columns } from '../format/csv';
+import { LicenseEnd } from '../billing/LicenseEnd';
+import { type Columns, sheetEnd, sheetStart } from '../format/csv';
 import type { Tone } from '../format/tone';
 import { SeatUsage } from './SeatUsage';
 import { Status } from './Status';
 import type { Column } from './Table';
-import { EndDate } from './Time';
 
 const TONES: { [status: string]: Tone } = {
   active: 'good',
@@ -53,7 +53,7 @@ const rest: LicenseColumn[] = [
   {
     label: 'Ends',
     sort: 'ends',
-    cell: ({ expires_at }) => <EndDate time={expires_at} />,
+    cell: (license) => <LicenseEnd license={license} />,
   },
   { label: 'Key', cell: ({ key_hint }) => <span className="mono">…{key_hint}</span> },
 ];
@@ -81,11 +81,16 @@ export const licenseExport: Columns<License> = [
   ['Status', ({ status }) => status],
   ['Seats in use', ({ seats }) => seats.in_use],
   ['Seats', ({ seats }) => seats.limit],
+  // The heading of earlier releases for `Offline apps`.
   ['Ghosts', ({ seats }) => seats.ghosts],
-  ['From', ({ starts_at }) => starts_at],
-  ['Ends', ({ expires_at }) => expires_at],
+  ['From', ({ starts_at }) => sheetStart(starts_at)],
+  ['Ends', ({ expires_at }) => sheetEnd(expires_at)],
   ['Key ends with', ({ key_hint }) => key_hint],
   ['Id', ({ id }) => id],
   ['Own seats', ({ seats }) => seats.own ?? 'plan'],
   ['Entitlements', ({ entitlements }) => JSON.stringify(entitlements)],
+  ['E-mail', ({ customer_email }) => customer_email],
+  ['Billing', ({ billing }) => billing?.state],
+  ['Renews', ({ billing }) => sheetStart(billing?.renews_at)],
+  ['Offline apps', ({ seats }) => seats.ghosts],
 ];

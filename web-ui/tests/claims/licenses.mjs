@@ -23,12 +23,18 @@ test('a_new_license_is_used_and_its_session_ended', async ({ page, server }) => 
   await page.getByRole('button', { name: 'New plan' }).first().click();
   await takesFocus(dialog);
   // Everything else has a default.
-  assert.deepEqual(await dialog.locator('label').allInnerTexts(), ['Name', 'Code', 'Seats']);
+  assert.deepEqual(await dialog.locator('label').allInnerTexts(), [
+    'Name',
+    'Code',
+    'Seats',
+    'One seat for',
+    'Entitlements',
+  ]);
   await dialog.getByLabel('Name').fill('Team');
   assert.equal(await dialog.getByLabel('Code').inputValue(), 'team');
   await dialog.getByLabel('Seats', { exact: true }).fill('3');
   await dialog.getByRole('button', { name: 'Advanced' }).click();
-  await dialog.getByLabel('Features').fill('gpu\nprojects = 20');
+  await dialog.getByLabel('Entitlements').fill('gpu\nprojects = 20');
   await clean(page);
   await dialog.getByRole('button', { name: 'Create plan' }).click();
   await page.getByRole('table', { name: 'Plans of Atlas 3D' }).getByText('gpu, projects = 20').waitFor();

@@ -1,4 +1,5 @@
 // One of the customer's licenses: seats, users, usage, and a new key.
+
 import { Button, SegmentedControl, Text } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
@@ -6,7 +7,10 @@ import { useState } from 'react';
 import { type License, queries } from '../../api/queries';
 import { refusals } from '../../api/refusals';
 import { usePermissions } from '../../auth/login';
+import { FailedPaymentBanner } from '../../billing/FailedPaymentBanner';
+import { LicenseEnd } from '../../billing/LicenseEnd';
 import { SubscriptionPanel } from '../../billing/SubscriptionPanel';
+import { billingText } from '../../format/billing';
 import { attemptCount, quantity } from '../../format/refusal';
 import { dateText } from '../../format/time';
 import { LicenseKeyDialog } from '../../forms/LicenseKeyDialog';
@@ -26,7 +30,6 @@ import { EmptyState, QueryResult, ResourcePage } from '../../ui/QueryResult';
 import { portalRefusalColumns } from '../../ui/refusalColumns';
 import { SeatUsage } from '../../ui/SeatUsage';
 import { PagedTable } from '../../ui/Table';
-import { EndDate } from '../../ui/Time';
 import { useDialog } from '../../ui/useDialog';
 
 const BACK = { to: '/portal', name: 'My licenses' } as const;
@@ -66,6 +69,7 @@ function Shown({ license }: { license: License }) {
         )
       }
     >
+      {!isAdmin && <FailedPaymentBanner license={license} />}
       {why && (
         <Callout tone="warn" title={why}>
           {license.reason ?? 'Ask your vendor for details.'}
@@ -73,12 +77,12 @@ function Shown({ license }: { license: License }) {
       )}
       <Panel>
         <FactList
-          wide={['Ends']}
+          wide={['Ends', 'Subscription']}
           facts={{
             Status: <LicenseStatus status={license.status} />,
             'Seats in use': <SeatUsage inUse={license.seats.in_use} limit={license.seats.limit} />,
             Starts: dateText(license.starts_at),
-            Ends: <EndDate time={license.expires_at} />,
+            [billingText(license) ? 'Subscription' : 'Ends']: <LicenseEnd license={license} />,
             'Key ends with': <span className="mono">{license.key_hint}</span>,
             Id: <ShortId value={license.id} />,
             ...Object.fromEntries(

@@ -1,10 +1,14 @@
 // The customer's licenses with their seats and end dates.
+
 import { Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { billing } from '../../api/billing';
 import { type License, queries } from '../../api/queries';
 import { useAccount } from '../../auth/login';
+import { FailedPaymentBanner } from '../../billing/FailedPaymentBanner';
+import { LicenseEnd } from '../../billing/LicenseEnd';
+import { billingText } from '../../format/billing';
 import { LicenseStatus } from '../../ui/licenseColumns';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
@@ -22,11 +26,16 @@ export function Page() {
               <NoLicenses />
             </Panel>
           ) : (
-            <div className="cards licenses">
-              {[...items].sort(byUse).map((license) => (
-                <Card key={license.id} license={license} />
+            <>
+              {items.map((license) => (
+                <FailedPaymentBanner key={license.id} license={license} />
               ))}
-            </div>
+              <div className="cards licenses">
+                {[...items].sort(byUse).map((license) => (
+                  <Card key={license.id} license={license} />
+                ))}
+              </div>
+            </>
           )
         }
       </QueryResult>
@@ -65,6 +74,7 @@ function stateOf({ plan, seats }: License): string {
 
 function Card({ license }: { license: License }) {
   const { seats, status } = license;
+  const billed = billingText(license);
   return (
     <section className="panel license-card" aria-label={`${license.product.name} ${license.plan.name}`}>
       <div className="inside">
@@ -84,16 +94,23 @@ function Card({ license }: { license: License }) {
         </div>
         <Text size="xs" c="dimmed" component="div">
           {status === 'active' && stateOf(license)}
-          {license.expires_at ? (
-            <>
-              Ends <EndDate time={license.expires_at} />.
-            </>
-          ) : (
-            'Never ends.'
-          )}{' '}
-          <span className="whole">Key …{license.key_hint}</span>
+          {!billed && <End time={license.expires_at} />} <span className="whole">Key …{license.key_hint}</span>
         </Text>
+        {billed && (
+          <Text size="sm" mt={6} component="div">
+            <LicenseEnd license={license} />
+          </Text>
+        )}
       </div>
     </section>
+  );
+}
+
+function End({ time }: { time?: string | null }) {
+  if (!time) return 'Never ends.';
+  return (
+    <>
+      Ends <EndDate time={time} />.
+    </>
   );
 }

@@ -1,0 +1,125 @@
+"""The vendor and the buyer see a renewal, a failed payment and a cancellation without looking for them."""
+
+import re
+
+import pytest
+from playwright.sync_api import ViewportSize, expect
+from usher_kit import until
+
+from ..stand_in import DAY
+from .shop import BUYER, Shop
+from .tab import DESKTOP, PHONE, Tab
+
+DATE = r"\d+ \w+ \d{4}"
+SCREENS = pytest.mark.parametrize("screen", [DESKTOP, PHONE], ids=["desktop", "phone"])
+
+
+def sell_to_three(shop: Shop) -> dict[str, str]:
+    """Acme renews, the payment of Engines fails, and Globex has cancelled. Returns the ids of the customers."""
+    shop.stripe.store.now -= 32 * DAY
+    shop.open()
+    customers, subscriptions = {}, {}
+    for name in "Acme", "Engines", "Globex":
+        customer = {"name": name, "email": f"it@{name.lower()}.example"}
+        customers[name] = shop.usher.must("POST", "/customers", customer)["id"]
+        order = {"customer_id": customers[name], "plan_id": shop.plans["pro"], "price": shop.prices[0], "seats": 4}
+        purchase = shop.usher.must("POST", "/billing/purchases", order)["id"]
+        subscriptions[name] = shop.stripe.complete_checkout(purchase)
+        shop.usher.must("POST", f"/billing/purchases/{purchase}/complete")
+    shop.stripe.set_card(subscriptions["Engines"], works=False)
+    shop.stripe.advance(32 * DAY)
+    shop.stripe.cancel_in_portal(subscriptions["Globex"])
+
+    def states() -> set[str]:
+        return {each["state"] for each in shop.usher.must("GET", "/billing/subscriptions")["items"]}
+
+    until(lambda: states() == {"active", "payment_failed", "canceling"}, "the three states")
+    return customers
+
+
+def begin(shop: Shop, tab: Tab, screen: ViewportSize, email: str) -> str:
+    """Signs in, and returns the start of the names of screenshots."""
+    tab.page.set_viewport_size(screen)
+    tab.page.goto(shop.url)
+    tab.sign_in(email)
+    return "phone" if screen == PHONE else "desktop"
+
+
+@SCREENS
+def test_the_vendor_goes_from_the_overview_to_the_unpaid_invoice(shop: Shop, tab: Tab, screen: ViewportSize) -> None:
+    sell_to_three(shop)
+    shop.usher.person("olga@lumen.example", "owner")
+    size = begin(shop, tab, screen, "olga@lumen.example")
+    tab.sees("monthly revenue", "$348")
+    ending = tab.page.get_by_role("table", name="Licenses that end next")
+    expect(ending).to_contain_text("Globex")
+    expect(ending).not_to_contain_text("Acme")
+    tab.inspect(f"{size}-overview")
+
+    tab.page.get_by_role("table", name="Failed payments").get_by_role("link", name="Engines").click()
+    expect(tab.page.get_by_role("table", name="Invoices")).to_contain_text(re.compile("open.*paid"))
+    tab.inspect(f"{size}-customer")
+
+    tab.follow("Studio Pro")
+    expect(tab.page.get_by_role("listitem").filter(has_text="License created")).to_contain_text("Stripe")
+    tab.inspect(f"{size}-failed-license")
+    tab.press("Extend")
+    expect(tab.dialog).to_contain_text("Stripe sets the date again")
+    tab.inspect(f"{size}-extend")
+
+    tab.page.goto(f"{shop.url}/licenses")
+    for name, state in ("Acme", "Renews"), ("Engines", "Payment failed, ends"), ("Globex", "Cancelled, ends"):
+        expect(tab.page.get_by_role("row").filter(has_text=name)).to_contain_text(re.compile(f"{state} {DATE}"))
+    tab.inspect(f"{size}-licenses")
+    with tab.page.expect_download() as saved:
+        tab.press("CSV")
+    assert re.search(r"it@acme.example,renews,\d{4}-\d\d-\d\d", saved.value.path().read_text())
+
+
+@SCREENS
+def test_a_team_admin_sees_a_failed_payment_on_the_first_page(shop: Shop, tab: Tab, screen: ViewportSize) -> None:
+    shop.usher.person(BUYER, customer=sell_to_three(shop)["Engines"])
+    size = begin(shop, tab, screen, BUYER)
+    tab.sees("The payment for Studio Pro failed", "Payment failed, ends")
+    mark = tab.page.get_by_role("navigation", name="Main").get_by_text("unpaid")
+    expect(mark).to_have_count(1)
+    tab.inspect(f"{size}-portal-failed")
+
+    tab.follow("Update your card or pay the invoice")
+    [failed] = shop.usher.must("GET", "/billing/subscriptions?state=payment_failed")["items"]
+    shop.stripe.set_card(failed["id"], works=True)
+    tab.page.get_by_role("button", name="Retry payment").click()
+    expect(mark).to_have_count(0)
+    tab.page.goto(f"{shop.url}/portal")
+    expect(tab.page.get_by_role("main")).to_contain_text(re.compile(f"Renews {DATE}"))
+    expect(tab.page.get_by_role("main")).not_to_contain_text(re.compile("Ends|failed"))
+    tab.follow("Studio Pro")
+    tab.sees("Subscription", "Renews")
+    tab.inspect(f"{size}-portal-renews")
+
+
+def test_support_learns_why_it_cannot_extend(shop: Shop, tab: Tab) -> None:
+    shop.usher.person("sam@lumen.example", "support")
+    begin(shop, tab, DESKTOP, "sam@lumen.example")
+    tab.page.goto(f"{shop.url}/licenses/{shop.usher.must('GET', '/licenses')['items'][0]['id']}")
+    expect(tab.page.get_by_role("button", name="Extend")).to_be_disabled()
+    tab.sees("Only owners and operators can extend")
+    tab.inspect("support")
+
+
+def test_the_public_address_is_asked_for_once(shop: Shop, tab: Tab) -> None:
+    shop.usher.person("olga@lumen.example", "owner")
+    begin(shop, tab, DESKTOP, "olga@lumen.example")
+    tab.page.goto(f"{shop.url}/settings")
+    tab.fill("Where customers reach this server", "javascript:alert(1)")
+    tab.press("Set address")
+    expect(tab.page.get_by_label("Where customers reach this server")).to_have_attribute("aria-invalid", "true")
+    tab.fill("Where customers reach this server", "https://licenses.lumen.example")
+    tab.press("Set address")
+    tab.sees("The public address was saved")
+    tab.inspect("public-address")
+    for page, button in ("mail", "Set up"), ("sales/stripe", "Connect Stripe"):
+        tab.page.goto(f"{shop.url}/{page}")
+        tab.page.get_by_role("button", name=button).first.click()
+        expect(tab.dialog).to_contain_text("https://licenses.lumen.example")
+        expect(tab.dialog.get_by_label(re.compile("public|address for", re.IGNORECASE))).to_have_count(0)
