@@ -27,6 +27,7 @@ pub mod self_test;
 pub mod settings;
 pub mod statement;
 pub mod stripe;
+pub mod summary;
 mod sync;
 pub mod wanted;
 pub mod worker;
