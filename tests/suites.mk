@@ -26,8 +26,20 @@ coditect: build $(CODITECT_VENV)/.installed ## Check and test the example applic
 	cd examples/coditect && export PATH="$(CURDIR)/$(CODITECT_VENV)/bin:$$PATH" USHER=$(USHER) && \
 		mypy && $(ISOLATED) $(CODITECT_TESTS)
 
-selling: $(CONSOLE) build selling-tools chromium ## Test buying, billing, mail and webhooks with a stand-in for Stripe, without a network
+selling: $(CONSOLE) build selling-tools chromium postfix ## Test buying, billing, mail and webhooks with a stand-in for Stripe, without a network
 	$(WEB) $(PYTEST) ../tests/selling $(CHOSEN)
+
+# Unpacked, because an installed package would replace the machine's mail server. Only its libraries are installed.
+postfix:
+	@if [ ! -e $(VENV)/postfix/.unpacked ] && $(CAN_INSTALL); then \
+		apt-get update -qq; \
+		libraries=$$(apt-cache depends postfix | sed -n 's/^ *Depends: \(lib.*\)/\1/p'); \
+		$(APT_INSTALL) --no-upgrade openssl $$libraries > /dev/null; \
+		mkdir -p $(VENV)/postfix && cd $(VENV)/postfix; \
+		apt-get download -qq postfix sasl2-bin libsasl2-modules libsasl2-modules-db; \
+		for package in *.deb; do dpkg -x "$$package" . && rm "$$package"; done; \
+		touch .unpacked; \
+	fi
 
 mail-pictures: build selling-tools chromium ## Make the pictures of docs/mail.md
 	$(PYTEST) tests/selling/notices/pictures.py

@@ -277,6 +277,15 @@ groups:
           summary: "{{ $labels.job }} cannot apply subscriptions from Stripe to its licenses."
           runbook: docs/billing.md#outages-and-restores
 
+      - alert: UsherMailFails
+        expr: max by (job) (max_over_time(usher_mail_failing[2m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} cannot send mail, so customers get no keys and cannot sign up."
+          runbook: docs/mail.md#when-mail-fails
+
       - alert: UsherCustomerLimited
         expr: sum by (job, limit) (increase(usher_limited_calls_total[10m])) > 0
         for: 15m

@@ -16,7 +16,7 @@ use spreadsheet::{BYTES_MAX, Fault};
 use super::connection::Connection;
 use super::output::{Cell, Output, Page, Style, remark};
 use super::resource::{cell, text};
-use super::{Answered, Failure, parse};
+use super::{Answered, Failure, key_mail, parse};
 use crate::client::{Call, CallError, Client};
 
 /// Create customers, licenses and named seats from a spreadsheet that was saved as CSV
@@ -25,6 +25,7 @@ use crate::client::{Call, CallError, Client};
 Examples:
   usher import licenses.csv --check
   usher import licenses.csv
+  usher import licenses.csv --mail-keys
   usher import licenses.csv --encoding windows-1252 -o json
 
 The table has a row of headings and one row for each license:
@@ -49,6 +50,10 @@ pub(super) struct Import {
     #[arg(long)]
     check: bool,
 
+    /// Mail each key in the table to its customer, unless it was mailed before
+    #[arg(long, conflicts_with = "check")]
+    mail_keys: bool,
+
     /// Ignore columns with unknown headings instead of refusing the table
     #[arg(long)]
     ignore_unknown_columns: bool,
@@ -64,6 +69,9 @@ pub(super) struct Import {
 impl Import {
     pub(super) async fn run(self, output: Output) -> Answered {
         let client = self.connection.client()?;
+        if self.mail_keys {
+            key_mail::require_server(&client, "--mail-keys").await?;
+        }
         let body = json!({
             "file": STANDARD.encode(read(&self.file)?),
             "encoding": self.encoding,
@@ -89,6 +97,9 @@ impl Import {
         }
         for note in report["notes"].as_array().into_iter().flatten() {
             remark(&text(note, ""));
+        }
+        if self.mail_keys {
+            key_mail::all(&client, &report).await?;
         }
         Ok(())
     }

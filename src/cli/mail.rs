@@ -1,6 +1,7 @@
 //! `usher mail`: the SMTP server, the wording of mails, and the outbox.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::{Context, anyhow};
 use clap::{Args, Subcommand};
@@ -9,7 +10,7 @@ use serde_json::{Value, json};
 use super::Answered;
 use super::connection::Connection;
 use super::failure::Failure;
-use super::output::Output;
+use super::output::{Output, remark};
 use super::parse;
 use super::resource::{Kind, Paging, cell, clear, joined, minute, set, text, yes};
 use super::secret::{Secret, as_given};
@@ -33,16 +34,21 @@ pub(super) struct Noun {
 
 #[derive(Debug, Subcommand)]
 enum Verb {
-    /// Set the SMTP server; this replaces all earlier settings
+    /// Set the SMTP server and test it; this replaces all earlier settings
     #[command(after_help = "\
-Example:
+Examples:
   usher mail connect smtp.example.com --from licenses@example.com \\
-      --username usher --password-file password")]
-    Connect(Connect),
+      --username usher --password-file password
+  usher mail connect smtp.office365.com --from licenses@example.com \\
+      --tenant example.onmicrosoft.com --client-id ID --client-secret-file secret
+  usher mail connect 10.0.0.25 --from licenses@example.com --tls none --allow-unencrypted
+
+The settings are saved even if the test fails.")]
+    Connect(Box<Connect>),
     /// Remove the SMTP server
     #[command(after_help = "Example:\n  usher mail disconnect")]
     Disconnect,
-    /// Show the SMTP server
+    /// Show the SMTP server, and whether mail works
     #[command(after_help = "Example:\n  usher mail settings")]
     Settings,
     /// Send a mail with example data, and wait for the result
@@ -106,15 +112,19 @@ struct Connect {
     #[arg(long, value_name = "EMAIL")]
     from: String,
 
-    /// The encryption; none is allowed on loopback only
+    /// The encryption; none needs --allow-unencrypted, except on loopback
     #[arg(long, default_value = "starttls", value_parser = ["starttls", "tls", "none"])]
     tls: String,
+
+    /// Allow --tls none for a relay in your own network; anyone on the way can read keys and links
+    #[arg(long)]
+    allow_unencrypted: bool,
 
     /// The port [default: 587 for starttls, 465 for tls, 25 for none]
     #[arg(long)]
     port: Option<u16>,
 
-    /// The user name at the SMTP server
+    /// The user name at the SMTP server; with --tenant, the mailbox [default: that of --from]
     #[arg(long)]
     username: Option<String>,
 
@@ -126,7 +136,10 @@ struct Connect {
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
     password_file: Option<PathBuf>,
 
-    /// The authority of the SMTP server's certificate, PEM [default: those of the system]
+    #[command(flatten)]
+    oauth: OAuth,
+
+    /// The SMTP server's certificate or its authority, PEM [default: the authorities of the system]
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
     ca_certificate_file: Option<PathBuf>,
 
@@ -137,6 +150,38 @@ struct Connect {
     /// The URL at which customers reach usher, for links [default: the first node's]
     #[arg(long, value_name = "URL")]
     public_url: Option<String>,
+}
+
+#[derive(Debug, Args)]
+struct OAuth {
+    /// Sign in to Microsoft 365 with OAuth: the id or domain of the directory
+    #[arg(long, requires = "client_id", conflicts_with_all = ["password", "password_file"])]
+    tenant: Option<String>,
+
+    /// The id of the application in Entra ID
+    #[arg(long, value_name = "ID", requires = "tenant")]
+    client_id: Option<String>,
+
+    /// The application's secret; prefer a file [env: USHER_CLIENT_SECRET]
+    #[arg(
+        long,
+        value_name = "SECRET",
+        requires = "tenant",
+        conflicts_with = "client_secret_file"
+    )]
+    client_secret: Option<String>,
+
+    /// A file that contains the application's secret [env: USHER_CLIENT_SECRET_FILE]
+    #[arg(long, value_name = "FILE", requires = "tenant", value_parser = parse::path())]
+    client_secret_file: Option<PathBuf>,
+
+    /// The sign-in service of a national cloud [default: that of the global cloud]
+    #[arg(long, value_name = "URL", requires = "tenant")]
+    authority: Option<String>,
+
+    /// The scope of tokens in a national cloud [default: that of the global cloud]
+    #[arg(long, requires = "tenant")]
+    scope: Option<String>,
 }
 
 #[derive(Debug, Args)]
@@ -165,15 +210,23 @@ struct Template {
     disable: bool,
 }
 
+/// The test of the settings takes up to 30 seconds.
+const POLL_PAUSE: Duration = Duration::from_millis(250);
+const POLLS_MAX: usize = 180;
+
 const SETTINGS: Kind = Kind {
     path: "/mail/settings",
     columns: &[],
     lines: &[
         ("sending", |item| yes(item["sending"] == true)),
+        ("state", |item| cell(item, "/health/state")),
+        ("error", |item| cell(item, "/health/error")),
         ("host", |item| cell(item, "/smtp/host")),
         ("port", |item| cell(item, "/smtp/port")),
         ("tls", |item| cell(item, "/smtp/tls")),
         ("username", |item| cell(item, "/smtp/username")),
+        ("tenant", |item| cell(item, "/smtp/oauth/tenant")),
+        ("client id", |item| cell(item, "/smtp/oauth/client_id")),
         ("from", |item| cell(item, "/smtp/from")),
         ("reply to", |item| cell(item, "/smtp/reply_to")),
         ("links to", |item| cell(item, "/links_to")),
@@ -224,10 +277,7 @@ impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {
         let client = self.connection.client()?;
         match self.verb {
-            Verb::Connect(connect) => {
-                let settings = client.call(Call::put(SETTINGS.path, &connect.body()?)).await?;
-                SETTINGS.show_with(output, &settings, "\nCheck it with `usher mail test ADDRESS`.\n")
-            }
+            Verb::Connect(connect) => connect.run(&client, output).await,
             Verb::Disconnect => {
                 client.call(Call::delete(SETTINGS.path)).await?;
                 SETTINGS.show(output, &client.call(Call::get(SETTINGS.path)).await?)
@@ -255,6 +305,30 @@ impl Noun {
 }
 
 impl Connect {
+    /// A failed test is no error: scripts set up mail before the SMTP server is ready.
+    async fn run(self, client: &Client, output: Output) -> Answered {
+        let mut settings = client.call(Call::put(SETTINGS.path, &self.body()?)).await?;
+        for _ in 0..POLLS_MAX {
+            if settings["health"]["state"] != "testing" {
+                break;
+            }
+            tokio::time::sleep(POLL_PAUSE).await;
+            settings = client.call(Call::get(SETTINGS.path)).await?;
+        }
+        SETTINGS.show(output, &settings)?;
+        remark(&match settings["health"]["state"].as_str() {
+            Some("failing") => format!(
+                "warning: the settings are saved, but mail fails: {}",
+                text(&settings, "/health/error")
+            ),
+            Some("working") => {
+                "The server accepts the sender. Check delivery with `usher mail test ADDRESS`.".to_owned()
+            }
+            _ => "The settings are not tested yet. Check them with `usher mail test ADDRESS`.".to_owned(),
+        });
+        Ok(())
+    }
+
     fn body(self) -> Result<Value, Failure> {
         let password = Secret {
             flag: "--password",
@@ -263,12 +337,37 @@ impl Connect {
             file: self.password_file.as_deref(),
             reader: as_given,
         };
-        Ok(json!({
+        let oauth = self.oauth.body()?;
+        let password = if oauth.is_some() { None } else { password.read()? };
+        let mut body = json!({
             "host": self.host, "port": self.port, "tls": self.tls,
-            "username": self.username, "password": password.read()?.as_deref(),
+            "username": self.username, "password": password.as_deref(),
             "ca_certificate": content("--ca-certificate-file", self.ca_certificate_file.as_deref())?,
             "from": self.from, "reply_to": self.reply_to, "public_url": self.public_url,
-        }))
+        });
+        // Nodes of an earlier release refuse these members.
+        set(&mut body, "oauth", oauth);
+        set(&mut body, "allow_unencrypted", self.allow_unencrypted.then_some(true));
+        Ok(body)
+    }
+}
+
+impl OAuth {
+    fn body(&self) -> Result<Option<Value>, Failure> {
+        let Some(tenant) = &self.tenant else {
+            return Ok(None);
+        };
+        let secret = Secret {
+            flag: "--client-secret",
+            variable: "USHER_CLIENT_SECRET",
+            given: self.client_secret.as_deref(),
+            file: self.client_secret_file.as_deref(),
+            reader: as_given,
+        };
+        Ok(Some(json!({
+            "tenant": tenant, "client_id": self.client_id, "client_secret": secret.read()?.as_deref(),
+            "authority": self.authority, "scope": self.scope,
+        })))
     }
 }
 

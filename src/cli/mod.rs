@@ -23,6 +23,7 @@ mod import;
 mod init;
 mod join;
 mod key;
+mod key_mail;
 mod license;
 mod login;
 mod mail;

@@ -17,7 +17,7 @@ DEFINITIONS = {
     "*/src/**/*.rs": RUST_TEST,
     "*/*/tests/**/*.rs": RUST_TEST,
     "*/*/src/**/*.rs": RUST_TEST,
-    "tests/*/test_*.py": r"\ndef (test_\w+)",
+    "tests/**/test_*.py": r"\ndef (test_\w+)",
     "web-ui/tests/claims/*.mjs": r"\ntest\('(\w+)'",
 }
 

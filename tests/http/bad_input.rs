@@ -249,13 +249,16 @@ fn valid_for_notices(schema: &str) -> Option<Value> {
     Some(match schema {
         "NewSmtpServer" => json!({
             "host": "127.0.0.1", "port": 1, "tls": "tls", "username": "u", "password": "p", "ca_certificate": "pem",
-            "from": email, "reply_to": email, "public_url": url,
+            "from": email, "reply_to": email, "public_url": url, "allow_unencrypted": false,
+            "oauth": {"tenant": "t", "client_id": "c"},
         }),
         "MailTemplateChange" => json!({"enabled": true, "subject": "Subject", "body": "Text"}),
         "MailDraft" => json!({"kind": "key", "subject": "Subject", "body": "Text"}),
         "TestMail" => json!({"to": email, "kind": "key"}),
         "PasswordReset" => json!({"secret": "inv_0", "password": PASSWORD}),
-        "NewSignUp" | "NewPasswordReset" => json!({"email": email, "return_to": "/buy"}),
+        "NewKeyMails" => json!({"license_keys": ["an imported key"], "check": true}),
+        "LinkLogin" => json!({"secret": "inv_0", "totp": "123456"}),
+        "NewSignUp" | "NewPasswordReset" | "NewSignInLink" => json!({"email": email, "return_to": "/buy"}),
         "NewEmailConfirmation" => json!({"return_to": "/buy"}),
         "MailedLink" => json!({"secret": "inv_0"}),
         "NewAccount" => json!({"secret": "inv_0", "name": "New", "company": "New", "password": PASSWORD}),
@@ -316,7 +319,9 @@ fn wrong_values(name: &str, valid: &Value) -> Vec<String> {
     let specific: &[&str] = match valid {
         Value::Number(_) => &["-1", "1.5", "1e30", "18446744073709551616", "\"1\"", "true", "{}"],
         Value::Bool(_) => &["0", "\"true\"", "null", "{}"],
-        Value::Array(_) if name == "features" => &["{}", "\"GPU\"", "null", "[null]", "[5]", "[\"\"]"],
+        Value::Array(_) if name == "features" || name == "license_keys" => {
+            &["{}", "\"GPU\"", "null", "[null]", "[5]", "[\"\"]"]
+        }
         Value::Array(_) if name == "scopes" => &["{}", "\"openid\"", "null", "[null]", "[5]", "[\"two words\"]"],
         Value::Array(_) => &["{}", "\"sid\"", "null", "[null]", "[5]", "[\"sid_short\"]"],
         Value::Object(_) => &[

@@ -107,7 +107,14 @@ async fn every_node_reports_the_failing_worker_of_another() {
 #[tokio::test]
 async fn the_workers_of_a_server_are_supervised() {
     let server = TestServer::start().await;
-    for worker in ["mail", "license-full-mail", "webhooks", "sign-up-cleanup", "clocks"] {
+    for worker in [
+        "mail",
+        "license-full-mail",
+        "ending-mail",
+        "webhooks",
+        "sign-up-cleanup",
+        "clocks",
+    ] {
         let failing = server
             .metric(&format!("usher_worker_failing{{worker=\"{worker}\"}}"))
             .await;

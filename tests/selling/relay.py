@@ -17,6 +17,7 @@ from usher_kit import until
 from .stand_in import Json
 
 USERNAME, SMTP_PASSWORD = "usher", "the relay's password"
+SENDER = "licenses@vendor.example"
 
 
 def tls_server(*names: str) -> tuple[ssl.SSLContext, str]:
@@ -33,7 +34,10 @@ def part(mail: EmailMessage, subtype: str = "plain") -> str:
 
 
 class Relay:
-    """`on_recipient` and `on_content` can wait, or return a refusal such as "451 busy"."""
+    """`on_recipient` and `on_content` can wait, or return a refusal such as "451 busy".
+
+    The sender's own address, with which usher tests its settings, is always accepted.
+    """
 
     def __init__(self, tls: str = "starttls") -> None:
         self.mails: list[EmailMessage] = []
@@ -59,7 +63,7 @@ class Relay:
             "ca_certificate": self._authority,
             "username": USERNAME,
             "password": SMTP_PASSWORD,
-            "from": "licenses@vendor.example",
+            "from": SENDER,
         }
 
     def texts(self, to: str) -> list[str]:
@@ -75,7 +79,8 @@ class Relay:
 
     async def handle_RCPT(self, _server: SMTP, _session: object, envelope: Envelope, to: str, _options: object) -> str:
         envelope.rcpt_tos.append(to)
-        return await asyncio.to_thread(self.on_recipient) or "250 OK"
+        refusal = None if to == SENDER else await asyncio.to_thread(self.on_recipient)
+        return refusal or "250 OK"
 
     async def handle_DATA(self, _server: SMTP, _session: object, envelope: Envelope) -> str:
         mail = email.message_from_bytes(envelope.original_content or b"", policy=email.policy.default)

@@ -52,6 +52,17 @@ tests:
         eval_time: 70m
         exp_samples: [{labels: '{alertname="UsherBillingFails",job="bad"}', value: 1}]
 
+  - name: mail keeps failing across a change of the leader, and not only for a few minutes
+    interval: 1m
+    input_series:
+      - {series: 'usher_mail_failing{job="bad",instance="a"}', values: 1x9 0x10}
+      - {series: 'usher_mail_failing{job="bad",instance="b"}', values: 0x10 1x9}
+      - {series: 'usher_mail_failing{job="good",instance="a"}', values: 0x10 1x9}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="UsherMailFails",job="bad"}', value: 1}]
+
   - name: all nodes are sealed, and then only one
     interval: 1m
     input_series:

@@ -132,6 +132,7 @@ const routes = root.addChildren([
   at('/portal/help', () => import('./pages/portal/Help')),
   at('/allow', () => import('./pages/AuthorizeCli')),
   at('/reset-password', () => import('./pages/ResetPassword')),
+  at('/sign-in-link', () => import('./pages/SignInLink')),
   at('/setup', () => import('./pages/SetUp')),
 ]);
 

@@ -150,7 +150,11 @@ export async function clean(page) {
 /** Opens a page without a login and selects signing in with a token. */
 export async function knock(page, url, path = '/') {
   await page.goto(url + path);
-  await page.getByRole('button', { name: 'Sign in with an API token' }).click();
+  const token = page.getByRole('button', { name: 'Sign in with an API token' });
+  const more = page.getByRole('button', { name: 'More options' });
+  await token.or(more).waitFor();
+  if (await more.isVisible()) await more.click();
+  await token.click();
 }
 
 export async function signInByPassword(page, url, { email, password }, path = '/') {

@@ -15,6 +15,7 @@ mod free;
 pub mod history;
 mod intake;
 pub mod key;
+pub mod manual;
 mod notices;
 pub mod offer;
 mod queue;

@@ -230,6 +230,7 @@ fn notices(api: &Api) -> Vec<String> {
         .chain(api.signer().certificate_missing())
         .chain(api.cluster().ledger(usher_sites::expiry::warning))
         .chain(api.cluster().ledger(usher_sites::spare_seats::urgent_notices))
+        .chain(api.cluster().ledger(usher_notices::mail::health::warning))
         .chain(first_day)
         .collect()
 }

@@ -77,6 +77,8 @@ impl Background {
         if !matches!(config.api_transport, ApiTransport::Simulated) {
             self.start("mail", &worker, mail::sender::run);
             self.start("license-full-mail", &worker, mail::license_full::run);
+            let is_manual: mail::ending::IsManual = usher_billing::manual::is_manual;
+            self.start("ending-mail", &(worker.clone(), is_manual), mail::ending::run);
             self.start("sign-up-cleanup", &worker, sign_up::prune::run);
             let (networks, proxy) = (config.webhook_networks.clone(), config.webhook_proxy.clone());
             self.start("webhooks", &(worker.clone(), networks, proxy), webhooks::sender::run);

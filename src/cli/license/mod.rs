@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::Answered;
 use super::connection::Connection;
 use super::export::{self, Exportable};
+use super::key_mail;
 use super::output::{Cell, Output, Style};
 use super::parse::{self, End};
 use super::resource::{Kind, Listing, Paging, cell, end, entitlements, minute, set, state, text};
@@ -44,6 +45,7 @@ enum Verb {
     #[command(after_help = "\
 Examples:
   usher license create --plan coditect:pro --customer EXAMPLE-1 --expires 365d
+  usher license create --plan coditect:pro --customer EXAMPLE-1 --mail-key
   usher license create --plan coditect:pro --customer EXAMPLE-1 --seats 25 --expires 2028-01-01 \\
       --entitlement gpu --entitlement projects=20")]
     Create(Create),
@@ -238,6 +240,10 @@ struct Create {
     /// An entitlement, in addition to or instead of the plan's: NAME, NAME=NUMBER or NAME=TEXT; can be repeated
     #[arg(long = "entitlement", value_name = "NAME[=VALUE]", value_parser = parse::entitlement)]
     entitlements: Vec<(String, Value)>,
+
+    /// Also mail the key to the customer
+    #[arg(long)]
+    mail_key: bool,
 }
 
 #[derive(Debug, Args)]
@@ -428,10 +434,10 @@ impl Noun {
             Verb::Usage(usage) => return usage.run(&client, output).await,
             Verb::Assign(address) => return address.assign(&client, output).await,
             Verb::Unassign(address) => return address.unassign(&client, output).await,
-            Verb::Create(create) => return KIND.show_with(output, &create.send(&client).await?, KEY_ONCE),
+            Verb::Create(create) => return show_key(&client, output, create.mail_key, create.send(&client)).await,
             Verb::RotateKey(rotate) => {
-                let item = act(&rotate.which, "rotate-key", rotate.body()).await?;
-                return KIND.show_with(output, &item, KEY_ONCE);
+                let rotated = async { Ok(act(&rotate.which, "rotate-key", rotate.body()).await?) };
+                return show_key(&client, output, rotate.mail_key, rotated).await;
             }
             Verb::Show(which) => KIND.get(&client, &which.license).await?,
             Verb::Update(update) => {
@@ -482,6 +488,24 @@ impl Create {
         }
         Ok(KIND.create(client, &body).await?)
     }
+}
+
+/// Makes a key and shows it. It is mailed afterwards, so that a failure there does not lose it.
+async fn show_key(
+    client: &Client,
+    output: Output,
+    is_mailed: bool,
+    make: impl Future<Output = Result<Value, super::Failure>>,
+) -> Answered {
+    if is_mailed {
+        key_mail::require_server(client, "--mail-key").await?;
+    }
+    let license = make.await?;
+    KIND.show_with(output, &license, KEY_ONCE)?;
+    if is_mailed {
+        key_mail::one(client, &license).await?;
+    }
+    Ok(())
 }
 
 /// Printed below a license with its key.

@@ -41,6 +41,10 @@ pub(super) struct RotateKey {
     /// Also end all live sessions, because the key has leaked
     #[arg(long, conflicts_with = "old_key_until")]
     end_sessions: bool,
+
+    /// Also mail the new key to the customer
+    #[arg(long)]
+    pub(super) mail_key: bool,
 }
 
 impl RotateKey {

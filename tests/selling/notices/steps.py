@@ -1,11 +1,14 @@
 """Steps that these tests share."""
 
+import base64
+import hmac
 import subprocess
+import time
 from pathlib import Path
 
 from usher_kit import Client, manual, try_command, until
 
-from ..servers import Usher
+from ..servers import PASSWORD, Usher
 from ..stand_in import Json
 
 
@@ -25,6 +28,35 @@ def listed(usher: Usher, path: str, **members: object) -> Json:
         return [item for item in usher.must("GET", path)["items"] if members.items() <= item.items()]
 
     return until(found, f"{members} in {path}")[0]
+
+
+def health(usher: Usher, *states: str) -> Json:
+    """Waits until mail has one of these states."""
+
+    def found() -> list[Json]:
+        return [now for now in [usher.must("GET", "/mail/settings")["health"]] if now["state"] in states]
+
+    return until(found, f"mail to be {states}")[0]
+
+
+def connect(usher: Usher, settings: Json) -> str | None:
+    """Saves mail settings, and returns the error of their test."""
+    usher.must("PUT", "/mail/settings", settings)
+    error: str | None = health(usher, "working", "failing")["error"]
+    return error
+
+
+def code(seed: str, steps_ahead: int = 0) -> str:
+    """A code of an authenticator app (RFC 6238)."""
+    digest = hmac.digest(base64.b32decode(seed), (int(time.time()) // 30 + steps_ahead).to_bytes(8), "sha1")
+    return f"{(int.from_bytes(digest[digest[-1] & 15 :][:4]) & 0x7FFFFFFF) % 10**6:06}"
+
+
+def add_second_factor(person: Client) -> str:
+    """Returns its seed. The current code is used up."""
+    seed = str(person.must("POST", "/me/totp", {"password": PASSWORD})["secret"])
+    person.must("POST", "/me/totp", {"password": PASSWORD, "secret": seed, "code": code(seed)})
+    return seed
 
 
 def refused_field(client: Client, method: str, path: str, body: Json) -> str:

@@ -1382,6 +1382,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/mail/keys": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Mail license keys to their customers. A key is mailed to an address once, unless that mail has failed. */
+        post: operations["mail_license_keys"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/mail/render": {
         parameters: {
             query?: never;
@@ -1408,7 +1425,10 @@ export interface paths {
         };
         /** Get the mail settings. */
         get: operations["get_mail_settings"];
-        /** Set the SMTP server. Mails from the time without one are not sent. */
+        /**
+         * Set the SMTP server. The leader then tests it; read the settings until `health.state` is no longer `testing`. Mails
+         *     from the time without a server are not sent.
+         */
         put: operations["set_mail_settings"];
         post?: never;
         /** Remove the SMTP server. No mails are sent afterwards, and sign-up with a password is off. */
@@ -2172,6 +2192,61 @@ export interface paths {
         get: operations["finish_sign_in"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sign-in/link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get whether people can sign in with a mailed link. */
+        get: operations["get_sign_in_link"];
+        put?: never;
+        /**
+         * Mail a link that signs in, at most three times per hour to one address. Only customers' people with a confirmed
+         *     address and no account at an identity provider get one.
+         */
+        post: operations["start_sign_in_link"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sign-in/link/finish": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Sign in with a link. It works once; a missing or wrong second factor does not use it up. */
+        post: operations["finish_sign_in_link"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sign-in/link/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Check a link that signs in without using it. */
+        post: operations["preview_sign_in_link"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3706,6 +3781,22 @@ export interface components {
             /** @description The license key. */
             license_key: components["schemas"]["LicenseKey"];
         };
+        /** @description The mail for one key. */
+        KeyMail: {
+            license: components["schemas"]["LicenseId"];
+            result: components["schemas"]["KeyMailResult"];
+            /** @description The customer's address, or else that of its first admin. */
+            to?: string | null;
+        };
+        /**
+         * @description Whether a key is mailed.
+         * @enum {string}
+         */
+        KeyMailResult: "queued" | "already_mailed" | "no_recipient" | "not_active";
+        /** @description One result for each key, in their order. */
+        KeyMails: {
+            items: components["schemas"]["KeyMail"][];
+        };
         /** @description The prefix of a product's license keys, such as `CODITECT`. */
         KeyPrefix: string;
         /** @description What happens to the old key and to live sessions. */
@@ -3901,6 +3992,12 @@ export interface components {
             /** @description What needs an operator's attention now. */
             warnings: string[];
         };
+        /** @description A link that signs in. */
+        LinkLogin: {
+            /** @description The part of the link after the `#`. */
+            secret: components["schemas"]["LinkSecret"];
+            totp?: components["schemas"]["TotpCode"] | null;
+        };
         /** @description A link that can be used. */
         LinkPreview: {
             /** @description The address of the invited person; `null` if the link is for the first owner. */
@@ -4002,13 +4099,26 @@ export interface components {
             kind: components["schemas"]["MailKind"];
             subject?: components["schemas"]["MailSubject"] | null;
         };
+        /** @description Whether mail works. */
+        MailHealth: {
+            /** @description Why mail fails. */
+            error?: string | null;
+            since?: components["schemas"]["Timestamp"] | null;
+            state: components["schemas"]["MailHealthState"];
+        };
+        /**
+         * @description The result of the test of the settings, and of the mails since.
+         * @enum {string}
+         */
+        MailHealthState: "testing" | "working" | "failing";
         /**
          * @description The kind of a mail.
          * @enum {string}
          */
-        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset";
+        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset" | "ending" | "sign_in";
         /** @description How mail is sent. */
         MailSettings: {
+            health?: components["schemas"]["MailHealth"] | null;
             /** @description The start of links in mails. */
             links_to: string;
             /** @description Whether mails are sent. In a copy of a cluster, it is false until the settings are saved again. */
@@ -4179,6 +4289,13 @@ export interface components {
              * @default 3600
              */
             expires_seconds?: number | null;
+        };
+        /** @description Keys to mail to their customers. */
+        NewKeyMails: {
+            /** @description Only show what would be mailed. */
+            check?: boolean;
+            /** @description The current keys of the licenses. */
+            license_keys: components["schemas"]["LicenseKey"][];
         };
         /** @description A license to create. */
         NewLicense: {
@@ -4355,17 +4472,34 @@ export interface components {
              */
             usage_days?: number | null;
         };
+        /** @description A request for a link that signs in. */
+        NewSignInLink: {
+            email: components["schemas"]["Email"];
+            return_to?: components["schemas"]["ReturnTo"] | null;
+        };
         /** @description The start of a sign-up. */
         NewSignUp: {
             email: components["schemas"]["Email"];
             return_to?: components["schemas"]["ReturnTo"] | null;
         };
+        /** @description An application in Entra ID that has the permission `SMTP.SendAsApp`. */
+        NewSmtpOAuth: {
+            authority?: components["schemas"]["IssuerUrl"] | null;
+            client_id: components["schemas"]["ClientId"];
+            client_secret?: components["schemas"]["SmtpCredential"] | null;
+            scope?: components["schemas"]["ScopeName"] | null;
+            /** @description The directory's id or domain. */
+            tenant: components["schemas"]["ClientId"];
+        };
         /** @description The SMTP server. It replaces the existing settings completely. */
         NewSmtpServer: {
+            /** @description Allows `tls: none` for a relay in your own network. Anyone on the way can then read keys and links. */
+            allow_unencrypted?: boolean;
             ca_certificate?: components["schemas"]["CertificatesPem"] | null;
             /** @description The sender's address. The sender's name is that of the branding. */
             from: components["schemas"]["Email"];
             host: components["schemas"]["SmtpHost"];
+            oauth?: components["schemas"]["NewSmtpOAuth"] | null;
             password?: components["schemas"]["SmtpCredential"] | null;
             /**
              * Format: int32
@@ -6175,6 +6309,11 @@ export interface components {
         ShownKey: {
             key: string;
         };
+        /** @description Whether the sign-in with a link is on. */
+        SignInLinkOptions: {
+            /** @description Whether customers' people can ask for a link. This needs an SMTP server. */
+            by_mail: boolean;
+        };
         /** @description The public data of a provider, for the sign-in page. */
         SignInProvider: {
             id: components["schemas"]["ProviderId"];
@@ -6256,11 +6395,19 @@ export interface components {
         SmtpCredential: string;
         /** @description The host name or IP address of an SMTP server. */
         SmtpHost: string;
+        /** @description The application in Entra ID, without its secret. */
+        SmtpOAuth: {
+            authority: string;
+            client_id: string;
+            scope: string;
+            tenant: string;
+        };
         /** @description The SMTP server, without its password. */
         SmtpServer: {
             ca_certificate?: string | null;
             from: string;
             host: string;
+            oauth?: components["schemas"]["SmtpOAuth"] | null;
             /** Format: int32 */
             port: number;
             public_url?: string | null;
@@ -10527,6 +10674,44 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    mail_license_keys: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewKeyMails"];
+            };
+        };
+        responses: {
+            /** @description What is mailed. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeyMails"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     render_mail: {
         parameters: {
             query?: never;
@@ -12602,6 +12787,131 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
+    get_sign_in_link: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Whether links are sent. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignInLinkOptions"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
+    start_sign_in_link: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewSignInLink"];
+            };
+        };
+        responses: {
+            /** @description The same response for every address. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LinkRequested"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    finish_sign_in_link: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["LinkLogin"];
+            };
+        };
+        responses: {
+            /** @description The person is signed in. `Set-Cookie` has the login. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignUp"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["SIGN_IN_REFUSED-TOTP_REQUIRED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["REQUEST_TOO_LATE"];
+            410: components["responses"]["INVITATION_INVALID"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    preview_sign_in_link: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MailedLink"];
+            };
+        };
+        responses: {
+            /** @description The link is valid. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignUp"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            408: components["responses"]["INVALID_REQUEST"];
+            410: components["responses"]["INVITATION_INVALID"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
     list_sign_in_providers: {

@@ -144,6 +144,7 @@ const PAST: { [name: string]: string } = {
   remove_mail_settings: 'SMTP server removed',
   update_mail_template: 'Mail wording changed',
   send_test_mail: 'Test mail queued',
+  mail_license_keys: 'License key mailed',
   resend_mail: 'Mail queued again',
   request_email_confirmation: 'Confirmation link requested',
   confirm_email: 'E-mail address confirmed',

@@ -1,3 +1,4 @@
+import { MailKey } from '../mail/MailKeys';
 import { KeyUsageGuide } from '../ui/KeyUsageGuide';
 import { OneTimeSecret } from '../ui/OneTimeSecret';
 
@@ -7,7 +8,14 @@ export function LicenseKeyDialog({ license, onClose }: { license: string | null;
       title="The license key"
       secret={license}
       what="key"
-      more={(onCopied) => license && <KeyUsageGuide license={license} onCopied={onCopied} />}
+      more={(onCopied) =>
+        license && (
+          <>
+            <MailKey license={license} onMailed={onCopied} />
+            <KeyUsageGuide license={license} onCopied={onCopied} />
+          </>
+        )
+      }
       onClose={onClose}
     >
       This key is shown only once, because the server stores only a hash of it. Send it to the customer now. If it is

@@ -1,16 +1,39 @@
-import { Button, NumberInput, PasswordInput, Select, SimpleGrid, Textarea, TextInput } from '@mantine/core';
+import { Button, Checkbox, NumberInput, PasswordInput, Select, SimpleGrid, Textarea, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
-import { api, type Schemas } from '../api/client';
+import { notifications } from '@mantine/notifications';
+import { api, body, type Schemas } from '../api/client';
 import { useSave } from '../api/useSave';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { FormDialog } from '../ui/FormDialog';
+import { FailureNote, useVerdict } from './useVerdict';
 
 const MODES = [
   { value: 'starttls', label: 'STARTTLS' },
   { value: 'tls', label: 'TLS' },
-  { value: 'none', label: 'None (loopback only)' },
+  { value: 'none', label: 'None' },
+];
+const LOGINS = [
+  { value: 'password', label: 'Password, or no login' },
+  { value: 'oauth', label: 'Microsoft 365 (OAuth)' },
 ];
 const PORTS = { starttls: '587', tls: '465', none: '25' };
+
+const FIELDS = [
+  'host',
+  'port',
+  'tls',
+  'username',
+  'password',
+  'from',
+  'reply_to',
+  'public_url',
+  'ca_certificate',
+  'oauth.tenant',
+  'oauth.client_id',
+  'oauth.client_secret',
+];
+
+const given = (values: object) => Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));
 
 /** Keeps no draft, because it contains a password. */
 export function SmtpForm({ settings, onClose }: { settings: Schemas['MailSettings']; onClose: () => void }) {
@@ -20,6 +43,9 @@ export function SmtpForm({ settings, onClose }: { settings: Schemas['MailSetting
       host: smtp?.host ?? '',
       port: (smtp?.port ?? '') as number | string,
       tls: smtp?.tls ?? 'starttls',
+      allow_unencrypted: smtp?.tls === 'none',
+      login: smtp?.oauth ? 'oauth' : 'password',
+      oauth: { tenant: smtp?.oauth?.tenant ?? '', client_id: smtp?.oauth?.client_id ?? '', client_secret: '' },
       username: smtp?.username ?? '',
       password: '',
       from: smtp?.from ?? '',
@@ -28,31 +54,50 @@ export function SmtpForm({ settings, onClose }: { settings: Schemas['MailSetting
       ca_certificate: smtp?.ca_certificate ?? '',
     },
   });
-  const save = useSave({
-    send: ({ host, from, ...optional }: typeof form.values, header) => {
-      const given = Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== ''));
-      return api.PUT('/api/v1/mail/settings', { params: { header }, body: { ...given, host, from } });
+  const isOAuth = form.values.login === 'oauth';
+  const verdict = useVerdict(
+    () => body(api.GET('/api/v1/mail/settings')),
+    ({ health }) => (health?.state === 'testing' ? undefined : (health?.error ?? null)),
+    ({ health }) => {
+      notifications.show({
+        message: `Saved. ${health ? 'The server accepts the sender. ' : ''}Send a test to check delivery.`,
+      });
+      onClose();
     },
-    successMessage: () => 'Saved. Send a test mail to check the settings.',
-    onDone: onClose,
+  );
+  const save = useSave({
+    send: ({ host, from, login, oauth, password, allow_unencrypted, ...optional }: typeof form.values, header) => {
+      // A national cloud is set with the command line, and stays.
+      const application = { ...smtp?.oauth, ...oauth, client_secret: oauth.client_secret || undefined };
+      const members = {
+        ...given(optional),
+        ...(login === 'oauth' ? { oauth: application } : given({ password })),
+        ...(allow_unencrypted && { allow_unencrypted }),
+      };
+      return api.PUT('/api/v1/mail/settings', { params: { header }, body: { ...members, host, from } });
+    },
+    onDone: () => verdict.mutate(undefined),
   });
   const remove = useSave({
     send: (_: undefined, header) => api.DELETE('/api/v1/mail/settings', { params: { header } }),
     successMessage: () => 'The SMTP server was removed.',
     onDone: onClose,
   });
-  const error = useFieldErrors(
-    form,
-    save.error,
-    Object.fromEntries(Object.keys(form.values).map((name) => [name, {}])),
-  );
+  const error = useFieldErrors(form, save.error, Object.fromEntries(FIELDS.map((name) => [name, {}])));
   return (
     <FormDialog
       title="SMTP server"
       submit="Save"
-      busy={save.isPending}
-      error={error ?? remove.error}
-      onSubmit={() => save.mutate(form.values)}
+      dismiss={verdict.data ? 'Close' : undefined}
+      busy={save.isPending || verdict.isPending}
+      error={error ?? remove.error ?? verdict.error}
+      note={
+        verdict.data && !remove.error ? <FailureNote title="Saved, but mail fails" error={verdict.data} /> : undefined
+      }
+      onSubmit={() => {
+        verdict.reset();
+        save.mutate(form.values);
+      }}
       onClose={onClose}
       extra={
         smtp && (
@@ -62,7 +107,12 @@ export function SmtpForm({ settings, onClose }: { settings: Schemas['MailSetting
         )
       }
     >
-      <TextInput label="Host" placeholder="smtp.example.com" data-autofocus {...form.getInputProps('host')} />
+      <TextInput
+        label="Host"
+        placeholder={isOAuth ? 'smtp.office365.com' : 'smtp.example.com'}
+        data-autofocus
+        {...form.getInputProps('host')}
+      />
       <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
         <Select label="Encryption" allowDeselect={false} data={MODES} {...form.getInputProps('tls')} />
         <NumberInput
@@ -72,13 +122,41 @@ export function SmtpForm({ settings, onClose }: { settings: Schemas['MailSetting
           allowDecimal={false}
           {...form.getInputProps('port')}
         />
-        <TextInput label="Username" autoComplete="off" {...form.getInputProps('username')} />
-        <PasswordInput
-          label="Password"
-          autoComplete="new-password"
-          placeholder={smtp?.username ? 'Unchanged' : ''}
-          {...form.getInputProps('password')}
+      </SimpleGrid>
+      {form.values.tls === 'none' && (
+        <Checkbox
+          label="This is a relay in my own network"
+          description="Anyone on the way can read license keys and links."
+          {...form.getInputProps('allow_unencrypted', { type: 'checkbox' })}
         />
+      )}
+      <Select label="Login" allowDeselect={false} data={LOGINS} {...form.getInputProps('login')} />
+      <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
+        <TextInput
+          label={isOAuth ? 'Mailbox' : 'Username'}
+          placeholder={isOAuth ? 'The same as From' : ''}
+          autoComplete="off"
+          {...form.getInputProps('username')}
+        />
+        {isOAuth ? (
+          <>
+            <TextInput label="Directory (tenant) ID" {...form.getInputProps('oauth.tenant')} />
+            <TextInput label="Application (client) ID" {...form.getInputProps('oauth.client_id')} />
+            <PasswordInput
+              label="Client secret"
+              autoComplete="new-password"
+              placeholder={smtp?.oauth ? 'Unchanged' : 'Its value, not its ID'}
+              {...form.getInputProps('oauth.client_secret')}
+            />
+          </>
+        ) : (
+          <PasswordInput
+            label="Password"
+            autoComplete="new-password"
+            placeholder={smtp?.username && !smtp.oauth ? 'Unchanged' : ''}
+            {...form.getInputProps('password')}
+          />
+        )}
         <TextInput label="From" placeholder="licenses@example.com" {...form.getInputProps('from')} />
         <TextInput label="Reply to" placeholder="Optional" {...form.getInputProps('reply_to')} />
       </SimpleGrid>
@@ -90,7 +168,7 @@ export function SmtpForm({ settings, onClose }: { settings: Schemas['MailSetting
       />
       <Textarea
         label="CA certificate"
-        description="Only for a server with a private certificate, in PEM format"
+        description="Only for a private authority or a self-signed certificate, in PEM format"
         {...form.getInputProps('ca_certificate')}
       />
     </FormDialog>

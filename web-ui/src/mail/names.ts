@@ -8,6 +8,7 @@ export const KINDS: { [kind in Schemas['MailKind']]: string } = {
   renewal: 'Renewal',
   payment_failed: 'Failed payment',
   cancelled: 'Cancellation',
+  ending: 'License ends soon',
   ended: 'License ended',
   license_full: 'License often full',
   invitation: 'Invitation',
@@ -16,6 +17,7 @@ export const KINDS: { [kind in Schemas['MailKind']]: string } = {
   address_in_use: 'Sign-up of a team member',
   confirmation: 'Address confirmation',
   password_reset: 'Forgotten password',
+  sign_in: 'Sign-in link',
 };
 
 export const TONES: { [state in Schemas['MailState']]: Tone } = {

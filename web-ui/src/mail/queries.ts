@@ -6,6 +6,7 @@ import { pages } from '../api/queries';
 export const settings = queryOptions({
   queryKey: ['mail', 'settings'],
   queryFn: () => body(api.GET('/api/v1/mail/settings')),
+  refetchInterval: ({ state }) => (state.data?.health?.state === 'testing' ? 500 : 15_000),
 });
 
 export const templates = queryOptions({

@@ -6,6 +6,7 @@ import type { Problem, Schemas } from '../api/client';
 import { checkTable, importTable, type Report, type TableFile } from '../api/importTable';
 import type { Columns } from '../format/csv';
 import { quantity } from '../format/refusal';
+import { MailImportedKeys } from '../mail/MailKeys';
 import { Callout } from '../ui/Callout';
 import { downloadCsv } from '../ui/download';
 import { ErrorMessage } from '../ui/ErrorMessage';
@@ -142,6 +143,7 @@ export function Page() {
               <Text size="sm">To get them again later, import the same file again.</Text>
             </Group>
           )}
+          {done && <MailImportedKeys licenses={done.licenses} />}
         </Stack>
       </Panel>
       {checked && <Preview licenses={checked.report.licenses} />}

@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { Schemas } from '../api/client';
 import { usePermissions } from '../auth/login';
+import { sentence } from '../forms/useFieldErrors';
 import { KINDS, TONES } from '../mail/names';
 import { Outbox } from '../mail/Outbox';
 import { settings, templates } from '../mail/queries';
@@ -50,13 +51,19 @@ function Server() {
   return (
     <Panel title="SMTP server" actions={actions}>
       <QueryResult query={query}>
-        {({ smtp, sending, links_to }) => (
+        {({ smtp, sending, links_to, health }) => (
           <Stack gap="sm">
             {!sending && (
               <Callout title="No mail is sent">
                 {smtp
                   ? 'This cluster is a copy. To send from it, save the settings again.'
                   : 'Customers can read their messages in the portal. Sign-up with a password needs an SMTP server.'}
+              </Callout>
+            )}
+            {health?.error && (
+              <Callout tone="bad" title="Mail fails">
+                <div style={{ overflowWrap: 'anywhere' }}>{sentence(health.error)}</div>
+                <div>Correct the settings, or send a test if the cause is gone.</div>
               </Callout>
             )}
             {smtp && (

@@ -6,6 +6,7 @@ import { queries, type Summary } from '../api/queries';
 import { refusals } from '../api/refusals';
 import { clusterHealth } from '../format/cluster';
 import { reasonText } from '../format/refusal';
+import { MailWarning } from '../mail/MailWarning';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
 import { refusalColumns } from '../ui/refusalColumns';
@@ -21,6 +22,7 @@ export function Page() {
   const summary = useQuery(queries.summary);
   return (
     <PageLayout title="Overview">
+      <MailWarning />
       <QueryResult query={summary}>
         {(all) =>
           all.all.licenses === 0 ? (

@@ -1,13 +1,10 @@
 // Offers a mailed link for a new password, and says who else can create one.
-import { Anchor, Button, Stack, Text } from '@mantine/core';
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { Anchor, Stack, Text } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api, body, type Problem, sendChange } from '../api/client';
-import { fieldErrors } from '../forms/fieldErrors';
-import { Callout } from '../ui/Callout';
-import { ErrorMessage } from '../ui/ErrorMessage';
+import { api, body } from '../api/client';
 import { supportLink, useBranding } from './branding';
-import { here } from './SignInProviders';
+import { LinkRequest } from './LinkRequest';
 
 /** `email` is the address in the sign-in form. */
 export function ForgottenPassword({ email }: { email: string }) {
@@ -25,7 +22,12 @@ export function ForgottenPassword({ email }: { email: string }) {
       </Anchor>
       {isOpen && !isPending && (
         <Stack gap="xs" mt={4}>
-          {data?.by_mail && <ByMail key={email} email={email} />}
+          {data?.by_mail && (
+            <LinkRequest key={email} path="/api/v1/password-reset" email={email} label="Send me a link">
+              If <b>{email}</b> has a customer account with a password, we are sending it a link that works for one
+              hour.
+            </LinkRequest>
+          )}
           <Text size="sm">
             {data?.by_mail ? 'You can also ask' : 'Ask'} your team admin or{' '}
             {support ? <a href={supportLink(support)}>{support}</a> : 'the owner of this server'} for a link to choose a
@@ -34,34 +36,5 @@ export function ForgottenPassword({ email }: { email: string }) {
         </Stack>
       )}
     </div>
-  );
-}
-
-function ByMail({ email }: { email: string }) {
-  const { mutate, error, isPending, isSuccess } = useMutation<unknown, Problem>({
-    mutationFn: () => sendChange(() => api.POST('/api/v1/password-reset', { body: { email, return_to: here() } })),
-  });
-  if (isSuccess) {
-    return (
-      <Callout title="Check your inbox" alert>
-        <div>
-          If <b>{email}</b> has a customer account with a password, we are sending it a link that works for one hour.
-        </div>
-      </Callout>
-    );
-  }
-  return (
-    <>
-      <Button variant="default" size="sm" loading={isPending} onClick={() => mutate()}>
-        Send me a link
-      </Button>
-      {fieldErrors(error, ['email']).at.email ? (
-        <Callout tone="bad" alert>
-          Enter your e-mail address above.
-        </Callout>
-      ) : (
-        error && <ErrorMessage error={error} />
-      )}
-    </>
   );
 }

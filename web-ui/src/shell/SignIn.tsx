@@ -1,9 +1,16 @@
 import { Anchor, Button, Checkbox, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { Link, useLocation } from '@tanstack/react-router';
 import { useState } from 'react';
+import { billing } from '../api/billing';
+import { api, body } from '../api/client';
 import { signInByPassword, signInByToken } from '../auth/login';
 import { Callout } from '../ui/Callout';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { ForgottenPassword } from './ForgottenPassword';
+import { LinkRequest } from './LinkRequest';
+import { isPortalPage } from './navigation';
+import { OneTimeCode } from './OneTimeCode';
 import { SignedOutLayout, useSignedOutForm } from './SignedOutLayout';
 import { SignInErrorNote, SignInProviders } from './SignInProviders';
 import { TeamChoice } from './TeamChoice';
@@ -25,6 +32,30 @@ export function SignIn({ notice }: { notice?: string }) {
           <SignInProviders />
         </div>
       </div>
+      <OtherWays byToken={byToken} onToggle={() => setByToken(!byToken)} />
+    </SignedOutLayout>
+  );
+}
+
+/** Buyers have no API token, so where they sign in, it takes one more click. */
+function OtherWays({ byToken, onToggle }: { byToken: boolean; onToggle: () => void }) {
+  const offers = useQuery({ ...billing.offers, retry: false });
+  const { pathname } = useLocation();
+  const [isOpen, setOpen] = useState(false);
+  if (offers.isLoading && !offers.isFetched) return null;
+  const isForSale = Boolean(offers.data?.items.length);
+  const isFolded = !isOpen && !byToken && (isForSale || isPortalPage(pathname));
+  const label = byToken ? 'Sign in with a password' : 'Sign in with an API token';
+  return (
+    <>
+      {isForSale && (
+        <Text ta="center" size="sm" mt="md">
+          No account yet?{' '}
+          <Anchor component={Link} to="/buy" size="sm" td="underline">
+            See the plans
+          </Anchor>
+        </Text>
+      )}
       <Text ta="center" size="sm" mt="md">
         <Anchor
           component="button"
@@ -32,12 +63,12 @@ export function SignIn({ notice }: { notice?: string }) {
           size="sm"
           c="dimmed"
           td="underline"
-          onClick={() => setByToken(!byToken)}
+          onClick={isFolded ? () => setOpen(true) : onToggle}
         >
-          {byToken ? 'Sign in with a password' : 'Sign in with an API token'}
+          {isFolded ? 'More options' : label}
         </Anchor>
       </Text>
-    </SignedOutLayout>
+    </>
   );
 }
 
@@ -78,6 +109,7 @@ export function ByPassword() {
   const [email, setEmail] = useState('');
   const [password, setPassword] = useState('');
   const [code, setCode] = useState('');
+  const links = useQuery({ queryKey: ['sign-in-link'], queryFn: () => body(api.GET('/api/v1/sign-in/link')) });
   const { busy, error, submit } = useSignedOutForm(() =>
     signInByPassword(email.trim(), password, code.trim() || undefined),
   );
@@ -103,18 +135,16 @@ export function ByPassword() {
           onChange={(event) => setPassword(event.currentTarget.value)}
         />
         <ForgottenPassword email={email.trim()} />
-        <TextInput
-          label="One-time code"
-          description="Only if two-factor authentication is on."
-          autoComplete="one-time-code"
-          inputMode="numeric"
-          value={code}
-          onChange={(event) => setCode(event.currentTarget.value)}
-        />
-        {error && <ErrorMessage error={error} />}
+        <OneTimeCode error={error} value={code} onChange={setCode} />
         <Button type="submit" size="sm" fullWidth mt="xs" loading={busy}>
           Sign in
         </Button>
+        {links.data?.by_mail && (
+          <LinkRequest key={email} path="/api/v1/sign-in/link" email={email.trim()} label="Mail me a sign-in link">
+            If <b>{email.trim()}</b> has a customer account with a confirmed address, we are sending it a link that
+            works for 15 minutes. If none arrives, sign in as you did before.
+          </LinkRequest>
+        )}
       </Stack>
     </form>
   );

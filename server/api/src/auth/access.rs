@@ -184,6 +184,7 @@ pub(crate) const RULES: &[Rule] = &[
     rule("PATCH", "/mail/templates/{id}", Operator, Nobody),
     rule("POST", "/mail/render", Operator, Nobody),
     rule("POST", "/mail/test", Operator, Nobody),
+    rule("POST", "/mail/keys", Support, Nobody),
     rule("GET", "/mails", Auditor, Admin),
     rule("GET", "/mails/{id}", Auditor, Admin),
     rule("POST", "/mails/{id}/resend", Support, Nobody),

@@ -13,6 +13,7 @@ type ByResult = Family<[(&'static str, &'static str); 1], Counter>;
 pub struct Outboxes {
     mail_attempts: ByResult,
     mails_pending: Gauge,
+    mail_failing: Gauge,
     webhook_attempts: ByResult,
     webhooks_pending: Gauge,
 }
@@ -26,6 +27,11 @@ impl Outboxes {
             new.mail_attempts.clone(),
         );
         registry.register("mails_pending", "Mails that wait to be sent", new.mails_pending.clone());
+        registry.register(
+            "mail_failing",
+            "Whether a fault stops all mails",
+            new.mail_failing.clone(),
+        );
         registry.register(
             "webhook_attempts",
             "Attempts to deliver a webhook, by result",
@@ -56,6 +62,10 @@ impl Outboxes {
 
     pub fn set_mails_pending(&self, pending: usize) {
         self.mails_pending.set(count(pending));
+    }
+
+    pub fn set_mail_failing(&self, is_failing: bool) {
+        self.mail_failing.set(is_failing.into());
     }
 
     pub fn set_webhooks_pending(&self, pending: usize) {

@@ -1,5 +1,6 @@
 //! The kinds of mail, with their default wording.
 
+use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -8,7 +9,7 @@ use utoipa::ToSchema;
 #[serde(rename_all = "snake_case")]
 #[schema(as = MailKind)]
 pub enum Kind {
-    /// The key of a license that was bought.
+    /// The key of a license.
     Key,
     /// A trial ends soon.
     TrialEnding,
@@ -34,6 +35,10 @@ pub enum Kind {
     Confirmation,
     /// A link that replaces a forgotten password.
     PasswordReset,
+    /// A license that was created by hand or imported ends soon.
+    Ending,
+    /// A link that signs in without a password.
+    SignIn,
 }
 
 /// The fixed data of a kind.
@@ -47,12 +52,13 @@ pub(crate) struct Definition {
 }
 
 impl Kind {
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 15] = [
         Self::Key,
         Self::TrialEnding,
         Self::Renewal,
         Self::PaymentFailed,
         Self::Cancelled,
+        Self::Ending,
         Self::Ended,
         Self::LicenseFull,
         Self::Invitation,
@@ -61,6 +67,7 @@ impl Kind {
         Self::AddressInUse,
         Self::Confirmation,
         Self::PasswordReset,
+        Self::SignIn,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -71,15 +78,33 @@ impl Kind {
     pub(crate) const fn is_requested(self) -> bool {
         matches!(
             self,
-            Self::SignUp | Self::AccountExists | Self::AddressInUse | Self::Confirmation | Self::PasswordReset
+            Self::SignUp
+                | Self::AccountExists
+                | Self::AddressInUse
+                | Self::Confirmation
+                | Self::PasswordReset
+                | Self::SignIn
         )
+    }
+
+    /// The cluster version that it needs, if that is later than the outbox's.
+    pub(crate) const fn since(self) -> Option<ClusterVersion> {
+        match self {
+            Self::Ending | Self::SignIn => Some(ClusterVersion::V3),
+            _ => None,
+        }
     }
 
     /// Whether its link contains a secret.
     pub const fn has_secret_link(self) -> bool {
         matches!(
             self,
-            Self::Invitation | Self::SignUp | Self::AddressInUse | Self::Confirmation | Self::PasswordReset
+            Self::Invitation
+                | Self::SignUp
+                | Self::AddressInUse
+                | Self::Confirmation
+                | Self::PasswordReset
+                | Self::SignIn
         )
     }
 
@@ -87,11 +112,11 @@ impl Kind {
     pub(crate) const fn variables(self) -> &'static [&'static str] {
         match self {
             Self::Key | Self::Ended | Self::LicenseFull => &["vendor", "customer", "product", "plan", "seats"],
-            Self::TrialEnding | Self::Renewal | Self::PaymentFailed | Self::Cancelled => {
+            Self::TrialEnding | Self::Renewal | Self::PaymentFailed | Self::Cancelled | Self::Ending => {
                 &["vendor", "customer", "product", "plan", "seats", "date"]
             }
             Self::Invitation => &["vendor", "customer", "date"],
-            Self::AddressInUse | Self::PasswordReset => &["vendor", "customer"],
+            Self::AddressInUse | Self::PasswordReset | Self::SignIn => &["vendor", "customer"],
             Self::SignUp | Self::AccountExists | Self::Confirmation => &["vendor"],
         }
     }
@@ -188,6 +213,20 @@ impl Kind {
                 body: "We received a request to reset your password in the team \"{customer}\".\n\nThe link works once and \
                        expires in one hour. If you did not ask for it, or do not know this team, ignore this message.",
                 action: "Choose a new password",
+            },
+            Self::Ending => Definition {
+                name: "ending",
+                subject: "Your license for {product} ends on {date}",
+                body: "Your license for {product} ends on {date}.\n\nPlan: {plan}\nSeats: {seats}\n\nTo keep using it \
+                       after that day, contact us about a renewal.",
+                action: "Open your license",
+            },
+            Self::SignIn => Definition {
+                name: "sign_in",
+                subject: "Sign in to {vendor}",
+                body: "Use this link to sign in to the account of {customer}.\n\nThe link works once and expires in 15 \
+                       minutes. Do not forward it. If you did not ask for it, ignore this message.",
+                action: "Sign in",
             },
         }
     }

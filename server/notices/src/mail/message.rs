@@ -36,6 +36,9 @@ const PAUSE_MAX: Span = Span::from_secs(900);
 /// With this many pending mails, new ones fail at once. A person can send them again.
 const PENDING_MAX: usize = 10_000;
 
+/// With this many pending mails, those of imports and reminders wait, so that they stop no sign-up.
+const BULK_PENDING_MAX: usize = 500;
+
 /// With this many deferred mails, no further one is retried.
 const DEFERRED_MAX: usize = 10_000;
 
@@ -66,9 +69,14 @@ pub enum MailState {
 /// Why an attempt did not succeed.
 #[derive(Debug, Clone)]
 pub enum Failure {
-    /// The mail was not accepted, but a later attempt can succeed.
+    /// This mail was not accepted, but a later attempt can succeed.
     Temporary(String),
+    /// This mail will never be accepted.
     Permanent(String),
+    /// The server, the settings, the sender or a quota stops all mails. They are retried, and the vendor is alerted.
+    Outage(String),
+    /// A filter has refused the content. Repeating it would harm the sender's reputation, so the vendor is only alerted.
+    Filtered(String),
     /// The mail may have been accepted.
     Unknown(String),
     /// No attempt was possible.
@@ -78,6 +86,11 @@ pub enum Failure {
 impl Failure {
     pub(crate) const NO_SERVER: Self = Self::Skipped("no SMTP server is set up");
     pub(crate) const NO_RECIPIENT: Self = Self::Skipped("the customer has no e-mail address");
+
+    /// Whether the cause is not the recipient's.
+    pub(super) const fn alerts(&self) -> bool {
+        matches!(self, Self::Outage(_) | Self::Filtered(_) | Self::Unknown(_))
+    }
 }
 
 /// A stored mail. Its text is made when it is sent or read.
@@ -98,6 +111,9 @@ pub struct Message {
     pub secret: Option<Encrypted>,
     /// Whether it is about a key that the customer already has.
     pub same_key: bool,
+    /// Whether its key came from a caller, so that the portal cannot show it. From cluster version 3.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_manual_key: bool,
     /// Whether it is a test with example data, which is not retried.
     pub is_test: bool,
     pub state: MailState,
@@ -164,6 +180,7 @@ impl Message {
             path: path.to_owned(),
             secret: None,
             same_key: false,
+            is_manual_key: false,
             is_test: false,
             state: MailState::Queued,
             created_at: now,
@@ -205,7 +222,7 @@ impl Message {
     /// Whether its link has expired, or its recipient no longer waits for it.
     pub(super) fn is_outdated(&self, now: At) -> bool {
         match self.kind {
-            Kind::Invitation | Kind::PasswordReset => self.date.is_some_and(|end| end <= now),
+            Kind::Invitation | Kind::PasswordReset | Kind::SignIn => self.date.is_some_and(|end| end <= now),
             kind => kind.is_requested() && now.since(self.created_at) >= REQUESTED_KEPT,
         }
     }
@@ -218,7 +235,7 @@ impl Message {
 
     /// Whether a person can send it again.
     pub(crate) fn can_resend(&self) -> bool {
-        let is_complete = self.is_test || self.secret.is_some() || !self.kind.has_secret_link();
+        let is_complete = self.is_test || self.secret.is_some() || !(self.kind.has_secret_link() || self.is_manual_key);
         is_complete && self.to.is_some()
     }
 
@@ -251,8 +268,10 @@ impl Message {
         let is_retried = !self.is_test && now.since(self.queued_at) < retried_for;
         (self.state, self.error) = match result {
             Ok(()) => (MailState::Sent, None),
-            Err(Failure::Temporary(why)) if is_retried => (MailState::Queued, Some(why)),
-            Err(Failure::Temporary(why) | Failure::Permanent(why)) => (MailState::Failed, Some(why)),
+            Err(Failure::Temporary(why) | Failure::Outage(why)) if is_retried => (MailState::Queued, Some(why)),
+            Err(Failure::Temporary(why) | Failure::Outage(why) | Failure::Permanent(why) | Failure::Filtered(why)) => {
+                (MailState::Failed, Some(why))
+            }
             Err(Failure::Unknown(why)) => (MailState::Unconfirmed, Some(why)),
             Err(Failure::Skipped(why)) => (MailState::NotSent, Some(why.to_owned())),
         };
@@ -267,6 +286,11 @@ impl Message {
             self.secret = None;
         }
     }
+}
+
+/// Whether the outbox takes more mails of an import or a round of reminders.
+pub(super) fn has_room_for_bulk(ledger: &Ledger) -> bool {
+    pending::<Message>(ledger) < BULK_PENDING_MAX
 }
 
 /// Whether a mail for this kind, object and attempt was queued in the last 45 days.

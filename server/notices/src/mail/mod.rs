@@ -4,13 +4,18 @@
 //! and attempt. Keys and links are stored encrypted, and only until they are sent.
 //!
 //! Reading order: `kind` and `template` (the wording), `message` (the stored mail), `notice` (queueing), `render`,
-//! `sender` and `smtp`.
+//! `sender`, `smtp`, `connector`, `refusal` and `health`.
 
 pub mod api;
+mod connector;
+pub mod ending;
+pub mod health;
 mod kind;
 pub mod license_full;
 pub mod message;
 mod notice;
+mod oauth;
+mod refusal;
 pub(crate) mod render;
 pub mod sender;
 pub(crate) mod settings;

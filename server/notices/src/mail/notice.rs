@@ -52,6 +52,11 @@ pub enum Notice {
         /// The end of the license.
         ends_at: At,
     },
+    /// A license without a subscription ends soon.
+    Ending {
+        /// The end of the license.
+        ends_at: At,
+    },
     /// The license has ended.
     Ended,
     /// Users were refused often.
@@ -66,11 +71,12 @@ pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool
         Notice::Renewal { renews_at } => (Kind::Renewal, Some(renews_at), None),
         Notice::PaymentFailed { usable_until } => (Kind::PaymentFailed, Some(usable_until), None),
         Notice::Cancelled { ends_at } => (Kind::Cancelled, Some(ends_at), None),
+        Notice::Ending { ends_at } => (Kind::Ending, Some(ends_at), None),
         Notice::Ended => (Kind::Ended, None, None),
         Notice::LicenseFull => (Kind::LicenseFull, None, None),
     };
     let path = match kind {
-        Kind::Key | Kind::LicenseFull => format!("/portal/licenses/{}", mail.license),
+        Kind::Key | Kind::LicenseFull | Kind::Ending => format!("/portal/licenses/{}", mail.license),
         _ => "/portal/billing".to_owned(),
     };
     let message = Message {
@@ -85,7 +91,7 @@ pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool
 }
 
 /// The customer's address, or else that of its first admin.
-fn recipient(ledger: &Ledger, customer: CustomerId) -> Option<&str> {
+pub(super) fn recipient(ledger: &Ledger, customer: CustomerId) -> Option<&str> {
     ledger.customer(customer)?.email.as_deref().or_else(|| {
         let people = ledger.people(None).filter(|person| person.disabled_at.is_none());
         let admins = people.filter(|person| person.role == Role::MemberAdmin(customer));

@@ -32,6 +32,7 @@ impl Letter {
         let key = match secret {
             Some(key) => key,
             None if message.is_test => "EXAMPLE-00000-00000-00000-00000",
+            None if message.is_manual_key => "(The key is not shown here.)",
             None if message.same_key => "Your license key is unchanged.",
             None => "You can show the key in the customer portal.",
         };

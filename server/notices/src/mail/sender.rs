@@ -5,16 +5,18 @@
 
 use std::time::Duration;
 
-use licensing::id::DocumentId;
+use licensing::id::{DocumentId, Seq};
 use tokio::time::Instant;
 use usher_node::documents::{CommitError, Stored, Transaction};
 use usher_node::http_client::shortened;
-use usher_node::outbox::{Schedule, Step, Worker, read};
+use usher_node::outbox::{Schedule, Step, Worker, read, rows};
 
+use super::connector::Connector;
+use super::health::Health;
 use super::message::{Failure, MailState, Message};
 use super::render::Letter;
 use super::settings::Settings;
-use super::smtp::{Composed, Ready};
+use super::smtp::{self, Composed, Ready};
 
 /// The pause between two looks at the outbox.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -27,30 +29,97 @@ const RECORD_TRIES: u32 = 20;
 
 /// Runs as long as the server.
 pub async fn run(worker: Worker) {
-    let mut schedule = Schedule::default();
+    let (mut schedule, mut connector) = (Schedule::default(), None);
     loop {
         if !worker.leads_after(PAUSE).await {
             worker.metrics.outboxes().set_mails_pending(0);
-        } else if let Err(error) = round(&worker, &mut schedule).await {
+            worker.metrics.outboxes().set_mail_failing(false);
+        } else if let Err(error) = round(&worker, &mut schedule, &mut connector).await {
             tracing::warn!(%error, "could not update the mail outbox");
         }
     }
 }
 
-async fn round(worker: &Worker, schedule: &mut Schedule<Message>) -> Result<(), CommitError> {
+async fn round(
+    worker: &Worker,
+    schedule: &mut Schedule<Message>,
+    connector: &mut Option<Connector>,
+) -> Result<(), CommitError> {
+    if worker.cluster.ledger(Health::is_untested) && worker.is_current().await {
+        test_settings(worker, connector).await?;
+    }
+    let is_failing = worker.cluster.ledger(Health::fault).is_some();
+    worker.metrics.outboxes().set_mail_failing(is_failing);
     schedule.refresh(worker).await?;
     worker.metrics.outboxes().set_mails_pending(schedule.pending());
     let begun = Instant::now();
     for (id, step) in schedule.due(worker.now()) {
         match step {
             _ if begun.elapsed() > ROUND_MAX => break,
-            Step::Send(_) if worker.is_current().await => send(worker, id, schedule.deferred()).await?,
+            Step::Send(_) if worker.is_current().await => send(worker, connector, id, schedule.deferred()).await?,
             Step::Send(_) => return Ok(()),
             Step::Erase => erase_secret(worker, id).await?,
             Step::Delete => {}
         }
     }
     schedule.prune(worker).await
+}
+
+/// The connector for the current settings.
+fn current<'a>(worker: &Worker, kept: &'a mut Option<Connector>) -> Option<&'a mut Connector> {
+    let settings = worker.cluster.ledger(Settings::active);
+    kept.take_if(|kept| settings.as_ref().is_none_or(|now| now.revision != kept.revision));
+    let settings = settings?;
+    Some(kept.get_or_insert_with(|| Connector::new(settings, &worker.lookup)))
+}
+
+/// Stops work with settings that were replaced, so that a server that does not answer delays no corrected ones.
+async fn unless_replaced<T>(worker: &Worker, revision: Seq, work: impl Future<Output = T>) -> Option<T> {
+    let replaced = async {
+        while worker
+            .cluster
+            .ledger(Settings::active)
+            .is_some_and(|now| now.revision == revision)
+        {
+            tokio::time::sleep(PAUSE).await;
+        }
+    };
+    tokio::select! {
+        result = work => Some(result),
+        () = replaced => None,
+    }
+}
+
+async fn test_settings(worker: &Worker, connector: &mut Option<Connector>) -> Result<(), CommitError> {
+    let Some(connector) = current(worker, connector) else {
+        return Ok(());
+    };
+    let revision = connector.revision;
+    let Some(error) = unless_replaced(worker, revision, smtp::test(connector)).await else {
+        return Ok(());
+    };
+    let error = error.as_deref().map(shortened);
+    match &error {
+        Some(error) => tracing::warn!(%error, "the test of the mail settings failed"),
+        None => retry_now(worker).await?,
+    }
+    let transaction = worker.cluster.ledger(|ledger| Health::tested(ledger, revision, error));
+    worker.commit(transaction).await
+}
+
+/// Ends the pause of all mails that wait for a retry.
+async fn retry_now(worker: &Worker) -> Result<(), CommitError> {
+    let (mut transaction, now) = (Transaction::default(), worker.now());
+    let waits = |mail: &Stored<Message>| mail.value.state == MailState::Queued && mail.value.attempt_at > now;
+    for row in rows::<Message>(&worker.cluster).await {
+        if let Some(mut mail) = Stored::decode(&row).filter(waits) {
+            mail.value.attempt_at = now;
+            transaction.update(&mail);
+        }
+        worker.commit_if_full(&mut transaction).await?;
+        tokio::task::coop::consume_budget().await;
+    }
+    worker.commit(transaction).await
 }
 
 async fn erase_secret(worker: &Worker, id: DocumentId) -> Result<(), CommitError> {
@@ -63,7 +132,12 @@ async fn erase_secret(worker: &Worker, id: DocumentId) -> Result<(), CommitError
     }
 }
 
-async fn send(worker: &Worker, id: DocumentId, deferred: usize) -> Result<(), CommitError> {
+async fn send(
+    worker: &Worker,
+    connector: &mut Option<Connector>,
+    id: DocumentId,
+    deferred: usize,
+) -> Result<(), CommitError> {
     let Some(mut mail) = read::<Message>(&worker.cluster, id) else {
         return Ok(());
     };
@@ -73,36 +147,53 @@ async fn send(worker: &Worker, id: DocumentId, deferred: usize) -> Result<(), Co
         .as_ref()
         .and_then(|encrypted| encrypted.decrypt(&worker.lookup));
     let (secret, claim) = (secret.as_deref().map(String::as_str), worker.random());
+    let is_attempted = mail.value.state == MailState::Queued && !mail.value.is_outdated(worker.now());
     let result = match mail.value.state {
-        MailState::Queued if mail.value.is_outdated(worker.now()) => {
-            Err(Failure::Permanent("its link has expired".to_owned()))
-        }
-        MailState::Queued => attempt(worker, mail.clone(), secret, claim).await,
+        _ if is_attempted => attempt(worker, connector, mail.clone(), secret, claim).await,
+        MailState::Queued => Err(Failure::Permanent("its link has expired".to_owned())),
         MailState::Sending => Err(Failure::Unknown(
             "the leader changed while the mail was sent".to_owned(),
         )),
         _ => return Ok(()),
     };
+    let alerts = result.as_ref().is_err_and(Failure::alerts);
     mail.value.record(result, worker.now());
     mail.value.limit_retries(deferred, worker.now());
     // A spam filter may quote the content in its refusal.
     let hide = |error: String| secret.iter().fold(error, |error, secret| error.replace(*secret, "…"));
     mail.value.error = mail.value.error.map(|error| shortened(&hide(error)));
     report(worker, &mail);
+    record_patiently(worker, &mail, claim).await?;
+    if !is_attempted {
+        return Ok(());
+    }
+    let error = mail.value.error.clone().filter(|_| alerts);
+    let transaction = worker.cluster.ledger(|ledger| Health::attempted(ledger, &mail, error));
+    worker.commit(transaction).await
+}
+
+async fn record_patiently(worker: &Worker, mail: &Stored<Message>, claim: u64) -> Result<(), CommitError> {
     for _ in 1..RECORD_TRIES {
         if record(worker, mail.clone(), claim).await.is_ok() {
             return Ok(());
         }
         tokio::time::sleep(PAUSE).await;
     }
-    record(worker, mail, claim).await
+    record(worker, mail.clone(), claim).await
 }
 
-async fn attempt(worker: &Worker, mut mail: Stored<Message>, secret: Option<&str>, claim: u64) -> Result<(), Failure> {
-    let settings = worker.cluster.ledger(Settings::active).ok_or(Failure::NO_SERVER)?;
+async fn attempt(
+    worker: &Worker,
+    connector: &mut Option<Connector>,
+    mut mail: Stored<Message>,
+    secret: Option<&str>,
+    claim: u64,
+) -> Result<(), Failure> {
+    let connector = current(worker, connector).ok_or(Failure::NO_SERVER)?;
     let letter = worker.cluster.ledger(|ledger| Letter::of(ledger, &mail.value, secret));
-    let composed = Composed::new(&settings, mail.id, &mail.value, &letter)?;
-    let mut connection = Ready::open(&settings, &worker.lookup, &composed).await?;
+    let composed = Composed::new(&connector.settings, mail.id, &mail.value, &letter)?;
+    let opened = unless_replaced(worker, connector.revision, Ready::open(connector, &composed)).await;
+    let mut connection = opened.ok_or_else(|| Failure::Temporary("the settings were changed".to_owned()))??;
     (mail.value.state, mail.value.claim) = (MailState::Sending, Some(claim));
     let claimed = store(worker, &mail).await;
     claimed.map_err(|error| Failure::Temporary(error.to_string()))?;

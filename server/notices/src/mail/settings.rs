@@ -4,9 +4,11 @@ use licensing::document::Collection;
 use licensing::id::ClusterId;
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
-use usher_node::documents::{self, Document, ONLY};
+use usher_node::documents::{self, Document, ONLY, Stored};
 use usher_node::encrypted::Encrypted;
 use utoipa::ToSchema;
+
+use super::oauth::Application;
 
 /// How the connection to the SMTP server is encrypted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -17,7 +19,7 @@ pub(crate) enum SmtpTls {
     Starttls,
     /// TLS from the first byte.
     Tls,
-    /// No encryption; on loopback only.
+    /// No encryption; on loopback, or with `allow_unencrypted`.
     None,
 }
 
@@ -44,7 +46,10 @@ pub(crate) struct Settings {
     pub(crate) tls: SmtpTls,
     /// The user name and the password.
     pub(crate) login: Option<(String, Encrypted)>,
-    /// The authorities to trust instead of the system's, PEM.
+    /// What signs in instead of a password. From cluster version 3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) oauth: Option<Application>,
+    /// The authorities to trust instead of the system's, or the server's own certificate, PEM.
     pub(crate) ca_certificate: Option<String>,
     /// The sender's address.
     pub(crate) from: String,
@@ -62,9 +67,8 @@ impl Document for Settings {
 
 impl Settings {
     /// The settings, if they were saved in this cluster.
-    pub(crate) fn active(ledger: &Ledger) -> Option<Self> {
-        let settings = documents::get::<Self>(ledger, ONLY)?.value;
-        (settings.cluster == ledger.cluster_id()).then_some(settings)
+    pub(crate) fn active(ledger: &Ledger) -> Option<Stored<Self>> {
+        documents::get::<Self>(ledger, ONLY).filter(|settings| settings.value.cluster == ledger.cluster_id())
     }
 }
 
@@ -75,7 +79,7 @@ pub fn can_send(ledger: &Ledger) -> bool {
 
 /// The start of links in mails, without a final slash. It never comes from a request, whose `Host` header can be forged.
 pub fn public_url(ledger: &Ledger) -> String {
-    let configured = Settings::active(ledger).and_then(|settings| settings.public_url);
+    let configured = Settings::active(ledger).and_then(|settings| settings.value.public_url);
     let first = ledger.nodes().find(|node| node.removed_at.is_none());
     let url = configured.or_else(|| first.map(|node| node.api_url.to_string()));
     url.unwrap_or_default().trim_end_matches('/').to_owned()

@@ -7,24 +7,23 @@ use lettre::Address;
 use lettre::address::Envelope;
 use lettre::message::header::{HeaderName, HeaderValue};
 use lettre::message::{Mailbox, MultiPart};
-use lettre::transport::smtp::Error;
-use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
-use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, CertificateStore, TlsParameters};
+use lettre::transport::smtp::client::AsyncSmtpConnection;
 use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
-use lettre::transport::smtp::extension::{ClientId, Extension, MailParameter};
+use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
 use licensing::id::{DocumentId, encode_base32};
 use tokio::time::timeout;
-use usher_node::keyed_hash::LookupKey;
 
+use super::connector::{Connector, quit};
 use super::message::{Failure, Message};
+use super::refusal::{Refusal, outage};
 use super::render::Letter;
-use super::settings::{Settings, SmtpTls};
+use super::settings::Settings;
 
-/// The time limits: for connecting to one address, for the first step, for the second, and for the goodbye.
-const CONNECT_WITHIN: Duration = Duration::from_secs(8);
+/// The time limits for the first step and for the second.
 const READY_WITHIN: Duration = Duration::from_secs(30);
 const ACCEPTED_WITHIN: Duration = Duration::from_secs(90);
-const QUIT_WITHIN: Duration = Duration::from_secs(1);
+
+const BROKEN: &str = "the connection to the SMTP server broke";
 
 /// An address as SMTP needs it, with the domain in ASCII.
 pub fn address(text: &str) -> Option<Address> {
@@ -75,118 +74,112 @@ pub(super) struct Ready(AsyncSmtpConnection);
 
 impl Ready {
     /// The first step: connects, signs in, and names the sender and the recipient.
-    pub(super) async fn open(settings: &Settings, lookup: &LookupKey, mail: &Composed) -> Result<Self, Failure> {
-        let steps = Box::pin(async {
-            let mut connection = connect(settings, &ClientId::Domain(mail.from.domain().to_owned())).await?;
-            if let Some((username, password)) = &settings.login {
-                let password = password.decrypt(lookup).unwrap_or_default();
-                let credentials = Credentials::new(username.clone(), password.to_string());
-                let answer = connection.auth(DEFAULT_MECHANISMS, &credentials).await;
-                answer.map_err(misconfigured("could not sign in; check the username and the password"))?;
-            }
-            announce(&mut connection, mail).await?;
-            Ok(Self(connection))
-        });
-        let silent = "the SMTP server did not answer in time; check the port and the TLS mode";
-        timeout(READY_WITHIN, steps)
-            .await
-            .unwrap_or_else(|_| Err(Failure::Temporary(silent.to_owned())))
+    pub(super) async fn open(connector: &mut Connector, mail: &Composed) -> Result<Self, Failure> {
+        in_time(async {
+            let mut connection = begin(connector, &mail.from, &mail.to).await?;
+            let Err(error) = connection.command(Data).await else {
+                return Ok(Self(connection));
+            };
+            quit(connection).await;
+            Err(Refusal::of(&error).map_or_else(|| outage(BROKEN)(error), |refusal| refusal.at_content()))
+        })
+        .await
     }
 
     /// The second step: sends the content.
     pub(super) async fn hand_over(&mut self, mail: &Composed) -> Result<(), Failure> {
+        let unknown = || Failure::Unknown("the SMTP server did not confirm the mail".to_owned());
         match timeout(ACCEPTED_WITHIN, self.0.message(&mail.bytes)).await {
             Ok(Ok(_)) => Ok(()),
-            Ok(Err(error)) if error.status().is_some() => Err(refused(&error)),
-            Ok(Err(_)) | Err(_) => Err(Failure::Unknown("the SMTP server did not confirm the mail".to_owned())),
+            Ok(Err(error)) => Err(Refusal::of(&error).map_or_else(unknown, |refusal| refusal.at_content())),
+            Err(_) => Err(unknown()),
         }
     }
 
-    pub(super) async fn close(mut self) {
-        // The result is known, so a failure here does not matter.
-        let _ = timeout(QUIT_WITHIN, self.0.abort()).await;
+    pub(super) async fn close(self) {
+        quit(self.0).await;
     }
 }
 
-async fn connect(settings: &Settings, hello: &ClientId) -> Result<AsyncSmtpConnection, Failure> {
-    let (at_once, later) = match settings.tls {
-        SmtpTls::Tls => (Some(tls(settings).await?), None),
-        SmtpTls::Starttls => (None, Some(tls(settings).await?)),
-        SmtpTls::None => (None, None),
+/// Begins a mail to the sender's own address, and ends before its content. Returns what would stop all mails.
+pub(super) async fn test(connector: &mut Connector) -> Option<String> {
+    let Some(from) = address(&connector.settings.from) else {
+        return Some("the from address is not valid for SMTP".to_owned());
     };
-    let server = (settings.host.as_str(), settings.port);
-    let mut connection = AsyncSmtpConnection::connect_tokio1(server, Some(CONNECT_WITHIN), hello, at_once, None)
-        .await
-        .map_err(misconfigured(
-            "could not connect; check the host, the port and the TLS mode",
-        ))?;
-    if let Some(tls) = later {
-        let started = connection.starttls(tls, hello).await;
-        started.map_err(misconfigured(
-            "could not start TLS; check the TLS mode and the certificate",
-        ))?;
-    }
-    Ok(connection)
-}
-
-async fn tls(settings: &Settings) -> Result<TlsParameters, Failure> {
-    let (builder, authority) = (
-        TlsParameters::builder(settings.host.clone()),
-        settings.ca_certificate.clone(),
-    );
-    // The system's certificates are read from disk.
-    let built = tokio::task::spawn_blocking(move || match authority {
-        Some(pem) => builder
-            .certificate_store(CertificateStore::None)
-            .add_root_certificate(Certificate::from_pem(pem.as_bytes())?)
-            .build(),
-        None => builder.build(),
-    });
-    let built = built.await.map_err(|error| Failure::Temporary(error.to_string()))?;
-    built.map_err(misconfigured("could not load the trusted certificates"))
-}
-
-async fn announce(connection: &mut AsyncSmtpConnection, mail: &Composed) -> Result<(), Failure> {
-    let mut parameters = Vec::new();
-    if !(mail.from.user().is_ascii() && mail.to.user().is_ascii()) {
-        if !connection.server_info().supports_feature(Extension::SmtpUtfEight) {
-            return Err(Failure::Permanent(
-                "the address needs SMTPUTF8, which the SMTP server lacks".to_owned(),
-            ));
+    match in_time(begin(connector, &from, &from)).await {
+        Ok(connection) => {
+            quit(connection).await;
+            None
         }
-        parameters.push(MailParameter::SmtpUtfEight);
+        Err(Failure::Outage(why)) => Some(why),
+        // The sender's address need not have a mailbox.
+        Err(_) => None,
     }
-    let sender = connection.command(Mail::new(Some(mail.from.clone()), parameters)).await;
-    sender.map_err(misconfigured(
-        "the sender was refused; check the from address and the login",
-    ))?;
-    let recipient = connection.command(Rcpt::new(mail.to.clone(), Vec::new())).await;
-    recipient.map_err(|error| {
-        // Servers report a missing login or a refused sender only now.
-        let text = error.to_string();
-        if text.contains("(530)") || text.contains(" 5.7.") {
-            misconfigured("the server does not relay it; check the from address and the login")(error)
-        } else {
-            refused(&error)
-        }
-    })?;
-    connection
-        .command(Data)
+}
+
+async fn in_time<T>(steps: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    let silent = "the SMTP server did not answer in time; check the port and the TLS mode";
+    timeout(READY_WITHIN, Box::pin(steps))
         .await
-        .map(drop)
-        .map_err(|error| refused(&error))
+        .unwrap_or_else(|_| Err(Failure::Outage(silent.to_owned())))
 }
 
-/// A failure that concerns all mails is retried even if the server calls it permanent: the vendor can correct it.
-fn misconfigured(advice: &'static str) -> impl Fn(Error) -> Failure {
-    move |error| Failure::Temporary(format!("{advice}: {error}"))
+/// A connection on which the sender and the recipient were accepted.
+async fn begin(connector: &mut Connector, from: &Address, to: &Address) -> Result<AsyncSmtpConnection, Failure> {
+    let mut connection = Box::pin(connector.open(&ClientId::Domain(from.domain().to_owned()))).await?;
+    match announce(&mut connection, &connector.settings, from, to).await {
+        Ok(()) => Ok(connection),
+        Err(failure) => {
+            quit(connection).await;
+            Err(failure)
+        }
+    }
 }
 
-fn refused(error: &Error) -> Failure {
-    let why = format!("the SMTP server did not accept the mail: {error}");
-    if error.is_permanent() {
-        Failure::Permanent(why)
+async fn announce(
+    connection: &mut AsyncSmtpConnection,
+    settings: &Settings,
+    from: &Address,
+    to: &Address,
+) -> Result<(), Failure> {
+    let parameters = parameters(connection, settings, to)?;
+    let sender = connection.command(Mail::new(Some(from.clone()), parameters)).await;
+    sender.map_err(|error| Refusal::of(&error).map_or_else(|| outage(BROKEN)(error), |refusal| refusal.of_sender()))?;
+    let Err(error) = connection.command(Rcpt::new(to.clone(), Vec::new())).await else {
+        return Ok(());
+    };
+    let refusal = Refusal::of(&error).ok_or_else(|| outage(BROKEN)(error))?;
+    if let Some(failure) = refusal.at_recipient() {
+        return Err(failure);
+    }
+    // Postfix answers a blocked recipient and a missing login in the same words. Another recipient shows which it is.
+    let own = connection.command(Rcpt::new(from.clone(), Vec::new())).await;
+    let is_same = own.is_err_and(|error| Refusal::of(&error).is_none_or(|other| other.has_codes_of(&refusal)));
+    Err(if is_same {
+        refusal.of_sender()
     } else {
-        Failure::Temporary(why)
+        refusal.of_recipient()
+    })
+}
+
+/// An address in the envelope or a header needs SMTPUTF8 unless it is ASCII before the `@` (RFC 6531).
+fn parameters(
+    connection: &AsyncSmtpConnection,
+    settings: &Settings,
+    to: &Address,
+) -> Result<Vec<MailParameter>, Failure> {
+    let own = [Some(&settings.from), settings.reply_to.as_ref()].into_iter().flatten();
+    let is_own_ascii = own.filter_map(|text| address(text)).all(|own| own.user().is_ascii());
+    if is_own_ascii && to.user().is_ascii() {
+        Ok(Vec::new())
+    } else if connection.server_info().supports_feature(Extension::SmtpUtfEight) {
+        let body = MailParameter::Body(MailBodyParameter::EightBitMime);
+        Ok(vec![MailParameter::SmtpUtfEight, body])
+    } else if is_own_ascii {
+        let why = "the address needs SMTPUTF8, which the SMTP server lacks";
+        Err(Failure::Permanent(why.to_owned()))
+    } else {
+        let why = "the from or reply address needs SMTPUTF8, which the SMTP server lacks; use only ASCII before the @";
+        Err(Failure::Outage(why.to_owned()))
     }
 }

@@ -33,7 +33,15 @@ impl Template {
     }
 
     pub(crate) fn of(ledger: &Ledger, kind: Kind) -> Self {
-        documents::get(ledger, Self::id(kind)).map_or_else(Self::default, |stored| stored.value)
+        documents::get(ledger, Self::id(kind)).map_or_else(|| Self::unchanged(kind), |stored| stored.value)
+    }
+
+    /// Reminders are off at first: the vendor may have arranged renewals in another way.
+    pub(crate) fn unchanged(kind: Kind) -> Self {
+        Self {
+            disabled: kind == Kind::Ending,
+            ..Self::default()
+        }
     }
 
     pub(crate) fn subject(&self, kind: Kind) -> &str {

@@ -275,18 +275,7 @@ pub(crate) async fn sign_in(
     let Some(person) = person.filter(|_| matches) else {
         return Err(refused());
     };
-    let totp_step = match second_factor(&api, &person, totp)? {
-        SecondFactor::NotNeeded => None,
-        SecondFactor::Right(step) => Some(step),
-        SecondFactor::Wrong => return Err(refused()),
-        SecondFactor::Missing => {
-            attempt.succeeded(&api);
-            return Err(ApiError::new(
-                Code::TotpRequired,
-                "This account has a second factor. Send a code from the authenticator app as totp.",
-            ));
-        }
-    };
+    let (attempt, totp_step) = check_second_factor(&api, attempt, &person, totp)?;
     // A team that has reached its limit has not guessed a password.
     let (attempt, ()) = attempt.unless_unanswered(&api, api.limit_change(person.id))?;
     let (login, cookie) = begin_login(&api, &visitor, &person, totp_step).await?;
@@ -331,27 +320,30 @@ pub(crate) async fn begin_login(
     Ok((login, Cookie::LOGIN.set(api, &secret, LIFE)?))
 }
 
-/// The result of checking the second factor.
-enum SecondFactor {
-    NotNeeded,
-    Missing,
-    Wrong,
-    Right(u64),
-}
-
-fn second_factor(api: &Api, person: &Person, code: Option<Code6>) -> Result<SecondFactor, ApiError> {
+/// Returns the time step of the code, if the person has a second factor. A wrong code fails the attempt; a missing one
+/// does not.
+pub(crate) fn check_second_factor(
+    api: &PeopleApi,
+    attempt: Attempt,
+    person: &Person,
+    code: Option<Code6>,
+) -> Result<(Attempt, Option<u64>), ApiError> {
     let Some(totp) = &person.totp else {
-        return Ok(SecondFactor::NotNeeded);
+        return Ok((attempt, None));
     };
     let Some(code) = code else {
-        return Ok(SecondFactor::Missing);
+        attempt.succeeded(api);
+        return Err(ApiError::new(
+            Code::TotpRequired,
+            "This account has a second factor. Send a code from the authenticator app as totp.",
+        ));
     };
     let secret = Secret::decrypt(api.lookup(), person.id, &totp.encrypted)
         .ok_or_else(|| ApiError::internal("could not decrypt the secret of a second factor"))?;
     let step = secret
         .step_of(&code, api.unix_ms())
         .filter(|step| *step > totp.last_step);
-    Ok(step.map_or(SecondFactor::Wrong, SecondFactor::Right))
+    Ok((attempt, Some(step.ok_or_else(refused)?)))
 }
 
 /// The same error for an unknown address, a wrong password, a wrong code and a disabled person.

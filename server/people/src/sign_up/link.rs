@@ -51,8 +51,7 @@ impl Document for Link {
 impl Link {
     /// The link with this secret, unless it has expired.
     pub(crate) fn find(ledger: &Ledger, lookup: &LookupKey, secret: &str) -> Option<Stored<Self>> {
-        let id = DocumentId::from_bytes(derive(lookup, "link", secret));
-        documents::get::<Self>(ledger, id).filter(|link| ledger.at() < link.value.expires_at)
+        documents::get::<Self>(ledger, id_of(lookup, secret)).filter(|link| ledger.at() < link.value.expires_at)
     }
 }
 
@@ -105,7 +104,7 @@ impl Request<'_> {
         }
     }
 
-    pub(super) fn send(&self, ledger: &Ledger, mut message: Message, link: &Link) -> Transaction {
+    pub(super) fn send(&self, ledger: &Ledger, mut message: Message, link: &impl Document) -> Transaction {
         let (kind, first) = (
             message.kind,
             u64::from(Hour::of(ledger.at()).get()) * MAILS_PER_HOUR_MAX,
@@ -122,11 +121,7 @@ impl Request<'_> {
         if let Some(id) = ids.find(|id| !documents::exists::<Message>(ledger, *id)) {
             if kind.has_secret_link() {
                 message.secret = Some(Encrypted::new(self.lookup, self.secret));
-                transaction.put(
-                    DocumentId::from_bytes(derive(self.lookup, "link", self.secret)),
-                    None,
-                    link,
-                );
+                transaction.put(id_of(self.lookup, self.secret), None, link);
             }
             message.queue(ledger, &mut transaction, id);
         }
@@ -138,6 +133,11 @@ impl Request<'_> {
 pub(super) fn is_unfinished(ledger: &Ledger, person: &Person) -> bool {
     let is_unused = person.password.is_none() && person.signed_in_at.is_none() && person.disabled_at.is_none();
     is_unused && Confirmed::is(ledger, person.id, &person.email)
+}
+
+/// The id of the link with this secret.
+pub(super) fn id_of(lookup: &LookupKey, secret: &str) -> DocumentId {
+    DocumentId::from_bytes(derive(lookup, "link", secret))
 }
 
 fn derive(lookup: &LookupKey, purpose: &str, secret: &str) -> [u8; 16] {

@@ -1,10 +1,10 @@
-//! Sign-up with a password, confirmed addresses, and forgotten passwords.
+//! Sign-up with a password, confirmed addresses, forgotten passwords, and links that sign in.
 //!
 //! Customers' admins can invite any address and receive its link, so an account does not prove that its address is real.
 //! Only an identity provider or a link that was sent by mail alone proves that.
 //!
 //! Reading order: `confirmed`, `registered`, `link` (what a request sends), `account` (the steps after it), `reset`,
-//! `provider_limit`, `prune`.
+//! `sign_in_link`, `provider_limit`, `prune`.
 
 pub(crate) mod account;
 pub mod api;
@@ -15,5 +15,6 @@ pub mod prune;
 pub mod registered;
 pub(crate) mod reset;
 pub mod shop;
+pub(crate) mod sign_in_link;
 
 pub use confirmed::{confirmed_email, mailbox};

@@ -10,6 +10,7 @@ use super::confirmed::Confirmed;
 use super::link::{LIFE, Link};
 use super::provider_limit::SignUps;
 use super::registered::Registered;
+use super::sign_in_link::SignInLink;
 use crate::identity::resets::Resets;
 
 const PAUSE: Duration = Duration::from_secs(1_000);
@@ -28,6 +29,8 @@ pub async fn run(worker: Worker) {
 async fn prune(worker: &Worker) -> Result<(), CommitError> {
     let now = worker.now();
     delete::<Link>(worker, |link| link.value.expires_at <= now).await?;
+    // A link can be newer than `now`.
+    delete::<SignInLink>(worker, |link| link.value.has_expired(worker.now())).await?;
     delete::<SignUps>(worker, |stored| stored.value.recent(now).next().is_none()).await?;
     delete::<Resets>(worker, |resets| {
         let person = PersonId::from_bytes(*resets.id.as_bytes());

@@ -9,6 +9,7 @@ import { StripeLink } from '../../billing/StripeLink';
 import { STATES, SubscriptionStatus } from '../../billing/states';
 import { money, priceText } from '../../format/price';
 import { quantity } from '../../format/refusal';
+import { MailWarning } from '../../mail/MailWarning';
 import { Callout } from '../../ui/Callout';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
@@ -64,6 +65,7 @@ export function Page() {
           {settings.last_error}
         </Callout>
       )}
+      <MailWarning />
       <FirstSteps />
       <QueryResult query={useQuery(billing.figures)}>
         {(figures) => (

@@ -1,5 +1,7 @@
 //! Mail: the SMTP server, the wording and the outbox.
 
+mod keys;
+mod oauth;
 mod outbox;
 mod settings;
 mod templates;
@@ -20,6 +22,7 @@ pub fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(templates::get_mail_template, templates::change_mail_template))
         .routes(routes!(templates::render_mail))
         .routes(routes!(outbox::send_test_mail))
+        .routes(routes!(keys::mail_license_keys))
         .routes(routes!(outbox::list_mails))
         .routes(routes!(outbox::get_mail))
         .routes(routes!(outbox::resend_mail))

@@ -109,7 +109,13 @@ fn shown(api: &Api, caller: &Caller, id: &str) -> Result<Resource<Mail>, ApiErro
     Ok(Resource::plain(view(api, caller, find(api, caller, id)?)))
 }
 
-fn require_server(api: &Api) -> Result<(), ApiError> {
+/// Nodes of an earlier release could not read a mail of a new kind.
+pub(super) fn require_kind(api: &Api, kind: Kind, field: &'static str) -> Result<(), ApiError> {
+    kind.since()
+        .map_or(Ok(()), |version| api.require_version(version, field))
+}
+
+pub(super) fn require_server(api: &Api) -> Result<(), ApiError> {
     let missing = || {
         ApiError::new(
             Code::Conflict,
@@ -178,7 +184,7 @@ pub(super) async fn resend_mail(
     require_server(&api)?;
     if !mail.value.can_resend() {
         let detail =
-            "This mail has no recipient, or its link is no longer stored. For a link, create a new invitation.";
+            "This mail has no recipient, or its link or key is no longer stored. Create a new invitation or key.";
         return Err(ApiError::new(Code::Conflict, detail));
     }
     let mut transaction = Transaction::default();
@@ -204,7 +210,9 @@ pub(super) async fn send_test_mail(
 ) -> Result<Resource<Mail>, ApiError> {
     require_server(&api)?;
     let (id, TestMail { to, kind }) = (DocumentId::from_bytes(caller.derive(&api, "id")), request.value);
-    let mail = Message::test(kind.unwrap_or(Kind::Key), Some(&to), api.cluster().ledger(Ledger::at));
+    let kind = kind.unwrap_or(Kind::Key);
+    require_kind(&api, kind, "kind")?;
+    let mail = Message::test(kind, Some(&to), api.cluster().ledger(Ledger::at));
     let mut transaction = Transaction::default();
     transaction
         .put(id, None, &mail)

@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use axum::extract::State;
 use axum::http::StatusCode;
 use licensing::ledger::Ledger;
+use licensing::version::ClusterVersion;
 use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, ServerName};
 use serde::{Deserialize, Serialize};
@@ -17,12 +18,15 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::{Resource, SeenVersion};
 use usher_api::http::text::{CertificatesPem, HttpUrl, SmtpCredential, SmtpHost};
+use usher_api::http::time::Timestamp;
 use usher_node::documents::{ONLY, Transaction};
 use usher_node::encrypted::Encrypted;
 use usher_node::http_client::Address;
 use usher_node::outbox::read;
 use utoipa::ToSchema;
 
+use super::oauth::{NewSmtpOAuth, SmtpOAuth};
+use crate::mail::health::Health;
 use crate::mail::settings::{Settings, SmtpTls};
 use crate::mail::{can_send, public_url, smtp};
 
@@ -34,6 +38,41 @@ pub(super) struct MailSettings {
     /// The start of links in mails.
     links_to: String,
     smtp: Option<SmtpServer>,
+    /// `null` if no mails are sent, and below cluster version 3.
+    health: Option<MailHealth>,
+}
+
+/// Whether mail works.
+#[derive(Serialize, ToSchema)]
+struct MailHealth {
+    state: MailHealthState,
+    /// Why mail fails.
+    error: Option<String>,
+    /// When it began to fail.
+    since: Option<Timestamp>,
+}
+
+/// The result of the test of the settings, and of the mails since.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum MailHealthState {
+    /// The settings were saved, and the leader tests them. This takes up to 30 seconds.
+    Testing,
+    Working,
+    Failing,
+}
+
+impl MailHealth {
+    fn of(ledger: &Ledger) -> Option<Self> {
+        let (state, fault) = match Health::current(ledger).map(|health| health.value.fault) {
+            Some(None) => (MailHealthState::Working, None),
+            Some(fault) => (MailHealthState::Failing, fault),
+            None if Health::is_untested(ledger) => (MailHealthState::Testing, None),
+            None => return None,
+        };
+        let (error, since) = fault.map(|fault| (fault.error, Timestamp(fault.since))).unzip();
+        Some(Self { state, error, since })
+    }
 }
 
 /// The SMTP server, without its password.
@@ -43,6 +82,7 @@ struct SmtpServer {
     port: u16,
     tls: SmtpTls,
     username: Option<String>,
+    oauth: Option<SmtpOAuth>,
     ca_certificate: Option<String>,
     from: String,
     reply_to: Option<String>,
@@ -59,10 +99,16 @@ pub(super) struct NewSmtpServer {
     port: Option<u16>,
     /// Default: `starttls`.
     tls: Option<SmtpTls>,
+    /// Allows `tls: none` for a relay in your own network. Anyone on the way can then read keys and links.
+    #[serde(default)]
+    allow_unencrypted: bool,
+    /// With `oauth`, the mailbox. Its default is then `from`.
     username: Option<SmtpCredential>,
     /// Can be left out if the host, port, TLS mode, certificate and username stay the same.
     password: Option<SmtpCredential>,
-    /// The authorities to trust instead of the system's.
+    /// Signs in to Microsoft 365, instead of a password.
+    oauth: Option<NewSmtpOAuth>,
+    /// The authorities to trust instead of the system's, or the server's own certificate.
     ca_certificate: Option<CertificatesPem>,
     /// The sender's address. The sender's name is that of the branding.
     from: Email,
@@ -84,9 +130,21 @@ impl NewSmtpServer {
         let is_loopback = &*self.host == "localhost" || self.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
         let is_private = is_loopback || self.tls != Some(SmtpTls::None);
         require(
-            is_private,
+            is_private || self.allow_unencrypted,
             "tls",
-            "none is allowed on loopback only; use starttls or tls",
+            "none sends keys and links unencrypted; use starttls or tls, or allow it for a relay in your own network \
+             (allow_unencrypted)",
+        )?;
+        require(
+            is_private || (self.username.is_none() && self.oauth.is_none()),
+            "tls",
+            "a login is never sent unencrypted; use starttls or tls, or let the relay accept this server without one",
+        )?;
+        let is_one_login = self.oauth.is_none() || self.password.is_none();
+        require(
+            is_one_login,
+            "password",
+            "leave it out; OAuth signs in without a password",
         )?;
         let is_paired = self.username.is_some() || self.password.is_none();
         require(is_paired, "username", "missing; a password needs one")?;
@@ -117,15 +175,25 @@ impl NewSmtpServer {
             port: self.port.unwrap_or(tls.default_port()),
             tls,
             login: None,
+            oauth: None,
             ca_certificate: self.ca_certificate.as_deref().map(str::to_owned),
             from: self.from.to_string(),
             reply_to: self.reply_to.as_deref().map(str::to_owned),
             public_url: self.public_url.as_deref().map(str::to_owned),
             version: before.map_or(0, |before| before.version) + 1,
         };
-        if let Some(username) = self.username.as_deref() {
+        // A stored secret is never sent to another server, which could reveal it.
+        let before = before.filter(|before| is_same_server(before, &settings));
+        if let Some(oauth) = &self.oauth {
+            api.require_version(ClusterVersion::V3, "oauth")?;
+            let mailbox = self.username.as_deref().unwrap_or(&settings.from);
+            settings.oauth = Some(oauth.application(api, mailbox, before.and_then(|before| before.oauth.as_ref()))?);
+        } else if let Some(username) = self.username.as_deref() {
             let given = self.password.as_deref().map(|text| Encrypted::new(api.lookup(), text));
-            let password = given.or_else(|| kept_password(before?, &settings, username));
+            let kept = before
+                .and_then(|before| before.login.as_ref())
+                .filter(|(name, _)| name == username);
+            let password = given.or_else(|| Some(kept?.1.clone()));
             let missing = || ApiError::field("password", "missing; it is required for a new server or username");
             settings.login = Some((username.to_owned(), password.ok_or_else(missing)?));
         }
@@ -133,11 +201,9 @@ impl NewSmtpServer {
     }
 }
 
-/// The stored password. It is never sent to another server, which could reveal it.
-fn kept_password(before: &Settings, new: &Settings, username: &str) -> Option<Encrypted> {
+fn is_same_server(before: &Settings, new: &Settings) -> bool {
     let [old_server, new_server] = [before, new].map(|of| (&of.host, of.port, of.tls, &of.ca_certificate));
-    let (name, password) = before.login.as_ref()?;
-    (old_server == new_server && name == username).then(|| password.clone())
+    old_server == new_server
 }
 
 fn has_only_certificates(pem: &str) -> bool {
@@ -154,7 +220,11 @@ fn shown(api: &Api) -> Resource<MailSettings> {
         host: settings.host,
         port: settings.port,
         tls: settings.tls,
-        username: settings.login.map(|(name, _)| name),
+        username: settings
+            .login
+            .map(|(name, _)| name)
+            .or_else(|| Some(settings.oauth.as_ref()?.mailbox.clone())),
+        oauth: settings.oauth.map(Into::into),
         ca_certificate: settings.ca_certificate,
         from: settings.from,
         reply_to: settings.reply_to,
@@ -166,6 +236,7 @@ fn shown(api: &Api) -> Resource<MailSettings> {
             sending,
             links_to,
             smtp,
+            health: api.cluster().ledger(MailHealth::of),
         },
         version,
     )
@@ -180,7 +251,8 @@ pub(super) async fn get_mail_settings(State(api): State<Api>, _: Caller, _: NoQu
     shown(&api)
 }
 
-/// Set the SMTP server. Mails from the time without one are not sent.
+/// Set the SMTP server. The leader then tests it; read the settings until `health.state` is no longer `testing`. Mails
+/// from the time without a server are not sent.
 #[utoipa::path(
     put, path = "/mail/settings", tag = "mail", request_body = NewSmtpServer, security(("api_token" = [])),
     responses((status = 200, description = "The updated settings.", body = MailSettings)),

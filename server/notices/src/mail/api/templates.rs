@@ -17,6 +17,7 @@ use usher_node::documents::Transaction;
 use usher_node::outbox::read;
 use utoipa::ToSchema;
 
+use super::outbox::require_kind;
 use crate::mail::Kind;
 use crate::mail::message::Message;
 use crate::mail::render::Letter;
@@ -161,6 +162,7 @@ pub(super) async fn change_mail_template(
     request: Json<MailTemplateChange>,
 ) -> Result<Resource<MailTemplate>, ApiError> {
     let (kind, change) = (named(&name)?, request.value);
+    require_kind(&api, kind, "id")?;
     if kind.is_requested() && change.enabled == Some(false) {
         return Err(ApiError::field(
             "enabled",
@@ -168,9 +170,8 @@ pub(super) async fn change_mail_template(
         ));
     }
     let stored = read::<Template>(api.cluster(), Template::id(kind));
-    let (revision, mut template) = stored
-        .map(|stored| (Some(stored.revision), stored.value))
-        .unwrap_or_default();
+    let revision = stored.as_ref().map(|stored| stored.revision);
+    let mut template = stored.map_or_else(|| Template::unchanged(kind), |stored| stored.value);
     let revision = expected(seen, template.version, revision);
     edit(&mut template, kind, change.subject, change.body)?;
     template.disabled = change.enabled.map_or(template.disabled, |enabled| !enabled);

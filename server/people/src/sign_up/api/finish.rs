@@ -55,9 +55,9 @@ pub(super) struct NewAccount {
 /// What a link was requested for.
 #[derive(Serialize, ToSchema)]
 pub(super) struct SignUp {
-    email: String,
+    pub(super) email: String,
     /// The page to open next.
-    return_to: String,
+    pub(super) return_to: String,
 }
 
 pub(super) fn answer(link: Link) -> Answer<SignUp> {

@@ -4,6 +4,7 @@
 mod finish;
 mod request;
 mod reset;
+mod sign_in_link;
 
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -21,4 +22,10 @@ pub fn routes() -> OpenApiRouter<PeopleApi> {
         .routes(routes!(reset::get_password_reset, reset::start_password_reset))
         .routes(routes!(reset::preview_password_reset))
         .routes(routes!(reset::finish_password_reset))
+        .routes(routes!(
+            sign_in_link::get_sign_in_link,
+            sign_in_link::start_sign_in_link
+        ))
+        .routes(routes!(sign_in_link::preview_sign_in_link))
+        .routes(routes!(sign_in_link::finish_sign_in_link))
 }

@@ -5,6 +5,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
+use usher_api::Api;
 use usher_api::auth::caller::OwnCall;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::code::Code;
@@ -12,6 +13,7 @@ use usher_api::http::email_text::Email;
 use usher_api::http::extract::{Json, NoQuery};
 use usher_api::http::problem::ApiError;
 use usher_api::http::return_to::ReturnTo;
+use usher_node::documents::Transaction;
 use usher_node::keyed_hash::invitation_text;
 use usher_notices::mail::{can_send, smtp};
 use utoipa::ToSchema;
@@ -52,6 +54,32 @@ pub(super) struct NewEmailConfirmation {
 /// An empty object. Only the mail shows whether the address has an account.
 #[derive(Serialize, ToSchema)]
 pub(super) struct LinkRequested {}
+
+/// Queues a link for an existing account after the answer. The duration and the errors of the commit would show that the
+/// address has an account.
+pub(super) fn mail_later(
+    api: &Api,
+    worker: &'static str,
+    email: Email,
+    return_to: Option<ReturnTo>,
+    send: fn(&Ledger, &Request<'_>) -> Transaction,
+) -> (StatusCode, Answer<LinkRequested>) {
+    let (workers, api) = (api.metrics().workers(), api.clone());
+    workers.spawn_once(worker, async move {
+        let is_stored = |email: &str| api.cluster().ledger(|ledger| ledger.person_by_email(email).is_some());
+        let request = Request {
+            lookup: api.lookup(),
+            secret: &invitation_text(&api.draw()),
+            email: email.stored(is_stored),
+            return_to: return_to.as_deref().unwrap_or("/"),
+        };
+        let transaction = api.cluster().ledger(|ledger| send(ledger, &request));
+        if let Err(error) = api.worker().commit(transaction).await {
+            tracing::warn!(%error, worker, "could not queue the mail of a link");
+        }
+    });
+    (StatusCode::ACCEPTED, Answer(LinkRequested {}))
+}
 
 pub(super) fn require_password_sign_up(ledger: &Ledger) -> Result<(), ApiError> {
     let detail = "Sign-up with a password is off. It needs a plan that is for sale, and an SMTP server.";

@@ -13,15 +13,14 @@ use usher_api::http::email_text::Email;
 use usher_api::http::extract::{Json, NoQuery};
 use usher_api::http::problem::ApiError;
 use usher_api::http::return_to::ReturnTo;
-use usher_node::keyed_hash::invitation_text;
 use usher_notices::mail::can_send;
 use utoipa::ToSchema;
 
 use super::finish::{MailedLink, SignUp, answer, find};
-use super::request::LinkRequested;
+use super::request::{LinkRequested, mail_later};
 use crate::accounts::logins::Visitor;
 use crate::accounts::secret_text::{InvitationText, NewPassword};
-use crate::sign_up::link::{Link, Request};
+use crate::sign_up::link::Link;
 use crate::sign_up::registered::is_replaceable;
 use crate::sign_up::reset;
 use crate::sign_up::shop::is_open;
@@ -91,24 +90,8 @@ pub(super) async fn start_password_reset(
         let detail = "This server sends no mail. Ask your team admin or the vendor for a link.";
         return Err(ApiError::new(Code::Forbidden, detail));
     }
-    // The duration and the errors of the commit would show that the address has an account.
-    let queue = queue_link(Api::clone(&api), request.value);
-    api.metrics().workers().spawn_once("password-reset", queue);
-    Ok((StatusCode::ACCEPTED, Answer(LinkRequested {})))
-}
-
-async fn queue_link(api: Api, new: NewPasswordReset) {
-    let is_stored = |email: &str| api.cluster().ledger(|ledger| ledger.person_by_email(email).is_some());
-    let request = Request {
-        lookup: api.lookup(),
-        secret: &invitation_text(&api.draw()),
-        email: new.email.stored(is_stored),
-        return_to: new.return_to.as_deref().unwrap_or("/"),
-    };
-    let transaction = api.cluster().ledger(|ledger| reset::send(ledger, &request));
-    if let Err(error) = api.worker().commit(transaction).await {
-        tracing::warn!(%error, "could not queue the mail of a password reset");
-    }
+    let NewPasswordReset { email, return_to } = request.value;
+    Ok(mail_later(&api, "password-reset", email, return_to, reset::send))
 }
 
 /// A link that can reset a password, and the version of its person.

@@ -1,0 +1,11 @@
+//! Which licenses billing leaves to the vendor.
+
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+
+use crate::record::{LicenseSource, Sale};
+
+/// Whether a license was created by hand or imported, and follows no subscription.
+pub fn is_manual(ledger: &Ledger, license: LicenseId) -> bool {
+    Sale::of(ledger, license).is_none_or(|sale| matches!(sale.value.source(), LicenseSource::Manual))
+}

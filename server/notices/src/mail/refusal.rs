@@ -1,0 +1,135 @@
+//! What the refusal of an SMTP server is about. Its first digit does not show that: providers answer 5xx when the sender
+//! is not verified or a quota is used up, and Postfix reports a refused sender only after the recipient is named.
+
+use std::error::Error as _;
+use std::fmt;
+
+use lettre::transport::smtp::Error;
+
+use super::message::Failure;
+
+/// Words of replies about the sender, its login or its quota.
+const SENDER_WORDS: [&str; 11] = [
+    "sender",
+    "sendas",
+    "submission",
+    "not verified",
+    "authenticat",
+    "relay",
+    "client host",
+    "helo",
+    "quota",
+    "limit",
+    "throttl",
+];
+
+/// A negative reply.
+#[derive(Debug)]
+pub(super) struct Refusal {
+    code: u16,
+    text: String,
+}
+
+impl Refusal {
+    /// `None` if the server has not replied.
+    pub(super) fn of(error: &Error) -> Option<Self> {
+        Some(Self {
+            code: error.status()?.into(),
+            text: error.source().map(ToString::to_string).unwrap_or_default(),
+        })
+    }
+
+    /// The result of a refused `RCPT`. `None` if the reply can be about this recipient or about all.
+    pub(super) fn at_recipient(&self) -> Option<Failure> {
+        match self.status() {
+            Some((1, 1..=3 | 6 | 10) | (2, 1 | 2)) => Some(self.of_recipient()),
+            _ if self.is_about_sender() => Some(self.of_sender()),
+            Some((7, _)) => None,
+            _ if self.is_temporary() => None,
+            _ => Some(self.of_recipient()),
+        }
+    }
+
+    /// The result of a refused `DATA` or content. The recipient was accepted, so an unknown reply concerns all mails.
+    pub(super) fn at_content(&self) -> Failure {
+        match self.status() {
+            Some((1, 1..=3 | 6 | 10)) => self.of_recipient(),
+            _ if self.is_temporary() || self.is_about_sender() => self.of_sender(),
+            _ if self.mentions(&["recipient", "illegal address", "address contains", "domain contains"]) => {
+                self.of_recipient()
+            }
+            status if matches!(status, Some((6, _) | (3, 4))) || self.mentions(&["spam", "virus", "content"]) => {
+                Failure::Filtered(format!("the SMTP server refused the content: {self}"))
+            }
+            _ => self.of_sender(),
+        }
+    }
+
+    pub(super) fn has_codes_of(&self, other: &Self) -> bool {
+        (self.code, self.status()) == (other.code, other.status())
+    }
+
+    pub(super) fn of_recipient(&self) -> Failure {
+        let why = format!("the SMTP server refused the recipient: {self}");
+        if self.is_temporary() {
+            Failure::Temporary(why)
+        } else {
+            Failure::Permanent(why)
+        }
+    }
+
+    pub(super) fn of_sender(&self) -> Failure {
+        let advice = if self.mentions(&["not verified"]) {
+            "the provider requires verified addresses; verify the from address, and leave its sandbox"
+        } else if self.status() == Some((4, 5)) || self.mentions(&["quota", "limit", "throttl"]) {
+            "the provider's sending limit is reached; wait, or raise the limit"
+        } else if self.is_temporary() && !self.mentions(&SENDER_WORDS) {
+            "the SMTP server accepts no mail at the moment"
+        } else {
+            "the SMTP server refused the sender; check the from address and the login"
+        };
+        Failure::Outage(format!("{advice}: {self}"))
+    }
+
+    const fn is_temporary(&self) -> bool {
+        self.code < 500
+    }
+
+    fn is_about_sender(&self) -> bool {
+        matches!(self.code, 421 | 530)
+            || matches!(self.status(), Some((1, 7 | 8) | (3, 1 | 2 | 5) | (4, 5)))
+            || self.mentions(&SENDER_WORDS)
+    }
+
+    /// The subject and the detail of an enhanced status code (RFC 3463).
+    fn status(&self) -> Option<(u16, u16)> {
+        let mut numbers = self.text.split_whitespace().next()?.split('.').map(str::parse::<u16>);
+        numbers.next()?.ok()?;
+        Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
+    }
+
+    /// Addresses and links do not count: a stranger can choose the recipient, which a reply repeats.
+    fn mentions(&self, words: &[&str]) -> bool {
+        let plain = self.text.split_whitespace().filter(|word| !word.contains(['@', '/']));
+        let text = plain.collect::<Vec<_>>().join(" ").to_lowercase();
+        words.iter().any(|word| text.contains(word))
+    }
+}
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.code, self.text)
+    }
+}
+
+/// A failure that concerns all mails, whatever the server has replied.
+pub(super) fn outage(advice: &'static str) -> impl Fn(Error) -> Failure {
+    move |error| {
+        let cause = match (Refusal::of(&error), error.source()) {
+            (Some(refusal), _) => refusal.to_string(),
+            (None, Some(source)) => source.to_string(),
+            (None, None) => error.to_string(),
+        };
+        Failure::Outage(format!("{advice}: {cause}"))
+    }
+}

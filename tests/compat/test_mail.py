@@ -1,0 +1,31 @@
+"""Until the upgrade is finished, mail stores nothing that release 0.2.0 cannot read."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from usher_kit import Json, Node, until
+
+from .store import NO_STRIPE
+
+
+@pytest.mark.parametrize("sample", [Path(__file__).with_name("vendor-12de488.tgz")])
+def test_new_features_of_mail_wait_for_the_upgrade(binary: Path, tmp_path: Path, expected: Json) -> None:
+    with Node(binary, tmp_path, tls=False) as node:
+        node.start(NO_STRIPE)
+        api = node.client(expected["token"])
+        server = {"host": "127.0.0.1", "port": 1, "from": "licenses@vendor.example"}
+        oauth = {"tenant": "t", "client_id": "c", "client_secret": "s", "authority": "http://127.0.0.1:1"}
+        assert api.must("PUT", "/mail/settings", server)["health"] is None
+        assert api.must("GET", "/sign-in/link") == {"by_mail": False}
+        for method, path, body in [
+            ("PUT", "/mail/settings", {**server, "oauth": oauth}),
+            ("POST", "/mail/test", {"to": "ann@acme.example", "kind": "sign_in"}),
+            ("PATCH", "/mail/templates/ending", {"enabled": True}),
+            ("POST", "/mail/keys", {"license_keys": ["an imported key"]}),
+        ]:
+            assert "after the upgrade is finished" in str(api.call(method, path, body).body), path
+
+        api.must("POST", "/cluster/upgrade/finish")
+        until(lambda: api.must("GET", "/mail/settings")["health"]["state"] == "failing", "the test of the settings")

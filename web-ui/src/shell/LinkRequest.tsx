@@ -1,0 +1,42 @@
+// Asks for a mailed link for the address in the sign-in form.
+import { Button } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { api, type Problem, sendChange } from '../api/client';
+import { fieldErrors } from '../forms/fieldErrors';
+import { Callout } from '../ui/Callout';
+import { ErrorMessage } from '../ui/ErrorMessage';
+import { here } from './SignInProviders';
+
+export function LinkRequest(props: {
+  path: '/api/v1/password-reset' | '/api/v1/sign-in/link';
+  email: string;
+  label: string;
+  /** Who gets a link, and for how long it works. */
+  children: ReactNode;
+}) {
+  const { mutate, error, isPending, isSuccess } = useMutation<unknown, Problem>({
+    mutationFn: () => sendChange(() => api.POST(props.path, { body: { email: props.email, return_to: here() } })),
+  });
+  if (isSuccess) {
+    return (
+      <Callout title="Check your inbox" alert>
+        <div>{props.children}</div>
+      </Callout>
+    );
+  }
+  return (
+    <>
+      <Button variant="default" size="sm" loading={isPending} onClick={() => mutate()}>
+        {props.label}
+      </Button>
+      {fieldErrors(error, ['email']).at.email ? (
+        <Callout tone="bad" alert>
+          Enter your e-mail address above.
+        </Callout>
+      ) : (
+        error && <ErrorMessage error={error} />
+      )}
+    </>
+  );
+}
