@@ -16,6 +16,7 @@ mod free;
 pub mod history;
 mod intake;
 pub mod key;
+pub mod manual;
 mod notices;
 pub mod offer;
 pub mod price;

@@ -8,6 +8,7 @@ import { refusals } from '../api/refusals';
 import { LicenseEnd } from '../billing/LicenseEnd';
 import { clusterHealth } from '../format/cluster';
 import { reasonText } from '../format/refusal';
+import { MailWarning } from '../mail/MailWarning';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
 import { refusalColumns } from '../ui/refusalColumns';
@@ -24,6 +25,7 @@ export function Page() {
   const summary = useQuery(queries.summary);
   return (
     <PageLayout title="Overview">
+      <MailWarning />
       <QueryResult query={summary}>
         {(all) =>
           all.all.licenses === 0 ? (

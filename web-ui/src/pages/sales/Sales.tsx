@@ -10,6 +10,7 @@ import { StripeLink } from '../../billing/StripeLink';
 import { STATES, SubscriptionStatus } from '../../billing/states';
 import { money, priceText } from '../../format/price';
 import { quantity } from '../../format/refusal';
+import { MailWarning } from '../../mail/MailWarning';
 import { Callout } from '../../ui/Callout';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
@@ -66,6 +67,7 @@ export function Page() {
         </Callout>
       )}
       <LastRefusal />
+      <MailWarning />
       <FirstSteps />
       <QueryResult query={useQuery(billing.figures)}>
         {(figures) => (
