@@ -38,6 +38,7 @@ def test_the_vendor_learns_of_a_refusal_and_the_buyer_does_not_read_it(usher: On
     assert refused["code"] == "STRIPE_REFUSED" and "prices" not in refused["detail"]
     assert "active recurring prices" in vendor.usher.must("GET", "/billing/settings")["last_refusal"]["reason"]
     assert "usher_stripe_refusals_total 1\n" in usher.node.metrics()
+    assert "Stripe refused a buyer" in str(usher.must("GET", "/cluster"))
     for_staff = vendor.usher.call("POST", "/billing/purchases", order | {"customer_id": vendor.customer()})
     assert "active recurring prices" in for_staff.body["detail"]
 
@@ -56,6 +57,7 @@ def test_a_failed_first_debit_is_canceled_and_the_buyer_can_order_again(vendor: 
     stripe.settle_debit(subscription, succeeds=False)
     assert vendor.subscriptions()[subscription]["status"] == "canceled"
     assert admin.must("POST", f"/billing/purchases/{purchase}/complete")["status"] == "expired"
+    assert [mail["kind"] for mail in admin.must("GET", "/mails")["items"]].count("purchase_failed") == 1
     assert vendor.buy(admin).outcome() == ("active", "granted")
 
 

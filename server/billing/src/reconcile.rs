@@ -82,6 +82,10 @@ impl Run {
             (record.waived_until, record.concern) = (None, None);
         }
         notices::of_change(ledger, &mut transaction, &before, &record);
+        let has_failed = record.standing.state == State::Ended && self.must_cancel(ledger, &record);
+        if let Some(customer) = record.customer.filter(|_| has_failed) {
+            mail::queue_failed_purchase(ledger, &mut transaction, customer, &record.id);
+        }
         if has_written && transaction.is_empty() {
             return Step::Done(Box::new(before));
         }

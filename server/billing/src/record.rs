@@ -146,7 +146,7 @@ impl Record {
     }
 
     /// The end of the time that needs no further payment.
-    fn settled_until(&self) -> Option<At> {
+    pub(crate) fn settled_until(&self) -> Option<At> {
         self.paid_until.max(self.waived_until)
     }
 

@@ -9,6 +9,7 @@ use licensing::version::ClusterVersion;
 use raft::Cluster;
 use raft::seams::Entropy;
 use serde::{Deserialize, Serialize};
+use usher_api::http::time::Timestamp;
 use usher_node::documents::{self, Document, ONLY, Transaction};
 use usher_node::metrics::Metrics;
 
@@ -22,10 +23,10 @@ const STORED_EVERY: Span = Span::from_secs(10);
 
 /// The last refusal. It is stored since cluster version 3.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Refusal {
-    pub at: At,
+pub(crate) struct Refusal {
+    pub(crate) at: At,
     /// Stripe's text.
-    pub reason: String,
+    pub(crate) reason: String,
 }
 
 impl Document for Refusal {
@@ -34,7 +35,7 @@ impl Document for Refusal {
 
 impl Refusal {
     /// The refusal that the vendor should look at.
-    pub fn recent(ledger: &Ledger) -> Option<Self> {
+    pub(crate) fn recent(ledger: &Ledger) -> Option<Self> {
         let last = documents::get::<Self>(ledger, ONLY)?.value;
         (ledger.at().since(last.at) < SHOWN).then_some(last)
     }
@@ -56,6 +57,16 @@ impl Refusal {
             transaction
         })
     }
+}
+
+/// The line for the cluster's status after a refusal.
+pub fn warning(ledger: &Ledger) -> Option<String> {
+    let Refusal { at, reason } = Refusal::recent(ledger)?;
+    Some(format!(
+        "Stripe refused a buyer at {}: {}. Correct the cause, and run `usher billing test`.",
+        Timestamp(at),
+        reason.trim_end_matches('.'),
+    ))
 }
 
 /// Where the refusals of one request go.

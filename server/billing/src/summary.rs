@@ -36,7 +36,7 @@ pub fn of(ledger: &Ledger, license: &License) -> Option<BillingSummary> {
 fn renewal(record: &Record, end: Option<At>, now: At) -> Option<At> {
     let due = match record.standing.state {
         // Not the period's end: Stripe begins the next period before it is paid.
-        State::Active => record.paid_until?,
+        State::Active => record.settled_until()?,
         State::Trial => record.period_end?,
         _ => return None,
     };

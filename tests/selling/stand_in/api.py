@@ -158,7 +158,7 @@ ROUTES = [
     Route("test_helpers.test_clock", "retrieve", clock.read_test_clock),
     Route("test_helpers.test_clock", "delete", catalog.delete),
     Route("webhook_endpoint", "create", endpoints.create, "url api_version description enabled_events.* metadata.*"),
-    Route("webhook_endpoint", "modify", endpoints.update, "disabled enabled_events.* metadata.*"),
+    Route("webhook_endpoint", "modify", endpoints.update, "url disabled enabled_events.* metadata.*"),
     Route("webhook_endpoint", "delete", catalog.delete),
 ]
 

@@ -17,5 +17,6 @@ def update(_: Store, endpoint: Json, form: Form) -> Json:
         endpoint["enabled_events"] = list(events.values())
     if "disabled" in form:
         endpoint["status"] = "disabled" if form.flag("disabled") else "enabled"
+    endpoint["url"] = form.get("url", endpoint["url"])
     endpoint["metadata"] |= form.below("metadata")
     return endpoint

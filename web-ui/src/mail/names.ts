@@ -6,6 +6,7 @@ export const KINDS: { [kind in Schemas['MailKind']]: string } = {
   key: 'License key',
   trial_ending: 'Trial ends soon',
   renewal: 'Renewal',
+  purchase_failed: 'Purchase failed',
   payment_failed: 'Failed payment',
   cancelled: 'Cancellation',
   ending: 'License ends soon',

@@ -124,10 +124,12 @@ async fn webhook(api: &BillingApi, stripe: &Stripe) -> Result<&'static str, Stri
         );
     }
     // An endpoint for thin events is not listed, and the key need not be able to list any.
-    let Some(endpoint) = Endpoint::at(stripe, &api.webhook_url()).await.ok().flatten() else {
+    let Some(endpoint) = Endpoint::find(api, stripe).await.ok().flatten() else {
         return Ok("A signing secret is stored.");
     };
-    endpoint.problem().map_or(Ok("The endpoint receives all events."), Err)
+    endpoint
+        .problem(&api.webhook_url())
+        .map_or(Ok("The endpoint receives all events."), Err)
 }
 
 async fn portal(api: &BillingApi, stripe: &Stripe, payer: &str) -> Result<&'static str, String> {

@@ -34,14 +34,23 @@ pub(super) struct Endpoint {
 }
 
 impl Endpoint {
-    /// The newest endpoint with this address.
-    pub(super) async fn at(stripe: &Stripe, url: &str) -> Result<Option<Self>, StripeError> {
-        let all: Vec<Self> = stripe.list(COLLECTION, Form::default()).await?;
-        Ok(all.into_iter().find(|endpoint| endpoint.url == url))
+    /// The newest endpoint with usher's address, or else one that usher made for an earlier address.
+    pub(super) async fn find(api: &BillingApi, stripe: &Stripe) -> Result<Option<Self>, StripeError> {
+        let (url, settings) = (api.webhook_url(), api.cluster().ledger(Settings::of));
+        let mut all: Vec<Self> = stripe.list(COLLECTION, Form::default()).await?;
+        all.retain(|each| each.url == url || (each.is_made_by_usher() && each.is_known(&settings)));
+        Ok(all.into_iter().min_by_key(|each| each.url != url))
+    }
+
+    fn is_made_by_usher(&self) -> bool {
+        self.metadata[SECRET_HINT].is_string()
     }
 
     /// Why events would be lost.
-    pub(super) fn problem(&self) -> Option<String> {
+    pub(super) fn problem(&self, url: &str) -> Option<String> {
+        if self.url != url {
+            return Some("The endpoint has an earlier public address. Let usher repair it.".to_owned());
+        }
         let is_enabled = |kind: &&str| self.enabled_events.iter().any(|each| each == kind || each == "*");
         let missing: Vec<_> = event::TYPES.into_iter().filter(|kind| !is_enabled(kind)).collect();
         if self.status != "enabled" {
@@ -58,7 +67,7 @@ impl Endpoint {
     }
 }
 
-/// Create the webhook endpoint at Stripe and store its secret. An existing one is enabled and gets all events.
+/// Create the webhook endpoint at Stripe and store its secret. An existing one is enabled, and gets all events and the present address.
 #[utoipa::path(
     post, path = "/billing/webhook-endpoint", tag = "billing", security(("api_token" = [])),
     responses((status = 200, description = "The settings.", body = BillingSettings)),
@@ -78,12 +87,15 @@ pub(crate) async fn set_up_webhook_endpoint(
             .iter()
             .fold(form, |form, kind| form.with("enabled_events[]", kind))
     };
-    let old = Endpoint::at(&stripe, &url).await?;
+    let old = Endpoint::find(&api, &stripe).await?;
     if let Some(old) = old
         .as_ref()
         .filter(|old| old.is_known(&api.cluster().ledger(Settings::of)))
     {
-        let (path, form) = (format!("{COLLECTION}/{}", old.id), events(Form::of("disabled", false)));
+        let (path, form) = (
+            format!("{COLLECTION}/{}", old.id),
+            events(Form::of("disabled", false).with("url", &url)),
+        );
         stripe.post::<Created>(&path, form, &api.draw_name()).await?;
         return Ok(view(&api));
     }
@@ -99,7 +111,7 @@ pub(crate) async fn set_up_webhook_endpoint(
     );
     stripe.post::<Created>(&path, form, &api.draw_name()).await?;
     // One that usher made, and whose secret it has lost, could only fail.
-    if let Some(old) = old.filter(|old| old.metadata[SECRET_HINT].is_string()) {
+    if let Some(old) = old.filter(Endpoint::is_made_by_usher) {
         stripe.delete(COLLECTION, &old.id).await?;
     }
     Ok(view(&api))

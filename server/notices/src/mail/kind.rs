@@ -39,6 +39,8 @@ pub enum Kind {
     Ending,
     /// A link that signs in without a password.
     SignIn,
+    /// The first payment of a purchase has failed later, so there is no license.
+    PurchaseFailed,
 }
 
 /// The fixed data of a kind.
@@ -52,10 +54,11 @@ pub(crate) struct Definition {
 }
 
 impl Kind {
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::Key,
         Self::TrialEnding,
         Self::Renewal,
+        Self::PurchaseFailed,
         Self::PaymentFailed,
         Self::Cancelled,
         Self::Ending,
@@ -90,7 +93,7 @@ impl Kind {
     /// The cluster version that it needs, if that is later than the outbox's.
     pub(crate) const fn since(self) -> Option<ClusterVersion> {
         match self {
-            Self::Ending | Self::SignIn => Some(ClusterVersion::V3),
+            Self::Ending | Self::SignIn | Self::PurchaseFailed => Some(ClusterVersion::V3),
             _ => None,
         }
     }
@@ -116,7 +119,7 @@ impl Kind {
                 &["vendor", "customer", "product", "plan", "seats", "date"]
             }
             Self::Invitation => &["vendor", "customer", "date"],
-            Self::AddressInUse | Self::PasswordReset | Self::SignIn => &["vendor", "customer"],
+            Self::AddressInUse | Self::PasswordReset | Self::SignIn | Self::PurchaseFailed => &["vendor", "customer"],
             Self::SignUp | Self::AccountExists | Self::Confirmation => &["vendor"],
         }
     }
@@ -220,6 +223,13 @@ impl Kind {
                 body: "Your license for {product} ends on {date}.\n\nPlan: {plan}\nSeats: {seats}\n\nTo keep using it \
                        after that day, contact us about a renewal.",
                 action: "Open your license",
+            },
+            Self::PurchaseFailed => Definition {
+                name: "purchase_failed",
+                subject: "Your payment to {vendor} failed",
+                body: "Your bank did not make the first payment for the order of {customer}.\n\nWe have cancelled the \
+                       order, and will not charge it again. You can order again with another way of paying.",
+                action: "Order again",
             },
             Self::SignIn => Definition {
                 name: "sign_in",

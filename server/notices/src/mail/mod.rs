@@ -25,5 +25,5 @@ pub(crate) mod template;
 
 pub use kind::Kind;
 pub use message::is_queued;
-pub use notice::{Mail, Notice, queue};
+pub use notice::{Mail, Notice, queue, queue_failed_purchase};
 pub use settings::{can_send, public_url};

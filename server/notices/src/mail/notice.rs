@@ -90,6 +90,18 @@ pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool
     message.queue(ledger, transaction, Message::id(kind, &mail.object, mail.attempt))
 }
 
+/// Adds the mail that a purchase gives no license, once for each `purchase`. It needs cluster version 3.
+pub fn queue_failed_purchase(ledger: &Ledger, transaction: &mut Transaction, customer: CustomerId, purchase: &str) {
+    let kind = Kind::PurchaseFailed;
+    if kind.since().is_none_or(|version| ledger.has_reached(version)) {
+        let message = Message {
+            customer: Some(customer),
+            ..Message::new(kind, recipient(ledger, customer), "/buy", ledger.at())
+        };
+        message.queue(ledger, transaction, Message::id(kind, purchase, 0));
+    }
+}
+
 /// The customer's address, or else that of its first admin.
 pub(super) fn recipient(ledger: &Ledger, customer: CustomerId) -> Option<&str> {
     ledger.customer(customer)?.email.as_deref().or_else(|| {

@@ -30,7 +30,7 @@ function AddressForm({ settings }: { settings: BillingSettings }) {
     successMessage: () => 'The public address was saved.',
   });
   const error = useFieldErrors(form, save.error, { return_url: {} });
-  const webhook = settings.connected ? ' If you change it, also change the webhook endpoint at Stripe.' : '';
+  const webhook = settings.connected ? ' After a change, test the connection to Stripe.' : '';
   return (
     <form onSubmit={form.onSubmit(({ return_url }) => save.mutate(return_url))} noValidate>
       <Stack gap="sm" align="flex-start">
