@@ -7,6 +7,7 @@ mod audit;
 mod backup;
 mod bench;
 mod billing;
+mod branding;
 mod certificate_limits;
 mod cluster;
 mod config;
@@ -111,6 +112,7 @@ enum Command {
     Person(person::Noun),
     IdentityProvider(identity_provider::Noun),
     Token(token::Noun),
+    Branding(branding::Noun),
     Retention(retention::Noun),
     Mail(mail::Noun),
     Webhook(webhook::Noun),
@@ -216,6 +218,7 @@ fn run(command: Command, output: Output) -> Answered {
             Command::Mail(noun) => noun.run(output).await,
             Command::Webhook(noun) => noun.run(output).await,
             Command::Token(noun) => noun.run(output).await,
+            Command::Branding(noun) => noun.run(output).await,
             Command::Retention(noun) => noun.run(output).await,
             Command::Login(command) => command.run(output).await,
             Command::Run(command) => command.run().await,

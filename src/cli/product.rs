@@ -1,7 +1,7 @@
 //! `usher product`: manages products.
 
 use clap::{Args, Subcommand};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::Answered;
 use super::connection::Connection;
@@ -52,8 +52,10 @@ Example:
     },
     /// Change a product
     #[command(after_help = "\
-Example:
-  usher product update coditect --renewal-url https://coditect.example/renew")]
+Examples:
+  usher product update coditect --renewal-url https://coditect.example/renew
+  usher product update coditect --download-url https://coditect.example/download
+  usher product update coditect --activation-text 'In a terminal, run: coditect activate {key}'")]
     Update(Update),
 }
 
@@ -70,9 +72,31 @@ struct Create {
     #[arg(long, value_name = "PREFIX")]
     key_prefix: Option<String>,
 
-    /// The URL where customers can renew; shown with refusals
+    /// The URL where customers can renew; shown with refusals [default: the portal]
     #[arg(long, value_name = "URL")]
     renewal_url: Option<String>,
+
+    #[command(flatten)]
+    activation: Activation,
+}
+
+/// What customers see next to their key.
+#[derive(Debug, Args)]
+struct Activation {
+    /// The URL where customers download the product
+    #[arg(long, value_name = "URL")]
+    download_url: Option<String>,
+
+    /// What customers do with their key, which `{key}` stands for [default: Enter this key in NAME.]
+    #[arg(long, value_name = "TEXT")]
+    activation_text: Option<String>,
+}
+
+impl Activation {
+    fn add_to(self, body: &mut Value) {
+        set(body, "download_url", self.download_url);
+        set(body, "activation_text", self.activation_text);
+    }
 }
 
 #[derive(Debug, Args)]
@@ -91,6 +115,17 @@ struct Update {
     /// Remove the renewal URL
     #[arg(long)]
     no_renewal_url: bool,
+
+    #[command(flatten)]
+    activation: Activation,
+
+    /// Remove the download URL
+    #[arg(long, conflicts_with = "download_url")]
+    no_download_url: bool,
+
+    /// Restore the default activation text
+    #[arg(long, conflicts_with = "activation_text")]
+    no_activation_text: bool,
 }
 
 /// How products are shown.
@@ -108,6 +143,8 @@ pub(super) const KIND: Kind = Kind {
         ("id", |item| cell(item, "/id")),
         ("key prefix", |item| cell(item, "/key_prefix")),
         ("renewal", |item| cell(item, "/renewal_url")),
+        ("download", |item| cell(item, "/download_url")),
+        ("activation", |item| cell(item, "/activation_text")),
         ("created", |item| minute(item, "/created_at")),
         ("version", |item| cell(item, "/version")),
     ],
@@ -136,6 +173,7 @@ impl Noun {
                     "key_prefix": create.key_prefix.unwrap_or(prefix.to_ascii_uppercase()),
                 });
                 set(&mut body, "renewal_url", create.renewal_url);
+                create.activation.add_to(&mut body);
                 KIND.create(&client, &body).await?
             }
             Verb::Update(update) => {
@@ -143,6 +181,9 @@ impl Noun {
                 set(&mut body, "name", update.name);
                 set(&mut body, "renewal_url", update.renewal_url);
                 clear(&mut body, "renewal_url", update.no_renewal_url);
+                update.activation.add_to(&mut body);
+                clear(&mut body, "download_url", update.no_download_url);
+                clear(&mut body, "activation_text", update.no_activation_text);
                 KIND.update(&client, &update.product, &body).await?
             }
         };

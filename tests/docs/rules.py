@@ -101,6 +101,7 @@ RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("docs/runbook.md", "sh", "", Elsewhere("`make watch` causes the symptom and runs it")),
     ("docs/monitoring.md", "sh", "", Elsewhere("`make watch` runs it")),
     ("docs/monitoring.md", "yaml", "", Elsewhere("`make prometheus` runs it")),
+    ("docs/branding.md", "sh", "", Elsewhere("`make selling` runs it")),
     ("docs/mail.md", "sh", "", Elsewhere("`make selling` runs it")),
     ("docs/webhooks.md", "sh", "", Elsewhere("`make selling` runs it")),
     ("docs/webhooks.md", "python", "", Elsewhere("`make selling` runs it")),

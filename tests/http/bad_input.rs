@@ -119,8 +119,12 @@ impl Fixture {
             "BatchRequest" => json!({"session_ids": [self.seat["session_id"]], "tokens": true}),
             "NewProduct" => json!({
                 "code": "new", "name": "New", "key_prefix": "NEW", "renewal_url": "https://new.example/",
+                "download_url": "https://new.example/", "activation_text": "Enter {key}",
             }),
-            "ProductChange" => json!({"if_version": 1, "name": "New", "renewal_url": "https://new.example/"}),
+            "ProductChange" => json!({
+                "if_version": 1, "name": "New", "renewal_url": "https://new.example/",
+                "download_url": "https://new.example/", "activation_text": "Enter {key}",
+            }),
             "NewPlan" => with_terms(json!({"product": "coditect", "code": "new", "name": "New"})),
             "PlanChange" => with_terms(json!({"if_version": 1, "name": "New"})),
             "NewCustomer" => json!({"name": "New", "email": "a@b.example", "reference": "new"}),
@@ -178,12 +182,10 @@ impl Fixture {
             "ExplainRequest" => json!({"link": "why_0000"}),
             "NewJoinToken" | "NewUserToken" => json!({"expires_seconds": 60}),
             "Transfer" => json!({"to": 1}),
-            "NewBranding" => json!({
-                "if_version": 0, "name": "New", "colour": "#0b7a5e", "support": "help@new.example",
-            }),
             "Confirmation" => json!({"time": "2999-01-01"}),
             "NewRetention" => json!({"if_version": 0, "session_days": 90, "usage_days": 400}),
             other => valid_for_notices(other)
+                .or_else(|| valid_for_branding(other))
                 .or_else(|| valid_for_billing(other, &self.sold))
                 .unwrap_or_else(|| panic!("say what a valid {other} is")),
         }
@@ -241,6 +243,20 @@ impl Fixture {
         rows.retain(|row| !matches!(row, Row::UsageHour(_)));
         (rows, self.server.server.node().cluster().ledger(Ledger::audit_size))
     }
+}
+
+/// The valid bodies for what customers see.
+fn valid_for_branding(schema: &str) -> Option<Value> {
+    let url = "https://new.example/";
+    Some(match schema {
+        "NewBranding" => json!({
+            "if_version": 0, "name": "New", "colour": "#0b7a5e", "support": "help@new.example", "website_url": url,
+            "terms_url": url, "privacy_url": url,
+        }),
+        "NewLogo" => json!({"file": "iVBORw0KGgo="}),
+        "KeySharing" => json!({"shared": true}),
+        _ => return None,
+    })
 }
 
 /// The valid bodies for mail, sign-up and webhooks.

@@ -471,10 +471,13 @@ async fn the_root_keys_are_those_for_applications() {
 async fn everyone_can_read_the_branding_and_owners_can_set_it() {
     let server = TestServer::start().await;
     let read = async || Answer::of(server.client.get(server.url("/branding"))).await.expect(200);
-    assert_eq!(
-        read().await,
-        json!({"name": null, "colour": null, "support": null, "version": 0})
-    );
+    let empty = |version: u32| {
+        json!({
+            "name": null, "colour": null, "support": null, "website_url": null, "terms_url": null, "privacy_url": null,
+            "logo_url": null, "version": version,
+        })
+    };
+    assert_eq!(read().await, empty(0));
     let put = async |body: Value| Answer::of(server.request("PUT", "/branding").json(&body)).await;
     let new = json!({"name": "Example Ltd", "colour": "#123abc", "support": "help@example.com", "if_version": 0});
     put(new.clone()).await.expect(200);
@@ -489,10 +492,7 @@ async fn everyone_can_read_the_branding_and_owners_can_set_it() {
         .await
         .problem(403, "FORBIDDEN");
     Answer::of(server.request("PUT", "/branding")).await.expect(200);
-    assert_eq!(
-        read().await,
-        json!({"name": null, "colour": null, "support": null, "version": 2})
-    );
+    assert_eq!(read().await, empty(2));
 }
 
 #[tokio::test]

@@ -126,6 +126,7 @@ fn every_admin_operation_needs_a_token_and_the_seat_calls_do_not() {
             "/refusals/explain",
             "POST /api/v1/logins",
             "GET /api/v1/branding",
+            "GET /api/v1/branding/logo",
             "/password-reset",
             "/password-reset/preview",
             "/password-reset/finish",

@@ -220,6 +220,7 @@ fn body(method: &str, path: &str) -> Value {
         ("POST", "/sessions/{id}/revoke" | "/me/sessions/{id}/revoke") => json!({"reason": "probed"}),
         ("POST", "/licenses/{id}/borrow") => json!({"request": "probed", "until": "2099-01-01"}),
         ("POST", "/licenses/{id}/billing/change") => json!({"proration_date": 1}),
+        ("POST", "/licenses/{id}/share-key") => json!({"shared": true}),
         ("PATCH", "/people/{id}") => json!({"name": "Probed"}),
         ("POST", "/licenses/{id}/assign" | "/licenses/{id}/unassign") => json!({"email": "probed@elsewhere.example"}),
         _ => json!({}),

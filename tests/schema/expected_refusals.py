@@ -97,6 +97,8 @@ EXPECTED = [
     # A schema cannot describe the keys that exist, or the contents of a table.
     Expected("no key", "list_licenses", "License-Key", "copy it again|is empty"),
     Expected("no key", "*", "license_key", "check digits|copy it again|is empty"),
+    Expected("no image", "set_logo", "file", "base64$|PNG or JPEG"),
+    Expected("unknown variable", "*_product", "activation_text", "^unknown variable|^empty; write"),
     Expected("no table", "import_table", "file", "base64|^no row has the headings|^the file "),
     Expected("no table", "import_table", "encoding", "^unknown encoding|not saved as UTF-8"),
     Expected("no request of a machine", "borrow_seat", "request", "^expected the machine's|copy it again"),

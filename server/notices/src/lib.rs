@@ -2,5 +2,6 @@
 //!
 //! Other subjects queue them in the transaction that causes them, and never send anything themselves.
 
+pub mod branding;
 pub mod mail;
 pub mod webhooks;

@@ -29,6 +29,7 @@ use crate::admission::{Admission, admit};
 use crate::after_recovery::{if_empty, soften};
 use crate::heartbeat::renew;
 use crate::measured::{CallKind, measured};
+use crate::renewal::refused;
 use crate::response::respond;
 use crate::state::SeatsApi;
 use crate::user::{Authenticated, user_of};
@@ -140,7 +141,7 @@ async fn acquire(api: &SeatsApi, source: Source, request: AcquireRequest) -> Res
         Outcome::Rejected(ref rejection) => {
             let holder = api.cluster().ledger(|ledger| ledger.asker(&command));
             let url = holder.and_then(|holder| explanation_url(api, license, holder, &applied, rejection));
-            Err(ApiError::from(rejection.clone()).explanation_url(url))
+            Err(refused(api, rejection.clone(), |_| Some(license)).explanation_url(url))
         }
         other => Err(ApiError::internal(format!(
             "unexpected outcome of an acquire: {other:?}"

@@ -13,6 +13,8 @@ use usher_node::limits::budget::Exceeded;
 use usher_node::limits::room::Room;
 use usher_node::limits::tally::{Limit, Subject};
 
+use crate::renewal::refused;
+
 /// How to continue with an acquire.
 pub(crate) enum Admission {
     Propose,
@@ -36,7 +38,7 @@ pub(crate) async fn admit(api: &Api, license: LicenseId, proposal: &Proposal) ->
         Preview::Refusal(rejection) => {
             let reason = Refusal::of(&rejection);
             api.count_limited(Subject::License(license), Limit::Refusals, Some(reason));
-            Err(rejection.into())
+            Err(refused(api, rejection, |_| Some(license)))
         }
         Preview::Undecided => {
             let problem = if exceeded.by_user {

@@ -16,6 +16,7 @@ use usher_licenses::licenses::view::reason;
 use utoipa::ToSchema;
 
 use crate::acquire::license_of;
+use crate::renewal::portal_url;
 use crate::state::SeatsApi;
 
 /// A key to check.
@@ -55,12 +56,14 @@ pub(crate) async fn check_license_key(
     let status = |ledger: &Ledger| {
         let license = ledger.license(id)?;
         let product = ledger.product(ledger.plan(license.plan)?.product)?;
+        let status = Status::of(ledger, license);
+        let portal = || portal_url(ledger, id).filter(|_| matches!(status, Status::Expired));
         Some(KeyStatus {
-            status: Status::of(ledger, license),
+            status,
             reason: reason(&license.status),
             starts_at: Timestamp(license.starts_at),
             expires_at: license.expires_at.map(Timestamp),
-            renewal_url: product.renewal_url.as_deref().map(str::to_owned),
+            renewal_url: product.renewal_url.as_deref().map(str::to_owned).or_else(portal),
         })
     };
     api.cluster()

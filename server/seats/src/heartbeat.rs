@@ -15,6 +15,7 @@ use utoipa::ToSchema;
 
 use crate::after_recovery::soften;
 use crate::measured::{CallKind, measured};
+use crate::renewal::refused;
 use crate::response::respond;
 use crate::state::SeatsApi;
 use crate::{Seat, check_certificate, find_own_session, seat};
@@ -67,7 +68,10 @@ pub(crate) async fn renew(api: &Api, secret: &SessionId, session: SessionNo) -> 
     let mut beats = api.heartbeat(vec![session]).await?;
     match beats.answers.pop() {
         Some(Ok(allowance)) => seat(api, secret, &allowance, beats.seq, beats.at),
-        Some(Err(rejection)) => Err(rejection.into()),
+        Some(Err(rejection)) => Err(refused(api, rejection, |ledger| {
+            let live = ledger.session(session).map(|live| live.license);
+            live.or_else(|| Some(ledger.ended_session(session)?.license))
+        })),
         None => Err(ApiError::internal("a heartbeat returned no result")),
     }
 }

@@ -11,6 +11,7 @@ mod heartbeat;
 pub mod loans;
 mod measured;
 mod release;
+mod renewal;
 mod response;
 pub mod state;
 mod user;

@@ -1,19 +1,23 @@
 //! The vendor's branding. It can be read without authentication, because the sign-in page shows it.
 
 use axum::extract::State;
-use licensing::branding::Branding as Row;
 use licensing::command::{Command, SetBranding};
 use licensing::ledger::Ledger;
+use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::auth::steps::Steps;
 use usher_api::http::extract::{MaybeJson, NoQuery};
+use usher_api::http::link::Link;
 use usher_api::http::problem::ApiError;
-use usher_api::http::resource::{Resource, SeenVersion};
-use usher_api::http::text::{Colour, Name, Support};
+use usher_api::http::resource::{Edit, Resource, SeenVersion};
+use usher_api::http::text::{Colour, Name, Support, WebAddress};
+use usher_node::documents::{self, ONLY, Transaction};
+use usher_notices::branding::{Links, Logo};
 use utoipa::ToSchema;
 
-/// The vendor's branding on the sign-in page and in the customer portal.
+/// The vendor's branding in the shop, on the sign-in page, in the customer portal and in mails.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Branding {
     /// The vendor's display name.
@@ -22,22 +26,35 @@ pub(crate) struct Branding {
     colour: Option<String>,
     /// The support contact: an e-mail address or an `https://` URL.
     support: Option<String>,
-    /// Increases with every change; 0 if the branding was never set.
+    /// The vendor's website.
+    website_url: Option<String>,
+    /// The vendor's terms of service.
+    terms_url: Option<String>,
+    /// The vendor's privacy policy.
+    privacy_url: Option<String>,
+    /// The path of the logo on this server.
+    logo_url: Option<String>,
+    /// Increases with every change, except of the logo; 0 if the branding was never set.
     version: u32,
 }
 
 impl Branding {
-    fn of(row: &Row) -> Self {
+    fn of(ledger: &Ledger, base_path: &str) -> Self {
+        let (row, links) = (ledger.branding(), Links::of(ledger));
         Self {
             name: row.name.as_deref().map(str::to_owned),
             colour: row.colour.as_deref().map(str::to_owned),
             support: row.support.as_deref().map(str::to_owned),
+            website_url: links.website_url,
+            terms_url: links.terms_url,
+            privacy_url: links.privacy_url,
+            logo_url: Logo::of(ledger).map(|logo| format!("{base_path}{}", logo.path())),
             version: row.version,
         }
     }
 }
 
-/// The new branding. It replaces the existing one completely: missing members are removed.
+/// The new branding. A missing `name`, `colour` or `support` is removed. A missing link is kept, and `null` removes it.
 #[derive(Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewBranding {
@@ -46,10 +63,20 @@ pub(crate) struct NewBranding {
     name: Option<Name>,
     colour: Option<Colour>,
     support: Option<Support>,
+    #[serde(default)]
+    #[schema(value_type = Option<WebAddress>)]
+    website_url: Edit<Link>,
+    #[serde(default)]
+    #[schema(value_type = Option<WebAddress>)]
+    terms_url: Edit<Link>,
+    #[serde(default)]
+    #[schema(value_type = Option<WebAddress>)]
+    privacy_url: Edit<Link>,
 }
 
-fn shown(api: &Api) -> Resource<Branding> {
-    let branding = Branding::of(&api.cluster().ledger(Ledger::branding));
+pub(super) fn shown(api: &Api) -> Resource<Branding> {
+    let base_path = api.base_path();
+    let branding = api.cluster().ledger(|ledger| Branding::of(ledger, &base_path));
     let version = branding.version;
     Resource::at_version(branding, version)
 }
@@ -76,12 +103,35 @@ pub(crate) async fn set_branding(
     request: MaybeJson<NewBranding>,
 ) -> Result<Resource<Branding>, ApiError> {
     let new = request.value;
+    let stored = api.cluster().ledger(|ledger| documents::get::<Links>(ledger, ONLY));
+    let (before, revision) = stored
+        .map(|stored| (stored.value, Some(stored.revision)))
+        .unwrap_or_default();
+    let mut links = before.clone();
+    for (field, edit, link) in [
+        ("website_url", new.website_url, &mut links.website_url),
+        ("terms_url", new.terms_url, &mut links.terms_url),
+        ("privacy_url", new.privacy_url, &mut links.privacy_url),
+    ] {
+        if edit.is_set() {
+            api.require_version(ClusterVersion::V3, field)?;
+        }
+        edit.store(link);
+    }
+    let mut transaction = Transaction::default();
+    if links != before {
+        transaction
+            .put(ONLY, revision, &links)
+            .audit("set_branding_links", None);
+    }
     let command = Command::SetBranding(SetBranding {
         if_version: seen.or(new.if_version),
         name: new.name.map(Into::into),
         colour: new.colour.map(Into::into),
         support: new.support.map(Into::into),
     });
-    caller.change(&api, &request.bytes, command).await?;
+    Steps::of(&api, &caller, &request.bytes)
+        .extended(command, transaction)
+        .await?;
     Ok(shown(&api))
 }

@@ -4,8 +4,10 @@ pub(crate) mod about;
 pub(crate) mod backups;
 pub(crate) mod branding;
 pub mod clock;
+mod image;
 pub(crate) mod join_tokens;
 pub(crate) mod limits;
+mod logo;
 pub(crate) mod nodes;
 pub(crate) mod root_keys;
 pub(crate) mod service_levels;
@@ -30,5 +32,6 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(limits::get_limits))
         .routes(routes!(join_tokens::list_join_tokens, join_tokens::create_join_token))
         .routes(routes!(branding::get_branding, branding::set_branding))
+        .routes(routes!(logo::get_logo, logo::set_logo, logo::remove_logo))
         .routes(routes!(root_keys::get_root_keys))
 }

@@ -16,6 +16,7 @@ from ..stand_in.pages import GOOD_CARD
 from .tab import Tab
 
 BUYER = "ada@engines.example"
+DOWNLOAD = "https://lumen.example/download"
 PLANS = {
     "free": ("For trying things out", ["3 projects", "Community support"]),
     "pro": ("For teams that ship", ["Unlimited projects", "GPU rendering", "Support by e-mail"]),
@@ -27,7 +28,8 @@ class Shop:
     def __init__(self, usher: Usher, stripe: Stripe, relay: Relay, url: str) -> None:
         self.usher, self.stripe, self.relay, self.url = usher, stripe, relay, url
         usher.must("PUT", "/branding", {"name": "Lumen", "colour": "#4f46e5", "support": "help@lumen.example"})
-        usher.must("POST", "/products", {"code": "studio", "name": "Studio", "key_prefix": "STUDIO"})
+        first_steps = {"download_url": DOWNLOAD, "activation_text": "Open a terminal and run:\nstudio activate {key}"}
+        usher.must("POST", "/products", {"code": "studio", "name": "Studio", "key_prefix": "STUDIO"} | first_steps)
         self.plans = {code: self._add_plan(code) for code in PLANS}
         self.prices = [stripe.add_price("Studio Pro", 2900), stripe.add_price("Studio Pro", 29000, "year")]
         self.enterprise_price = stripe.add_price("Studio Enterprise", 48000, "year")
@@ -44,7 +46,7 @@ class Shop:
         self.offer("enterprise", kind="invoice", prices=[self.enterprise_price], seats_min=10, seats_max=1000)
 
     def offer(self, plan: str, **terms: object) -> None:
-        texts = {"description": PLANS[plan][0], "features": PLANS[plan][1], "position": list(PLANS).index(plan)}
+        texts = {"description": PLANS[plan][0], "features": PLANS[plan][1]}
         self.usher.must("PUT", f"/plans/{self.plans[plan]}/offer", texts | terms)
 
     def license(self) -> Json:
@@ -90,12 +92,15 @@ def pay(tab: Tab, button: str = "Subscribe") -> None:
 
 @contextlib.contextmanager
 def application(tab: Tab, binary: Path, folder: Path) -> Iterator[None]:
-    """Pastes the lines of the success page into a shell, and waits until the page shows the seat."""
-    program = folder / "your-application"
-    program.write_text("#!/bin/sh\necho started\nexec cat\n")
+    """Pastes the command of the success page into a shell, and waits until the page shows the seat."""
+    program = folder / "studio"
+    server = tab.page.url.split("/buy")[0]
+    program.write_text(
+        f"#!/bin/sh\nUSHER_URL={server} USHER_LICENSE_KEY=$2 exec usher run -- sh -c 'echo started; cat'\n"
+    )
     program.chmod(0o755)
-    lines = tab.page.get_by_label("Example: Any program").inner_text()
-    environment = {"HOME": str(folder), "PATH": f"{binary.parent}:{os.defpath}"}
+    lines = tab.page.get_by_test_id("activation").inner_text().splitlines()[-1]
+    environment = {"HOME": str(folder), "PATH": f"{folder}:{binary.parent}:{os.defpath}"}
     pipe = subprocess.PIPE
     with subprocess.Popen(["sh", "-ec", lines], cwd=folder, env=environment, stdin=pipe, stdout=pipe) as shell:
         assert shell.stdout and shell.stdout.readline() == b"started\n"

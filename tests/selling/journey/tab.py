@@ -1,7 +1,9 @@
 """A browser tab, used by what a person sees in it."""
 
 import os
+import re
 from pathlib import Path
+from urllib.parse import urlsplit
 
 from playwright.sync_api import Locator, Page, ViewportSize, expect
 
@@ -10,6 +12,12 @@ from ..servers import PASSWORD
 WEB_UI = Path(__file__).parents[3] / "web-ui"
 DESKTOP = ViewportSize(width=1280, height=800)
 PHONE = ViewportSize(width=390, height=844)
+
+BUYERS_PAGES = ("/buy", "/sign-up", "/setup", "/portal", "/refused")
+INTEGRATORS_WORDS = re.compile(
+    r"usher|vendor-root|\b(cluster|node|certificate|tls|curl|python|sdk|heartbeat|fingerprint|entitlement|hash)s?\b",
+    re.IGNORECASE,
+)
 
 REPORT_POLICY = "addEventListener('securitypolicyviolation', (e) => reportError(new Error(e.violatedDirective)))"
 VIOLATIONS = """async () => {
@@ -25,6 +33,7 @@ class Tab:
     def __init__(self, page: Page) -> None:
         self.page = page
         self.errors: list[str] = []
+        self.clicks = 0
         page.add_init_script(REPORT_POLICY)
         page.on("pageerror", lambda error: self.errors.append(str(error)))
 
@@ -34,6 +43,7 @@ class Tab:
 
     def press(self, name: str) -> None:
         self.page.get_by_role("button", name=name, exact=True).click()
+        self.clicks += 1
 
     def confirm(self, name: str) -> None:
         """Presses a button of the dialog, and waits until that closes."""
@@ -42,6 +52,7 @@ class Tab:
 
     def follow(self, name: str) -> None:
         self.page.get_by_role("main").get_by_role("link", name=name, exact=True).first.click()
+        self.clicks += 1
 
     def fill(self, label: str, text: str) -> None:
         self.page.get_by_label(label, exact=True).fill(text)
@@ -60,7 +71,7 @@ class Tab:
         expect(self.page.get_by_label("Password", exact=True)).to_be_hidden()
 
     def inspect(self, name: str) -> None:
-        """Checks accessibility and width. With PICTURES=folder, it also saves a screenshot."""
+        """Checks accessibility, width, and words that buyers do not know. With PICTURES=folder, saves a screenshot."""
         expect(self.page.locator('[aria-label="Loading"], .account-place')).to_have_count(0)
         if not self.page.evaluate("'axe' in window"):
             self.page.evaluate((WEB_UI / "node_modules/axe-core/axe.min.js").read_text())
@@ -70,5 +81,8 @@ class Tab:
                 break
             self.page.wait_for_timeout(300)
         self.errors += [f"{name}: {violation}" for violation in found]
+        if urlsplit(self.page.url).path.startswith(BUYERS_PAGES):
+            text = f"{self.page.title()} {self.page.inner_text('body')}"
+            self.errors += [f"{name}: buyers do not know {word[0]!r}" for word in INTEGRATORS_WORDS.finditer(text)]
         if folder := os.environ.get("PICTURES"):
             self.page.screenshot(path=f"{folder}/{name}.png", full_page=not self.dialog.count())

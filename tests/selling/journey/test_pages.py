@@ -123,7 +123,7 @@ def test_an_invited_admin_pays_by_bank_debit_and_revives_the_expired_key(shop: S
     tab.press("Get your key")
     expect(tab.page.get_by_role("link", name="Confirm your e-mail address")).to_be_visible()
     # The sign-in form is gone, and the vendor's colour is not.
-    expect(tab.page.locator(".mark")).to_have_css("fill", "rgb(79, 70, 229)")
+    expect(tab.page.locator("html")).to_have_css("--brand", "#4f46e5")
     tab.follow("Compare plans")
     tab.press("Choose Pro")
     tab.press("Continue to payment")

@@ -250,6 +250,25 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/branding/logo": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the logo. Requires no authentication. */
+        get: operations["get_logo"];
+        /** Set the logo. */
+        put: operations["set_logo"];
+        post?: never;
+        /** Remove the logo. */
+        delete: operations["remove_logo"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/cluster": {
         parameters: {
             query?: never;
@@ -798,6 +817,23 @@ export interface paths {
         patch: operations["change_license"];
         trace?: never;
     };
+    "/api/v1/licenses/{id}/activation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the download link and the activation text of a license, and how the caller gets its key. */
+        get: operations["get_license_activation"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/analytics/duration-curve": {
         parameters: {
             query?: never;
@@ -1252,6 +1288,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/share-key": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Allow or forbid that members see the key of a sold license. */
+        post: operations["share_license_key"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/show-key": {
         parameters: {
             query?: never;
@@ -1261,7 +1314,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Show the key of a sold license again, until it is rotated. The audit log records it. */
+        /** Show the key of a sold license again, until it is rotated; to members only if it is shared. The audit log records it. */
         post: operations["show_license_key"];
         delete?: never;
         options?: never;
@@ -1670,7 +1723,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** List what is for sale, by position. Needs no credentials. */
+        /** List what is for sale, by position and then by price. Needs no credentials. */
         get: operations["list_offers"];
         put?: never;
         post?: never;
@@ -2594,6 +2647,8 @@ export interface components {
             replaces?: components["schemas"]["SessionSecret"] | null;
             request_id?: components["schemas"]["RequestName"] | null;
         };
+        /** @description Plain text that explains how to use a license key. `{key}` stands for the key. */
+        ActivationText: string;
         ApiTokenId: string;
         /** @description A person with an assigned seat. */
         Assignee: {
@@ -2841,19 +2896,27 @@ export interface components {
             /** @description The content of the token file for the machine. */
             file: string;
         };
-        /** @description The vendor's branding on the sign-in page and in the customer portal. */
+        /** @description The vendor's branding in the shop, on the sign-in page, in the customer portal and in mails. */
         Branding: {
             /** @description The colour of buttons and highlights, such as `#0b7a5e`. */
             colour?: string | null;
+            /** @description The path of the logo on this server. */
+            logo_url?: string | null;
             /** @description The vendor's display name. */
             name?: string | null;
+            /** @description The vendor's privacy policy. */
+            privacy_url?: string | null;
             /** @description The support contact: an e-mail address or an `https://` URL. */
             support?: string | null;
+            /** @description The vendor's terms of service. */
+            terms_url?: string | null;
             /**
              * Format: int32
-             * @description Increases with every change; 0 if the branding was never set.
+             * @description Increases with every change, except of the logo; 0 if the branding was never set.
              */
             version: number;
+            /** @description The vendor's website. */
+            website_url?: string | null;
         };
         /** @description Whether a node can be stopped now. */
         CanStop: {
@@ -3225,6 +3288,8 @@ export interface components {
              * @description How much of it was in use. If no seat was assigned to the user: the number of assigned seats.
              */
             in_use: number;
+            /** @description The license, whose page in the portal shows its team who holds the seats. */
+            license: components["schemas"]["LicenseId"];
             /**
              * Format: int32
              * @description The limit that was reached. If no seat was assigned to the user: the number of seats.
@@ -3716,6 +3781,11 @@ export interface components {
         };
         /** @description A JSON Web Key Set (RFC 7517) with public keys. */
         KeySet: Record<string, never>;
+        /** @description Who may see a key. */
+        KeySharing: {
+            /** @description Whether all members of the customer may see it. Those who have seen it can still use it afterwards. */
+            shared: boolean;
+        };
         /** @description What the holder of a key may know about its license. It is not signed, and grants nothing. */
         KeyStatus: {
             expires_at?: components["schemas"]["Timestamp"] | null;
@@ -3761,6 +3831,21 @@ export interface components {
              * @description Starts at 1 and increases with every change. Also sent as `ETag`.
              */
             version: number;
+        };
+        /** @description How to start using a license. */
+        LicenseActivation: {
+            /** @description What to do with the key, which `{key}` stands for. */
+            activation_text: string;
+            /** @description Whom to ask for the key: up to three team admins who have signed in, the earliest first. */
+            admins: components["schemas"]["TeamAdmin"][];
+            /** @description Whether the caller can get the key with `show-key`. */
+            can_show_key: boolean;
+            /** @description Where to download the product. */
+            download_url?: string | null;
+            /** @description Whether members may see the key, if it can be shown again. */
+            key_shared: boolean;
+            /** @description The vendor's own page for renewals and more seats. */
+            renewal_url?: string | null;
         };
         /** @description How a license is paid for, and what its customer can do. */
         LicenseBilling: {
@@ -4101,7 +4186,7 @@ export interface components {
             /** @description The part of the link after the `#`. */
             secret: components["schemas"]["LinkSecret"];
         };
-        /** @description The new branding. It replaces the existing one completely: missing members are removed. */
+        /** @description The new branding. A missing `name`, `colour` or `support` is removed. A missing link is kept, and `null` removes it. */
         NewBranding: {
             colour?: components["schemas"]["Colour"] | null;
             /**
@@ -4110,7 +4195,10 @@ export interface components {
              */
             if_version?: number | null;
             name?: components["schemas"]["Name"] | null;
+            privacy_url?: components["schemas"]["WebAddress"] | null;
             support?: components["schemas"]["Support"] | null;
+            terms_url?: components["schemas"]["WebAddress"] | null;
+            website_url?: components["schemas"]["WebAddress"] | null;
         };
         /** @description A customer to create. */
         NewCustomer: {
@@ -4208,6 +4296,11 @@ export interface components {
             /** @description The PKCE code challenge of the program. */
             challenge: components["schemas"]["Challenge"];
         };
+        /** @description A new logo. */
+        NewLogo: {
+            /** @description A PNG or JPEG file in base64: at most 128 KiB, and 4,096 pixels on each side. */
+            file: string;
+        };
         /** @description How a plan is to be sold. */
         NewOffer: {
             /**
@@ -4221,7 +4314,7 @@ export interface components {
             kind: components["schemas"]["OfferKind"];
             /**
              * Format: int32
-             * @description Its place among the offers, lowest first; default 0.
+             * @description Its place among the offers, lowest first; default 0. Offers with the same position are ordered by price.
              */
             position?: number | null;
             /** @description For `subscription` and `invoice`: the ids of 1 to 10 recurring prices per seat at Stripe. */
@@ -4320,7 +4413,9 @@ export interface components {
         };
         /** @description A product to create. */
         NewProduct: {
+            activation_text?: components["schemas"]["ActivationText"] | null;
             code: components["schemas"]["ShortName"];
+            download_url?: components["schemas"]["WebAddress"] | null;
             key_prefix: components["schemas"]["KeyPrefix"];
             name: components["schemas"]["Name"];
             renewal_url?: components["schemas"]["WebAddress"] | null;
@@ -4554,6 +4649,8 @@ export interface components {
             seats_max: number;
             /** Format: int32 */
             seats_min: number;
+            /** @description Whether it is paid for in Stripe's test mode, in which no money is charged. */
+            test_mode: boolean;
             /** Format: int32 */
             trial_days?: number | null;
         };
@@ -4891,6 +4988,8 @@ export interface components {
                 seats_max: number;
                 /** Format: int32 */
                 seats_min: number;
+                /** @description Whether it is paid for in Stripe's test mode, in which no money is charged. */
+                test_mode: boolean;
                 /** Format: int32 */
                 trial_days?: number | null;
             }[];
@@ -4975,15 +5074,19 @@ export interface components {
         Page_Product: {
             /** @description The items of this page. */
             items: {
+                /** @description What customers do with their key, which `{key}` stands for. `null` means "Enter this key in" and the name. */
+                activation_text?: string | null;
                 /** @description A unique short name for tokens, commands and URLs. */
                 code: string;
                 created_at: components["schemas"]["Timestamp"];
+                /** @description Where customers download the product. */
+                download_url?: string | null;
                 id: components["schemas"]["ProductId"];
                 /** @description The prefix of its license keys. */
                 key_prefix: string;
                 /** @description The display name. */
                 name: string;
-                /** @description The page where customers renew licenses. Shown when an expired license is used. */
+                /** @description The page where customers renew licenses. Shown when an expired license is used. The default is the portal. */
                 renewal_url?: string | null;
                 /**
                  * Format: int32
@@ -5589,15 +5692,19 @@ export interface components {
         };
         /** @description A licensed product. */
         Product: {
+            /** @description What customers do with their key, which `{key}` stands for. `null` means "Enter this key in" and the name. */
+            activation_text?: string | null;
             /** @description A unique short name for tokens, commands and URLs. */
             code: string;
             created_at: components["schemas"]["Timestamp"];
+            /** @description Where customers download the product. */
+            download_url?: string | null;
             id: components["schemas"]["ProductId"];
             /** @description The prefix of its license keys. */
             key_prefix: string;
             /** @description The display name. */
             name: string;
-            /** @description The page where customers renew licenses. Shown when an expired license is used. */
+            /** @description The page where customers renew licenses. Shown when an expired license is used. The default is the portal. */
             renewal_url?: string | null;
             /**
              * Format: int32
@@ -5607,6 +5714,8 @@ export interface components {
         };
         /** @description Changes to a product. Missing members are not changed. */
         ProductChange: {
+            activation_text?: components["schemas"]["ActivationText"] | null;
+            download_url?: components["schemas"]["WebAddress"] | null;
             /**
              * Format: int32
              * @description The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
@@ -6409,6 +6518,11 @@ export interface components {
         };
         /** @description The support contact: an e-mail address or an `https://` URL. */
         Support: string;
+        /** @description A person who manages a customer's team. */
+        TeamAdmin: {
+            email: string;
+            name: string;
+        };
         /** @description The terms of a plan. */
         Terms: {
             /** @description The entitlements of licenses with this plan. A license can override each by name. */
@@ -7708,6 +7822,108 @@ export interface operations {
                 "application/json": components["schemas"]["NewBranding"];
             };
         };
+        responses: {
+            /** @description The updated branding. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Branding"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_logo: {
+        parameters: {
+            query?: {
+                /** @description The version from the branding's `logo_url`. With it, the image may be cached. */
+                v?: components["schemas"]["Handle"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The image. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "image/png": unknown;
+                    "image/jpeg": unknown;
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            404: components["responses"]["NOT_FOUND"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
+    set_logo: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewLogo"];
+            };
+        };
+        responses: {
+            /** @description The updated branding. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Branding"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    remove_logo: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
         responses: {
             /** @description The updated branding. */
             200: {
@@ -9198,6 +9414,36 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    get_license_activation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description How to start. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseActivation"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
     get_duration_curve: {
         parameters: {
             query?: {
@@ -10191,6 +10437,48 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["LicenseWithKey"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    share_license_key: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["KeySharing"];
+            };
+        };
+        responses: {
+            /** @description How to start. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseActivation"];
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];

@@ -23,7 +23,15 @@ function useAction(id: string, onDone?: () => void) {
   });
 }
 
-export function BillingActions({ license, sold }: { license: License; sold: LicenseBilling }) {
+export function BillingActions({
+  license,
+  sold,
+  hidesKey,
+}: {
+  license: License;
+  sold: LicenseBilling;
+  hidesKey?: boolean;
+}) {
   const { id } = license;
   const { subscription } = sold;
   const { dialog, open, close } = useDialog<`${'seats' | 'cancel' | 'show'}:${string}`>();
@@ -54,7 +62,7 @@ export function BillingActions({ license, sold }: { license: License; sold: Lice
           </Button>
         )}
         {isBuyer && subscription && <StripePortalButton>Card and address</StripePortalButton>}
-        {may.support && sold.can_show_key && (
+        {may.support && sold.can_show_key && !hidesKey && (
           <Button variant="default" onClick={() => open(`show:${id}`)}>
             Show key
           </Button>
@@ -66,7 +74,7 @@ export function BillingActions({ license, sold }: { license: License; sold: Lice
         )}
       </Group>
       {action.error && <ErrorMessage error={action.error} />}
-      {dialog === `show:${id}` && <ShowKeyDialog id={id} onClose={close} />}
+      {dialog === `show:${id}` && <ShowKeyDialog license={license} onClose={close} />}
       {dialog === `seats:${id}` && subscription && (
         <ChangeForm license={license} subscription={subscription} onClose={close} />
       )}

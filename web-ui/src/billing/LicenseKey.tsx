@@ -1,38 +1,33 @@
 // The key of a sold license, which the server can show again.
-import { Button, CopyButton, Modal, Stack } from '@mantine/core';
+import { Modal, Stack } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { GetStarted, KeyBox } from '../activation/GetStarted';
 import { billing } from '../api/billing';
+import type { License } from '../api/queries';
+import { useAccount } from '../auth/login';
 import { KeyUsageGuide } from '../ui/KeyUsageGuide';
 import { QueryResult } from '../ui/QueryResult';
 import { useReturnFocus } from '../ui/returnFocus';
 
-export function LicenseKey({ value }: { value: string }) {
+export function ShowKeyDialog({ license, onClose }: { license: License; onClose: () => void }) {
+  useReturnFocus();
+  const isVendor = useAccount()?.customer === undefined;
   return (
-    <Stack>
-      <div className="secret sold-key">
-        <span data-testid="secret">{value}</span>
-        <CopyButton value={value}>
-          {({ copied, copy }) => (
-            <Button variant="filled" ff="text" onClick={copy}>
-              {copied ? 'Copied' : 'Copy key'}
-            </Button>
-          )}
-        </CopyButton>
-      </div>
-      <KeyUsageGuide license={value} first="Any program" />
-    </Stack>
+    <Modal opened onClose={onClose} title="The license key" size="lg" closeButtonProps={{ 'aria-label': 'Close' }}>
+      {isVendor ? <WithExamples id={license.id} /> : <GetStarted license={license} isOpen />}
+    </Modal>
   );
 }
 
-export function KeyOfLicense({ id }: { id: string }) {
-  return <QueryResult query={useQuery(billing.key(id))}>{({ key }) => <LicenseKey value={key} />}</QueryResult>;
-}
-
-export function ShowKeyDialog({ id, onClose }: { id: string; onClose: () => void }) {
-  useReturnFocus();
+function WithExamples({ id }: { id: string }) {
   return (
-    <Modal opened onClose={onClose} title="The license key" size="lg" closeButtonProps={{ 'aria-label': 'Close' }}>
-      <KeyOfLicense id={id} />
-    </Modal>
+    <QueryResult query={useQuery(billing.key(id))}>
+      {({ key }) => (
+        <Stack>
+          <KeyBox value={key} />
+          <KeyUsageGuide license={key} />
+        </Stack>
+      )}
+    </QueryResult>
   );
 }

@@ -41,7 +41,7 @@ export function SubscriptionPanel({ license, isBrief }: { license: License; isBr
             }}
           />
         )}
-        <BillingActions license={license} sold={sold} />
+        <BillingActions license={license} sold={sold} hidesKey={isBrief} />
       </Stack>
       {subscription && !isBrief && <Invoices license={license.id} changedAt={subscription.changed_at} />}
     </Panel>

@@ -9,7 +9,8 @@ export function useSoldLicenses(product?: string) {
   const answers = useQueries({ queries: licenses.map(({ id }) => ({ ...billing.ofLicense(id), refetchInterval: 0 })) });
   const found = licenses.flatMap((license, place) => {
     const sold = answers[place]?.data;
-    return sold && sold.source !== 'manual' ? [{ license, sold }] : [];
+    // An order for a product can also continue an expired license that the vendor issued.
+    return sold && (sold.source !== 'manual' || (product && sold.can_buy)) ? [{ license, sold }] : [];
   });
   const all = [list, ...answers];
   const failed = all.filter(({ error }) => error);

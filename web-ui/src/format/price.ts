@@ -20,7 +20,7 @@ export const perPeriod = (price: Price) => `per ${periodOf(price).replace('-', '
 
 const ADVERBS: { [period: string]: string } = { day: 'Daily', week: 'Weekly', month: 'Monthly', year: 'Yearly' };
 
-export const periodName = (period: string) => ADVERBS[period] ?? `Every ${period.replace('-', ' ')}`;
+const periodName = (period: string) => ADVERBS[period] ?? `Every ${period.replace('-', ' ')}`;
 
 export const priceText = (price: Price, seats = 1) =>
   `${money(price.unit_amount * seats, price.currency)} ${perPeriod(price)}`;
@@ -43,6 +43,18 @@ export function saving(prices: Price[], price: Price): number {
   const yearly = (price: Price) => price.unit_amount * paymentsPerYear(price);
   const most = yearly(choosePrice(prices, { currency: price.currency }) ?? price);
   return most > yearly(price) ? Math.floor((100 * (most - yearly(price))) / most) : 0;
+}
+
+/** The name of a billing period with what it saves, such as "Yearly, save 16%". */
+export function periodLabel(offers: Pick<Offer, 'prices'>[], period: string, currency: string): string {
+  const savings = offers.flatMap(({ prices }) =>
+    prices
+      .filter((price) => price.currency === currency && periodOf(price) === period)
+      .map((price) => saving(prices, price)),
+  );
+  const most = Math.max(0, ...savings);
+  if (most === 0) return periodName(period);
+  return `${periodName(period)}, save ${savings.every((each) => each === most) ? '' : 'up to '}${most}%`;
 }
 
 export const isPaid = ({ kind }: Pick<Offer, 'kind'>) => kind === 'subscription' || kind === 'invoice';

@@ -1,4 +1,4 @@
-import { TextInput } from '@mantine/core';
+import { Textarea, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api, body } from '../api/client';
 import type { Product } from '../api/queries';
@@ -16,6 +16,8 @@ interface Values {
   code: string | null;
   key_prefix: string | null;
   renewal_url: string;
+  download_url: string;
+  activation_text: string;
 }
 
 const toValues = (product?: Product): Values => ({
@@ -23,6 +25,8 @@ const toValues = (product?: Product): Values => ({
   code: product?.code ?? null,
   key_prefix: product?.key_prefix ?? null,
   renewal_url: product?.renewal_url ?? '',
+  download_url: product?.download_url ?? '',
+  activation_text: product?.activation_text ?? '',
 });
 
 export function ProductForm(props: { product?: Product; onClose: () => void; onDone?: (product: Product) => void }) {
@@ -44,8 +48,13 @@ export function ProductForm(props: { product?: Product; onClose: () => void; onD
   });
   useDraft(form);
   const save = useSave({
-    send: ({ name, code, key_prefix, renewal_url }: Values, header) => {
-      const terms = { name: name.trim(), renewal_url: renewal_url.trim() || null };
+    send: ({ name, code, key_prefix, renewal_url, download_url, activation_text }: Values, header) => {
+      const terms = {
+        name: name.trim(),
+        renewal_url: renewal_url.trim() || null,
+        download_url: download_url.trim() || null,
+        activation_text: activation_text.trim() || null,
+      };
       return base
         ? api.PATCH('/api/v1/products/{id}', {
             params: { path: { id: base.id }, header },
@@ -68,6 +77,8 @@ export function ProductForm(props: { product?: Product; onClose: () => void; onD
     code: { message: 'Use 1 to 63 of the characters a-z, 0-9 and hyphen.' },
     key_prefix: { message: 'Use 2 to 16 of the characters A-Z and 0-9, starting with a letter.' },
     renewal_url: { message: 'Enter an address that starts with https://.' },
+    download_url: { message: 'Enter an address that starts with https:// and has no spaces.' },
+    activation_text: {},
   });
   const { name } = form.values;
   return (
@@ -100,8 +111,22 @@ export function ProductForm(props: { product?: Product; onClose: () => void; onD
         </>
       )}
       <TextInput
+        label="Download link"
+        description="Shown with the key after a purchase, in the key mail and in the portal. Optional."
+        placeholder="https://example.com/download"
+        {...form.getInputProps('download_url')}
+      />
+      <Textarea
+        label="Activation text"
+        description="What customers do with their key. Write {key} to insert it. Optional."
+        placeholder={`Enter this key in ${name.trim() || 'CODITECT'}.`}
+        rows={3}
+        maxLength={1000}
+        {...form.getInputProps('activation_text')}
+      />
+      <TextInput
         label="Renewal page"
-        description="Shown to users when there is no seat. Optional."
+        description="Shown when a license has expired or has no free seat. Leave empty for the customer portal."
         placeholder="https://example.com/renew"
         {...form.getInputProps('renewal_url')}
       />

@@ -215,7 +215,7 @@ function UserTokens() {
       <Stack gap="sm">
         <Text size="sm">
           Some licenses count users. Their applications need a token that identifies you. Most get one when you sign in
-          to them. For the others, create one here or run <code>usher login</code>.
+          to them. For the others, create one here.
         </Text>
         {make.error && <ErrorMessage error={make.error} />}
       </Stack>

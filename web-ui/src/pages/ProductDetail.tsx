@@ -46,11 +46,13 @@ export function Page() {
         >
           <Panel>
             <FactList
-              wide={['Renewal page']}
+              wide={['Download link', 'Activation text', 'Renewal page']}
               facts={{
                 Code: <span className="mono">{product.code}</span>,
                 'Keys start with': <span className="mono">{product.key_prefix}-</span>,
-                'Renewal page': product.renewal_url ?? '–',
+                'Download link': product.download_url ?? '–',
+                'Activation text': product.activation_text ?? `Enter this key in ${product.name}.`,
+                'Renewal page': product.renewal_url ?? 'The customer portal',
                 Created: dateText(product.created_at),
                 Id: <ShortId value={product.id} />,
               }}

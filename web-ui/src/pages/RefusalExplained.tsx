@@ -1,11 +1,13 @@
 // Refusals link to this page, which explains to the user why there was no seat. The secret is in the fragment, which
 // browsers do not send to servers.
-import { Button } from '@mantine/core';
+import { Button, Stack } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
+import { type License, queries } from '../api/queries';
 import { type Explanation, refusals } from '../api/refusals';
 import { useAccount, usePermissions } from '../auth/login';
+import { BuyMoreButton } from '../billing/BuyMoreButton';
 import { explainToUser } from '../format/refusal';
 import { dateTimeText, durationText } from '../format/time';
 import { AssignSeatToRefused } from '../seats/AssignSeat';
@@ -39,6 +41,12 @@ function Explained({ secret }: { secret: string }) {
 function Shown({ explanation }: { explanation: Explanation }) {
   const { reason, at, product, plan, oldest_since, free_by, server_time, tries, now, refusal, renewal_url, next } =
     explanation;
+  const account = useAccount();
+  // Only the admins of the license's own team get an answer.
+  const isAdmin = account?.role === 'member-admin';
+  const managed = useQuery({ ...queries.license(explanation.license), enabled: isAdmin, retry: false }).data;
+  const own = isAdmin ? managed : undefined;
+  const steps = own ? next.filter((step) => !step.includes('license administrator')) : next;
   const free = now.limit - now.in_use;
   const wait = free_by ? (Date.parse(free_by) - Date.parse(server_time)) / 1000 : 0;
   const soonest = reason === 'holder_limit_reached' ? 'Your next session ends' : 'Next free seat';
@@ -72,12 +80,22 @@ function Shown({ explanation }: { explanation: Explanation }) {
       </div>
       <h2 className="signed-out-head">What you can do</h2>
       <ul className="steps">
-        {next.map((step) => (
+        {steps.map((step) => (
           <li key={step}>{step}</li>
         ))}
       </ul>
       {reason === 'seat_not_assigned' && refusal && <ForWhoAssigns id={refusal} />}
-      {renewal_url && (
+      {own && <ForTeamAdmin license={own} reason={reason} />}
+      {!account && (
+        <p className="small">
+          Do you manage this license?{' '}
+          <Link to="/portal/licenses/$id" params={{ id: explanation.license }} className="vendor-link">
+            Sign in
+          </Link>{' '}
+          to see who is using the seats, add seats or renew it.
+        </p>
+      )}
+      {renewal_url && !own && (
         <Button component="a" href={renewal_url} rel="noreferrer" variant="default" fullWidth mt="md">
           Contact the vendor
         </Button>
@@ -88,6 +106,19 @@ function Shown({ explanation }: { explanation: Explanation }) {
         </p>
       )}
     </div>
+  );
+}
+
+function ForTeamAdmin({ license, reason }: { license: License; reason: Explanation['reason'] }) {
+  const isActive = license.status === 'active';
+  return (
+    <Stack gap="xs" mt="md">
+      {!isActive && <Callout tone="warn">{`The license is ${license.status.replace('_', ' ')}.`}</Callout>}
+      {(reason !== 'holder_limit_reached' || !isActive) && <BuyMoreButton license={license} />}
+      <Button component={Link} to={`/portal/licenses/${license.id}`} variant="default" size="sm">
+        {isActive ? 'See who is using the seats' : 'Open the license'}
+      </Button>
+    </Stack>
   );
 }
 

@@ -6,7 +6,7 @@ import { api, body } from '../api/client';
 import type { SessionFilter } from '../api/queries';
 import { type Connection, useSessionStream } from '../api/sessionStream';
 import { quantity } from '../format/refusal';
-import { EmptyState, QueryResult } from '../ui/QueryResult';
+import { EmptyState, Loading, QueryResult } from '../ui/QueryResult';
 import { Status } from '../ui/Status';
 import { LiveRows, useRowIds } from './liveRows';
 import { LiveRowTable, useSessionColumns } from './sessionTable';
@@ -47,9 +47,14 @@ export function LiveSeatTable(props: {
     refetchInterval: isLost && ASK_MS,
   });
   const { data, refetch } = list;
+  const [inRows, setInRows] = useState<typeof data>();
   useLayoutEffect(() => {
     if (data) rows.replace(data.items);
+    setInRows(data);
   }, [data, rows]);
+  // An empty list from an earlier visit does not mean that no seat is in use.
+  const isKnown = inRows === data && (list.isFetchedAfterMount || !list.isFetching);
+  const empty = isKnown ? props.empty : <Loading />;
   const again = useRef(0);
   const readAgain = useCallback(() => {
     const due = again.current + READ_AGAIN_MS - Date.now();
@@ -73,7 +78,7 @@ export function LiveSeatTable(props: {
   return (
     <>
       <QueryResult query={list}>
-        {() => (names.length === 0 ? props.empty : <LiveRowTable label={props.label} rows={rows} columns={columns} />)}
+        {() => (names.length === 0 ? empty : <LiveRowTable label={props.label} rows={rows} columns={columns} />)}
       </QueryResult>
       {more && most < ROWS_MAX && (
         <Center p="sm">

@@ -49,13 +49,20 @@ function offlineText({ offline, grace_until, borrowed_until }: Session) {
   const left = Math.max(0, (Date.parse(grace_until) - Date.now()) / 1000);
   return (
     <span title={`Can run offline until ${dateTimeText(grace_until)}`}>
-      runs {durationText(left >= 7200 ? Math.round(left / 3600) * 3600 : left)}
+      works for {durationText(left >= 7200 ? Math.round(left / 3600) * 3600 : left)}
     </span>
   );
 }
 
 export const appName = ({ client }: Session) =>
   [client?.app, client?.version].filter(Boolean).join(' ') || client?.sdk || null;
+
+/** Customers know the product, but not the SDK or the wrapper that takes its seat. */
+function Application({ session }: { session: Session }) {
+  const isVendor = useAccount()?.customer === undefined;
+  const app = session.client?.app;
+  return isVendor || (app && app !== 'usher run') ? appName(session) : session.product.name;
+}
 
 /** A link that is not rendered again with each heartbeat of its row. */
 const RowLink = memo(({ to, id, text }: { to: '/licenses/$id' | '/customers/$id'; id: string; text: string }) => (
@@ -83,11 +90,11 @@ const CUSTOMER: Column<Session> = {
   cell: ({ customer }) => <RowLink to="/customers/$id" id={customer.id} text={customer.name} />,
 };
 const REST: Column<Session>[] = [
-  { label: 'Application', wrap: true, cell: appName },
+  { label: 'Application', wrap: true, cell: (session) => appName(session) && <Application session={session} /> },
   { label: 'Since', wide: true, cell: ({ granted_at }) => <RelativeTime time={granted_at} often /> },
   { label: 'Last seen', cell: ({ beat_at }) => <RelativeTime time={beat_at} often /> },
   { label: 'State', cell: (session) => <SessionState session={session} /> },
-  { label: 'Offline', wide: true, cell: offlineText },
+  { label: 'If offline', wide: true, cell: offlineText },
 ];
 
 /** The columns of live seats: of all customers, of one customer, or of one license. */
@@ -165,7 +172,7 @@ function EndSession({ session, asOwn, onClose }: { session: Session; asOwn: bool
   return (
     <ReasonDialog title={`End the session of ${hostName(session)}`} submit="End session" save={save} onClose={onClose}>
       This frees the seat, unless another session of the same user or device shares it. The application shows the reason
-      within its next heartbeat, and may request a new seat.
+      when it next contacts the server, and may request a new seat.
     </ReasonDialog>
   );
 }

@@ -32,10 +32,14 @@ export function AccountMenu({ account }: { account: Account }) {
         <Menu.Item data-autofocus leftSection={<IconLogout size={15} />} onClick={signOut}>
           Sign out
         </Menu.Item>
-        <Menu.Divider />
-        <Menu.Item component="a" href={`${BASE_PATH}/docs/`} target="_blank" leftSection={<IconBook size={15} />}>
-          Documentation
-        </Menu.Item>
+        {account.customer === undefined && (
+          <>
+            <Menu.Divider />
+            <Menu.Item component="a" href={`${BASE_PATH}/docs/`} target="_blank" leftSection={<IconBook size={15} />}>
+              Documentation
+            </Menu.Item>
+          </>
+        )}
       </Menu.Dropdown>
     </Menu>
   );

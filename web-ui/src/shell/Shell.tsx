@@ -25,6 +25,7 @@ import { Status } from '../ui/Status';
 import { supportLink, useBranding } from './branding';
 import { Logo } from './Logo';
 import { CONSOLE_PAGES, type NavigationItem, PORTAL_PAGES } from './navigation';
+import { VendorLinks, VendorLogo } from './VendorBrand';
 
 const AccountMenu = lazy(() => import('./AccountMenu').then((module) => ({ default: module.AccountMenu })));
 const Toasts = lazy(() => import('../ui/Toasts').then((module) => ({ default: module.Toasts })));
@@ -35,11 +36,13 @@ export function Shell({ account }: { account: Account }) {
   const places = usePages(account);
   const [open, { toggle, close }] = useDisclosure(false);
   const { pathname } = useLocation();
+  const vendor = useQuery({ ...queries.branding, enabled: portal }).data?.name;
+  const site = (portal && vendor) || 'usher';
   useEffect(() => {
     close();
     const place = places.findLast(({ to }) => (to === '/' ? pathname === '/' : pathname.startsWith(to)));
-    document.title = place ? `${place.name} · usher` : 'usher';
-  }, [pathname, close, places]);
+    document.title = place ? `${place.name} · ${site}` : site;
+  }, [pathname, close, places, site]);
   // The search is loaded when it is first opened.
   const [searching, setSearching] = useState<'never' | 'open' | 'closed'>('never');
   const search = useCallback(() => setSearching('open'), []);
@@ -137,8 +140,7 @@ function Brand() {
   const { name } = useBranding();
   return (
     <Link to="/portal" className="brand" aria-label={`${name}, my licenses`}>
-      <Logo />
-      <span className="vendor">{name}</span>
+      <VendorLogo />
     </Link>
   );
 }
@@ -155,6 +157,7 @@ function Support() {
           </Text>
         </>
       )}
+      <VendorLinks />
     </Text>
   );
 }

@@ -1,9 +1,10 @@
 // The layout of pages that need no login.
 import { Anchor, Stack, Text } from '@mantine/core';
+import { useDocumentTitle } from '@mantine/hooks';
 import { type FormEvent, type ReactNode, useState } from 'react';
 import { type Problem, readProblem, UNREACHABLE } from '../api/client';
 import { supportLink, useBranding } from './branding';
-import { Logo } from './Logo';
+import { VendorLinks, VendorLogo } from './VendorBrand';
 
 export function SignedOutLayout({
   title,
@@ -13,11 +14,12 @@ export function SignedOutLayout({
   children: ReactNode;
 }) {
   const { name, support } = useBranding();
+  useDocumentTitle(name);
   return (
     <div className="signed-out">
       <main>
         <Stack align="center" gap={6} mb="lg">
-          <Logo size={40} />
+          <VendorLogo size={40} />
           <h1 className="signed-out-title">{typeof title === 'string' ? title : title(name)}</h1>
         </Stack>
         {children}
@@ -29,6 +31,7 @@ export function SignedOutLayout({
             </Anchor>
           </Text>
         )}
+        <VendorLinks />
       </main>
     </div>
   );

@@ -1,8 +1,8 @@
-// The vendor's name, colour and support address.
+// The vendor's name, logo, colour and links.
 import { useQuery } from '@tanstack/react-query';
 import { useEffect } from 'react';
-import { queries } from '../api/queries';
-import { brandVariables } from '../format/branding';
+import { type Branding, queries } from '../api/queries';
+import { brandVariables, letterIcon } from '../format/branding';
 
 /** How many mounted components show the colour. */
 let users = 0;
@@ -25,7 +25,19 @@ export function useBranding() {
       delete root.dataset.branded;
     };
   }, [colour]);
-  return { name: data?.name || 'usher', support: data?.support ?? undefined };
+  return { name: data?.name || 'usher', support: data?.support ?? undefined, all: data };
+}
+
+/** Shows the vendor's icon in the browser's tab while the component is mounted. */
+export function useVendorIcon(branding?: Branding) {
+  const icon = branding?.logo_url ?? (branding?.name && letterIcon(branding.name, branding.colour));
+  useEffect(() => {
+    const own = document.querySelector('link[rel="icon"]');
+    if (!icon || !own) return;
+    const link = Object.assign(document.createElement('link'), { rel: 'icon', href: icon });
+    own.replaceWith(link);
+    return () => link.replaceWith(own);
+  }, [icon]);
 }
 
 /** The link to the support address, which is an e-mail address or a URL. */

@@ -1,22 +1,19 @@
-// How an application uses a new license key: lines to copy, and the file with the vendor's public keys.
+// For the vendor, how an application uses a license key: lines to copy, and the file with the vendor's public keys.
 import { Button, CopyButton, Group, SegmentedControl, Stack, Text } from '@mantine/core';
 import { IconCheck, IconCopy, IconDownload } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, body } from '../api/client';
 import { queries } from '../api/queries';
-import { useAccount } from '../auth/login';
 import { SERVER_URL } from '../basePath';
 import { keyUsages, ROOT_FILE } from '../format/keyUsage';
 import { download } from './download';
 import { ErrorMessage } from './ErrorMessage';
 
-export function KeyUsageGuide(props: { license: string; first?: string; onCopied?: () => void }) {
-  const { license, first = 'Python', onCopied } = props;
-  const isVendor = useAccount()?.customer === undefined;
-  const nodes = useQuery({ ...queries.cluster, enabled: isVendor, refetchInterval: false }).data?.nodes;
+export function KeyUsageGuide({ license, onCopied }: { license: string; onCopied?: () => void }) {
+  const nodes = useQuery({ ...queries.cluster, refetchInterval: false }).data?.nodes;
   const usages = keyUsages(license, [...new Set(nodes?.map(({ api_url }) => api_url) ?? [SERVER_URL])]);
-  const [name, setName] = useState(first);
+  const [name, setName] = useState('Python');
   const usage = usages.find((usage) => usage.name === name);
   return (
     <Stack gap="xs" component="section" aria-label="How to use this key">

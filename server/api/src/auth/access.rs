@@ -131,7 +131,9 @@ pub(crate) const RULES: &[Rule] = &[
     rule("POST", "/billing/portal", Operator, Admin),
     rule("GET", "/plans/{id}/offer", Auditor, Nobody),
     rule("PUT", "/plans/{id}/offer", Operator, Nobody),
-    rule("POST", "/licenses/{id}/show-key", Support, Admin),
+    rule("GET", "/licenses/{id}/activation", Auditor, Member),
+    rule("POST", "/licenses/{id}/show-key", Support, Member),
+    rule("POST", "/licenses/{id}/share-key", Support, Admin),
     rule("GET", "/licenses/{id}/billing", Auditor, Admin),
     rule("GET", "/licenses/{id}/billing/invoices", Auditor, Admin),
     rule("POST", "/licenses/{id}/billing/preview", Operator, Admin),
@@ -216,6 +218,8 @@ pub(crate) const RULES: &[Rule] = &[
     rule("POST", "/audit/checkpoints", Auditor, Nobody),
     rule("GET", "/audit/export", Auditor, Nobody),
     rule("PUT", "/branding", Owner, Nobody),
+    rule("PUT", "/branding/logo", Owner, Nobody),
+    rule("DELETE", "/branding/logo", Owner, Nobody),
     rule("GET", "/root-keys", Auditor, Member),
     rule("GET", "/retention", Auditor, Nobody),
     rule("PUT", "/retention", Owner, Nobody),
@@ -316,8 +320,8 @@ mod tests {
         for rule in RULES
             .iter()
             .filter(|rule| rule.method != "GET" && rule.by != By::People)
-            // A checkpoint only adds a record to the audit log, and an inspection changes nothing.
-            .filter(|rule| !["/audit/checkpoints", "/grant/inspect"].contains(&rule.path))
+            // A checkpoint and a shown key only add a record to the audit log, and an inspection changes nothing.
+            .filter(|rule| !["/audit/checkpoints", "/licenses/{id}/show-key", "/grant/inspect"].contains(&rule.path))
         {
             for role in [Role::Auditor, Role::Member(customer)] {
                 assert!(!rule.allows(role), "{} {}: {role:?}", rule.method, rule.path);

@@ -3,6 +3,7 @@
 
 use licensing::command::{Command, Proposal, Request};
 use licensing::outcome::{Outcome, Rejection};
+use usher_node::documents::Transaction;
 
 use super::caller::Caller;
 use crate::Api;
@@ -16,7 +17,11 @@ pub struct Steps<'a> {
     pub content: &'a [u8],
 }
 
-impl Steps<'_> {
+impl<'a> Steps<'a> {
+    pub const fn of(api: &'a Api, caller: &'a Caller, content: &'a [u8]) -> Self {
+        Self { api, caller, content }
+    }
+
     /// Whether an earlier attempt of this call has proposed a step.
     pub fn has_run(&self, step: &str) -> bool {
         let id = self.request(step).id;
@@ -36,6 +41,15 @@ impl Steps<'_> {
             ..self.caller.one_of_many(self.api, command)
         };
         super::caller::settle(self.api, proposal).await
+    }
+
+    /// Changes a row, and then the documents that extend it, if there are any.
+    pub async fn extended(&self, row: Command, documents: Transaction) -> Result<(), ApiError> {
+        self.begin("", row).await?;
+        if !documents.is_empty() {
+            self.run("documents", documents.command()).await??;
+        }
+        Ok(())
     }
 
     fn request(&self, step: &str) -> Request {

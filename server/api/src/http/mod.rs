@@ -9,6 +9,7 @@ pub mod document;
 pub mod email_text;
 pub mod extract;
 pub mod id;
+pub mod link;
 pub mod middleware;
 pub mod page;
 pub mod problem;

@@ -137,6 +137,18 @@ impl<T> Edit<T> {
         }
     }
 
+    /// Applies the edit to a stored value.
+    pub fn store<U: From<T>>(self, value: &mut Option<U>) {
+        if let Some(new) = self.into_command() {
+            *value = new;
+        }
+    }
+
+    /// Whether it sets a value.
+    pub const fn is_set(&self) -> bool {
+        matches!(self, Self::Set(_))
+    }
+
     /// The value after the edit.
     pub fn apply(self, before: Option<T>) -> Option<T> {
         match self {

@@ -201,6 +201,10 @@ text!(
     WebAddress: 9..=200, name, no_control, r"^https://[A-Za-z0-9\[][!-~]*$", "an https:// URL of at most 200 characters"
 );
 text!(
+    /// Plain text that explains how to use a license key. `{key}` stands for the key.
+    ActivationText: 1..=1_000, trimmed, lines, LINES, "1 to 1000 characters of plain text"
+);
+text!(
     /// The issuer URL of an identity provider. `https://`; plain `http://` is allowed on loopback only.
     IssuerUrl: 8..=200, name, visible, r"^https?://[A-Za-z0-9\[][!-~]*$", "an https:// URL of at most 200 characters"
 );

@@ -124,36 +124,6 @@ pub(crate) async fn get_license_billing(
     )))
 }
 
-/// The key of a sold license.
-#[derive(Serialize, ToSchema)]
-pub(crate) struct ShownKey {
-    key: String,
-}
-
-/// Show the key of a sold license again, until it is rotated. The audit log records it.
-#[utoipa::path(
-    post, path = "/licenses/{id}/show-key", tag = "billing", security(("api_token" = [])),
-    params(("id" = String, Path, description = "The license's id.")),
-    responses((status = 200, description = "The key.", body = ShownKey)),
-    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
-)]
-pub(crate) async fn show_license_key(
-    State(api): State<BillingApi>,
-    caller: Caller,
-    InPath(text): InPath,
-    _: MaybeJson<Nothing>,
-) -> Result<Resource<ShownKey>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
-    let key = api
-        .cluster()
-        .ledger(|ledger| key::current(api.lookup(), ledger, license));
-    let key = key.ok_or_else(|| conflict("This key was shown only once. Rotate it to get a new one."))?;
-    note(&api, &caller, "show_license_key", &license.to_string(), b"").await?;
-    Ok(Resource::plain(ShownKey {
-        key: key.reveal().to_owned(),
-    }))
-}
-
 /// A permitted call for the subscription of the license in the path.
 pub(crate) struct Subscribed {
     pub(super) api: BillingApi,

@@ -1,6 +1,7 @@
 //! Selling: the vendor's settings and offers, Stripe's webhook, purchases and self-service.
 
 mod account;
+mod activation;
 mod change;
 mod connection;
 mod credit;
@@ -39,7 +40,9 @@ pub fn routes() -> OpenApiRouter<BillingApi> {
         .routes(routes!(subscriptions::list_subscriptions))
         .routes(routes!(figures::get_sales_figures))
         .routes(routes!(license::get_license_billing))
-        .routes(routes!(license::show_license_key))
+        .routes(routes!(activation::get_license_activation))
+        .routes(routes!(activation::show_license_key))
+        .routes(routes!(activation::share_license_key))
         .routes(routes!(license::list_invoices))
         .routes(routes!(license::cancel_subscription))
         .routes(routes!(license::resume_subscription))

@@ -23,6 +23,7 @@ use super::state::BillingApi;
 use crate::offer::{Mapping, Offer, OfferKind, Price, SEATS_MAX, plan_of};
 use crate::queue::Task;
 use crate::record::Record;
+use crate::settings::Settings;
 use crate::stripe::client::{Form, StripeError};
 use crate::stripe::objects;
 
@@ -51,13 +52,17 @@ pub(crate) struct OfferView {
     description: Option<String>,
     features: Vec<String>,
     position: u16,
+    /// Whether it is paid for in Stripe's test mode, in which no money is charged.
+    test_mode: bool,
 }
 
 impl OfferView {
     fn of(ledger: &Ledger, offer: Offer) -> Option<Self> {
         let plan = ledger.plan(offer.plan)?;
         let product = ledger.product(plan.product)?;
+        let stripe = Settings::of(ledger);
         Some(Self {
+            test_mode: !offer.prices.is_empty() && stripe.api_key.is_some() && !stripe.live,
             plan_id: Id(plan.id),
             plan_code: plan.code.to_string(),
             plan_name: plan.name.to_string(),
@@ -76,6 +81,12 @@ impl OfferView {
             position: offer.position,
         })
     }
+
+    /// Offers are listed by position, and then by their lowest price for one seat and year.
+    fn place(&self) -> (u16, Option<i64>, String) {
+        let price = self.prices.iter().map(|price| price.yearly(1)).min();
+        (self.position, price, self.plan_code.clone())
+    }
 }
 
 fn shown(api: &Api, plan: id::PlanId) -> Result<Resource<OfferView>, ApiError> {
@@ -93,7 +104,7 @@ pub(crate) struct OfferQuery {
     product: Option<Handle>,
 }
 
-/// List what is for sale, by position. Needs no credentials.
+/// List what is for sale, by position and then by price. Needs no credentials.
 #[utoipa::path(
     get, path = "/offers", tag = "billing", params(OfferQuery),
     responses((status = 200, description = "All offers.", body = Page<OfferView>)),
@@ -107,7 +118,7 @@ pub(crate) async fn list_offers(
         .filter_map(|offer| api.cluster().ledger(|ledger| OfferView::of(ledger, offer.value)))
         .filter(|offer| query.product.as_deref().is_none_or(|code| code == offer.product_code))
         .collect();
-    items.sort_by(|a, b| (a.position, &a.plan_code).cmp(&(b.position, &b.plan_code)));
+    items.sort_by_cached_key(OfferView::place);
     Resource::plain(Page::whole(items))
 }
 
@@ -156,7 +167,7 @@ pub(crate) struct NewOffer {
     #[serde(default)]
     #[schema(max_items = 20)]
     features: Vec<Name>,
-    /// Its place among the offers, lowest first; default 0.
+    /// Its place among the offers, lowest first; default 0. Offers with the same position are ordered by price.
     #[schema(maximum = 65_535)]
     position: Option<u16>,
 }

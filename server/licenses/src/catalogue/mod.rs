@@ -1,5 +1,6 @@
 //! Products, plans and customers.
 
+pub mod activation;
 pub mod customers;
 pub mod entitlements;
 pub mod license_status;

@@ -10,15 +10,19 @@ use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::auth::steps::Steps;
 use usher_api::http::extract::{InPath, Json, Query};
 use usher_api::http::id::{self, Id};
+use usher_api::http::link::Link;
 use usher_api::http::page::{Limit, Page, contains, list};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::{Edit, Resource, SeenVersion};
-use usher_api::http::text::{KeyPrefix, Name, Search, ShortName, WebAddress};
+use usher_api::http::text::{ActivationText, KeyPrefix, Name, Search, ShortName, WebAddress};
 use usher_api::http::time::Timestamp;
 use utoipa::{IntoParams, ToSchema};
+
+use super::activation::Activation;
 
 /// A licensed product.
 #[derive(Debug, Serialize, ToSchema)]
@@ -30,21 +34,28 @@ pub(crate) struct Product {
     name: String,
     /// The prefix of its license keys.
     key_prefix: String,
-    /// The page where customers renew licenses. Shown when an expired license is used.
+    /// The page where customers renew licenses. Shown when an expired license is used. The default is the portal.
     renewal_url: Option<String>,
+    /// Where customers download the product.
+    download_url: Option<String>,
+    /// What customers do with their key, which `{key}` stands for. `null` means "Enter this key in" and the name.
+    activation_text: Option<String>,
     created_at: Timestamp,
     /// Starts at 1 and increases with every change. Also sent as `ETag`.
     version: u32,
 }
 
 impl Product {
-    fn of(product: &licensing::catalogue::Product) -> Self {
+    fn of(ledger: &Ledger, product: &licensing::catalogue::Product) -> Self {
+        let activation = Activation::of(ledger, product.id);
         Self {
             id: Id(product.id),
             code: product.code.to_string(),
             name: product.name.to_string(),
             key_prefix: product.key_prefix.to_string(),
             renewal_url: product.renewal_url.as_deref().map(str::to_owned),
+            download_url: activation.download_url,
+            activation_text: activation.text,
             created_at: Timestamp(product.created_at),
             version: product.version,
         }
@@ -59,6 +70,13 @@ pub(crate) struct NewProduct {
     name: Name,
     key_prefix: KeyPrefix,
     renewal_url: Option<WebAddress>,
+    /// Where customers download the product.
+    #[serde(default)]
+    #[schema(value_type = Option<WebAddress>)]
+    download_url: Edit<Link>,
+    #[serde(default)]
+    #[schema(value_type = Option<ActivationText>)]
+    activation_text: Edit<ActivationText>,
 }
 
 /// Changes to a product. Missing members are not changed.
@@ -72,6 +90,14 @@ pub(crate) struct ProductChange {
     #[serde(default)]
     #[schema(value_type = Option<WebAddress>)]
     renewal_url: Edit<WebAddress>,
+    /// `null` removes it.
+    #[serde(default)]
+    #[schema(value_type = Option<WebAddress>)]
+    download_url: Edit<Link>,
+    /// `null` restores the default.
+    #[serde(default)]
+    #[schema(value_type = Option<ActivationText>)]
+    activation_text: Edit<ActivationText>,
 }
 
 /// Filters for the list of products.
@@ -97,7 +123,9 @@ pub(crate) fn product_id(ledger: &Ledger, text: &str) -> Option<ProductId> {
 }
 
 fn shown(api: &Api, id: ProductId) -> Result<Resource<Product>, ApiError> {
-    let product = api.cluster().ledger(|ledger| ledger.product(id).map(Product::of));
+    let product = api
+        .cluster()
+        .ledger(|ledger| ledger.product(id).map(|product| Product::of(ledger, product)));
     let product = product.ok_or_else(|| not_found(Kind::Product))?;
     let version = product.version;
     Ok(Resource::at_version(product, version))
@@ -123,8 +151,8 @@ pub(crate) async fn list_products(
     let search = query.search.as_deref().unwrap_or_default();
     let matches =
         |product: &licensing::catalogue::Product| contains(&product.code, search) || contains(&product.name, search);
-    list(&api, query.limit, query.cursor, |_, product| {
-        matches(product).then(|| Product::of(product))
+    list(&api, query.limit, query.cursor, |ledger, product| {
+        matches(product).then(|| Product::of(ledger, product))
     })
     .await
 }
@@ -142,6 +170,7 @@ pub(crate) async fn create_product(
 ) -> Result<Resource<Product>, ApiError> {
     let id = ProductId::from_bytes(caller.derive(&api, "id"));
     let new = request.value;
+    let activation = Activation::edit(&api, id, new.download_url, new.activation_text)?;
     let command = Command::CreateProduct(CreateProduct {
         id,
         code: new.code.into(),
@@ -149,7 +178,9 @@ pub(crate) async fn create_product(
         key_prefix: new.key_prefix.into(),
         renewal_url: new.renewal_url.map(Into::into),
     });
-    caller.change(&api, &request.bytes, command).await?;
+    Steps::of(&api, &caller, &request.bytes)
+        .extended(command, activation)
+        .await?;
     Ok(shown(&api, id)?.created(&format!("/products/{id}")))
 }
 
@@ -185,12 +216,15 @@ pub(crate) async fn change_product(
 ) -> Result<Resource<Product>, ApiError> {
     let id = named(&api, &text).await?;
     let change = request.value;
+    let activation = Activation::edit(&api, id, change.download_url, change.activation_text)?;
     let command = Command::UpdateProduct(UpdateProduct {
         id,
         if_version: seen.or(change.if_version),
         name: change.name.map(Into::into),
         renewal_url: change.renewal_url.into_command(),
     });
-    caller.change(&api, &request.bytes, command).await?;
+    Steps::of(&api, &caller, &request.bytes)
+        .extended(command, activation)
+        .await?;
     shown(&api, id)
 }

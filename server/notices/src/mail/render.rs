@@ -3,11 +3,13 @@
 use licensing::branding::Branding;
 use licensing::ledger::Ledger;
 use licensing::time::At;
+use usher_licenses::catalogue::activation::{Activation, KEY};
 
 use super::kind::Kind;
 use super::message::Message;
 use super::settings::public_url;
 use super::template::{Template, fill};
+use crate::branding::{Links, Logo};
 
 const LAYOUT: &str = include_str!("layout.html");
 const KEY_STYLE: &str = "padding:12px;background:#f4f5f7;font:15px Menlo,Consolas,monospace";
@@ -18,11 +20,57 @@ pub(crate) struct Letter {
     pub(crate) template: Template,
     kind: Kind,
     branding: Branding,
+    links: Links,
+    /// The logo with its address.
+    logo: Option<(String, Logo)>,
     values: Vec<(&'static str, String)>,
     /// The license key, or a sentence in its place.
     key: Option<String>,
+    /// What to do with the key.
+    first_steps: Option<FirstSteps>,
     /// `None` if the link is secret and hidden.
     link: Option<String>,
+}
+
+/// The activation text and the download link of a product.
+struct FirstSteps {
+    text: String,
+    /// The label and the address.
+    download: Option<(String, String)>,
+}
+
+impl FirstSteps {
+    fn of(ledger: &Ledger, message: &Message, key: Option<&str>) -> Option<Self> {
+        if message.is_test {
+            return Some(Self {
+                text: "Enter this key in Example App.".to_owned(),
+                download: None,
+            });
+        }
+        let product = ledger.product(ledger.plan(ledger.license(message.license?)?.plan)?.product)?;
+        let activation = Activation::of(ledger, product.id);
+        Some(Self {
+            text: activation.text_for(product).replace(KEY, key.unwrap_or("YOUR-KEY")),
+            download: activation
+                .download_url
+                .map(|url| (format!("Download {}", product.name), url)),
+        })
+    }
+
+    fn text(&self) -> String {
+        let download = self.download.iter().map(|(label, url)| format!("{label}:\n{url}"));
+        [self.text.clone()]
+            .into_iter()
+            .chain(download)
+            .collect::<Vec<_>>()
+            .join("\n\n")
+    }
+
+    fn html(&self) -> String {
+        let download = self.download.as_ref();
+        let download = download.map(|(label, url)| format!("<p><b>{}</b></p>", anchor(label, url)));
+        format!("<p>{}</p>{}", lines(&self.text), download.unwrap_or_default())
+    }
 }
 
 impl Letter {
@@ -40,12 +88,17 @@ impl Letter {
             template: Template::of(ledger, kind),
             kind,
             branding: ledger.branding(),
+            links: Links::of(ledger),
+            logo: Logo::of(ledger).map(|logo| (public_url(ledger) + &logo.path(), logo)),
             values: if message.is_test {
                 examples(message.created_at)
             } else {
                 values(ledger, message)
             },
             key: (kind == Kind::Key).then(|| key.to_owned()),
+            first_steps: (kind == Kind::Key)
+                .then(|| FirstSteps::of(ledger, message, secret))
+                .flatten(),
             link: if is_secret {
                 secret.map(|secret| format!("{page}#{secret}"))
             } else {
@@ -65,26 +118,48 @@ impl Letter {
     pub(crate) fn text(&self) -> String {
         let link = self.link.as_deref().unwrap_or("(The link is not shown here.)");
         let action = format!("{}:\n{link}", self.kind.definition().action);
-        let parts = [Some(self.body()), self.key.clone(), Some(action), Some(self.footer())];
+        let links = self.links.labelled().map(|(label, url)| format!("{label}: {url}"));
+        let footer = [self.footer()].into_iter().chain(links).collect::<Vec<_>>().join("\n");
+        let first_steps = self.first_steps.as_ref().map(FirstSteps::text);
+        let parts = [
+            Some(self.body()),
+            self.key.clone(),
+            first_steps,
+            Some(action),
+            Some(footer),
+        ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n") + "\n"
     }
 
     pub(crate) fn html(&self) -> String {
         let colour = self.branding.colour.as_deref().unwrap_or(DEFAULT_COLOUR);
-        let lines = |text: &str| escaped(text).replace("\n\n", "</p><p>").replace('\n', "<br>");
+        let links: Vec<_> = self.links.labelled().map(|(label, url)| anchor(label, url)).collect();
         let boxed = |key| format!("<p style=\"{KEY_STYLE}\">{}</p>", escaped(key));
         let parts = [
             ("subject", escaped(&self.subject())),
-            ("vendor", escaped(self.vendor())),
+            ("brand", self.brand()),
             ("colour", escaped(colour)),
             ("ink", ink_on(colour).to_owned()),
             ("body", lines(&self.body())),
             ("key", self.key.as_deref().map(boxed).unwrap_or_default()),
+            (
+                "activation",
+                self.first_steps.as_ref().map(FirstSteps::html).unwrap_or_default(),
+            ),
             ("link", escaped(self.link.as_deref().unwrap_or_default())),
             ("action", escaped(self.kind.definition().action)),
             ("footer", lines(&self.footer())),
+            ("links", format!("<br>{}", links.join(" · "))),
         ];
         fill(LAYOUT, |name| find(&parts, name).unwrap_or_default())
+    }
+
+    /// The logo, or the vendor's name. Some mail programs ignore sizes in styles.
+    fn brand(&self) -> String {
+        let name = escaped(self.vendor());
+        let Some((url, logo)) = &self.logo else { return name };
+        let (url, (width, height)) = (escaped(url), logo.fitted(240, 40));
+        format!("<img src=\"{url}\" alt=\"{name}\" width=\"{width}\" height=\"{height}\">")
     }
 
     fn body(&self) -> String {
@@ -151,12 +226,35 @@ fn day(at: At) -> String {
     time.unwrap_or(jiff::Timestamp::MAX).strftime("%F").to_string()
 }
 
-/// Black or white, whichever is easier to read on a colour.
+/// White if its contrast to a colour is at least 4.5 (WCAG 2), and otherwise black. Web pages use the same rule.
 fn ink_on(colour: &str) -> &'static str {
     let number = u32::from_str_radix(colour.trim_start_matches('#'), 16).unwrap_or(0);
-    let [_, red, green, blue] = number.to_be_bytes().map(u32::from);
-    let brightness = (299 * red + 587 * green + 114 * blue) / 1_000;
-    if brightness > 140 { "#000000" } else { "#ffffff" }
+    let linear = |part: f64| {
+        if part <= 0.04045 {
+            part / 12.92
+        } else {
+            ((part + 0.055) / 1.055).powf(2.4)
+        }
+    };
+    let [_, red, green, blue] = number.to_be_bytes().map(|part| linear(f64::from(part) / 255.0));
+    let luminance = 0.2126 * red + 0.7152 * green + 0.0722 * blue;
+    if 1.05 / (luminance + 0.05) >= 4.5 {
+        "#ffffff"
+    } else {
+        "#000000"
+    }
+}
+
+fn anchor(label: &str, url: &str) -> String {
+    format!(
+        "<a href=\"{}\" style=\"color:inherit\">{}</a>",
+        escaped(url),
+        escaped(label)
+    )
+}
+
+fn lines(text: &str) -> String {
+    escaped(text).replace("\n\n", "</p><p>").replace('\n', "<br>")
 }
 
 fn escaped(text: &str) -> String {

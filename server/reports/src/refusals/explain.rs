@@ -15,7 +15,7 @@ use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::code::Code;
 use usher_api::http::extract::Json;
-use usher_api::http::id::Id;
+use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::time::Timestamp;
@@ -47,6 +47,8 @@ pub(crate) struct Explanation {
     reason: RefusalReason,
     /// The time of the refusal.
     at: Timestamp,
+    /// The license, whose page in the portal shows its team who holds the seats.
+    license: id::LicenseId,
     /// The product's name.
     product: String,
     /// The plan's name.
@@ -130,6 +132,7 @@ pub(super) async fn explain_refusal(
         Some(Explanation {
             reason: facts.reason.into(),
             at: Timestamp(facts.at),
+            license: Id(facts.license),
             product: product.name.to_string(),
             plan: plan.name.to_string(),
             limit: facts.limit,

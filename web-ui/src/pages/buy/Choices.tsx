@@ -4,7 +4,7 @@ import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { Offer } from '../../api/billing';
 import type { BuyChoice } from '../../filters';
-import { choosePrice, isPaid, periodName, periodOf, periodsOf } from '../../format/price';
+import { choosePrice, isPaid, periodLabel, periodOf, periodsOf } from '../../format/price';
 
 export function Choices({ offers, justify }: { offers: Offer[]; justify: 'center' | 'space-between' }) {
   const choice = useSearch({ from: '/buy' });
@@ -41,7 +41,7 @@ export function Choices({ offers, justify }: { offers: Offer[]; justify: 'center
       {periods.length > 1 && (
         <SegmentedControl
           aria-label="Billing period"
-          data={periods.map((value) => ({ value, label: periodName(value) }))}
+          data={periods.map((value) => ({ value, label: periodLabel(paid, value, price.currency) }))}
           value={periodOf(price)}
           onChange={(interval) => choose({ interval })}
         />

@@ -2,10 +2,10 @@
 import { Button, Group, Loader, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Navigate, useSearch } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { GetStarted } from '../../activation/GetStarted';
+import { activationOf } from '../../api/activation';
 import { api, body, Problem } from '../../api/client';
 import { queries } from '../../api/queries';
-import { KeyOfLicense, LicenseKey } from '../../billing/LicenseKey';
 import { quantity } from '../../format/refusal';
 import { LiveSeatTable } from '../../seats/LiveSeatTable';
 import { hasNamedSeats, NamedSeats } from '../../seats/NamedSeats';
@@ -17,11 +17,7 @@ export function Page() {
   const { session, license, mailed } = useSearch({ from: '/buy/done' });
   if (session) return <Purchase id={session} />;
   if (!license) return <Navigate to="/buy" replace />;
-  return (
-    <Ready id={license} mailed={mailed}>
-      <KeyOfLicense id={license} />
-    </Ready>
-  );
+  return <Ready id={license} mailed={mailed} />;
 }
 
 function Purchase({ id }: { id: string }) {
@@ -38,11 +34,7 @@ function Purchase({ id }: { id: string }) {
   });
   const { status, license_id, key, mailed, checkout_url } = purchase.data ?? {};
   if (status === 'complete' && license_id) {
-    return (
-      <Ready id={license_id} mailed={mailed}>
-        {key ? <LicenseKey value={key} /> : <Text>Keep using the key that you already have.</Text>}
-      </Ready>
-    );
+    return <Ready id={license_id} mailed={mailed} known={key} />;
   }
   return (
     <ShopLayout title="Your order" narrow>
@@ -66,8 +58,10 @@ function Purchase({ id }: { id: string }) {
   );
 }
 
-function Ready({ id, mailed, children }: { id: string; mailed?: boolean; children: ReactNode }) {
-  const license = useQuery(queries.license(id)).data;
+function Ready({ id, mailed, known }: { id: string; mailed?: boolean; known?: string | null }) {
+  const query = useQuery(queries.license(id));
+  const license = query.data;
+  const canShow = useQuery(activationOf(id)).data?.can_show_key;
   return (
     <ShopLayout
       title="Your license is ready"
@@ -76,10 +70,15 @@ function Ready({ id, mailed, children }: { id: string; mailed?: boolean; childre
     >
       <Panel title="Your license key">
         <Text size="sm" mb="sm">
-          {mailed && 'It was sent to your e-mail address too. '}Until you replace it, you can see it again under{' '}
-          <Link to="/portal/billing">Billing</Link>.
+          {canShow === false && 'Keep using the key that you already have.'}
+          {canShow && (
+            <>
+              {mailed && 'It was sent to your e-mail address too. '}Until you replace it, you can see it again under{' '}
+              <Link to="/portal/billing">Billing</Link>.
+            </>
+          )}
         </Text>
-        {children}
+        <QueryResult query={query}>{(license) => <GetStarted license={license} known={known} isOpen />}</QueryResult>
       </Panel>
       {license && hasNamedSeats(license) && <NamedSeats license={license} />}
       <Panel title="Live seats" flush>
@@ -89,7 +88,7 @@ function Ready({ id, mailed, children }: { id: string; mailed?: boolean; childre
           filter={{ license: id }}
           empty={
             <EmptyState title="Waiting for your first seat">
-              Start the application with your key. Your computer then appears here.
+              Start {license?.product.name ?? 'the application'} with your key. Your computer then appears here.
             </EmptyState>
           }
         />

@@ -11,7 +11,7 @@ const REFUSALS: { code: string; title: string; text: string }[] = [
   {
     code: 'SEAT_LIMIT_REACHED',
     title: 'All seats are in use',
-    text: 'Close the application where it is not needed. The seat of a device that crashed or went to sleep is freed automatically after a while. A team admin can free it immediately.',
+    text: 'Close the application where it is not needed. The seat of a device that crashed or went to sleep is freed automatically after a while. A team admin can free it immediately, or add seats, on the page of the license.',
   },
   {
     code: 'GHOST_LIMIT_REACHED',
@@ -41,7 +41,7 @@ const REFUSALS: { code: string; title: string; text: string }[] = [
   {
     code: 'LICENSE_EXPIRED',
     title: 'The license has expired',
-    text: 'Ask your vendor to extend it. The key stays the same.',
+    text: 'A team admin can renew it on the page of the license. The key stays the same.',
   },
   {
     code: 'LICENSE_NOT_STARTED',
@@ -61,7 +61,7 @@ const REFUSALS: { code: string; title: string; text: string }[] = [
   {
     code: 'LICENSE_NOT_FOUND',
     title: 'The license key is unknown',
-    text: 'The key is mistyped, was replaced by a new one, or belongs to another server. A team admin can create a new key, which replaces the old one.',
+    text: 'The key is mistyped, or was replaced by a new one. Open the license under My licenses: it shows the current key, or whom to ask for it.',
   },
   {
     code: 'SESSION_REVOKED',

@@ -3,13 +3,17 @@ import { Button, SegmentedControl, Text } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import { useState } from 'react';
+import { GetStarted } from '../../activation/GetStarted';
+import { NewKeyDialog } from '../../activation/NewKeyDialog';
+import { TeamAdmins } from '../../activation/TeamAdmins';
+import { activationOf } from '../../api/activation';
 import { type License, queries } from '../../api/queries';
 import { refusals } from '../../api/refusals';
 import { usePermissions } from '../../auth/login';
+import { BuyMoreButton } from '../../billing/BuyMoreButton';
 import { SubscriptionPanel } from '../../billing/SubscriptionPanel';
 import { attemptCount, quantity } from '../../format/refusal';
 import { dateText } from '../../format/time';
-import { LicenseKeyDialog } from '../../forms/LicenseKeyDialog';
 import { RotateKeyForm } from '../../forms/RotateKeyForm';
 import { PeakChart, refusedAttempts } from '../../plots/PeakChart';
 import { BorrowedSeats, hasLoans } from '../../seats/BorrowedSeats';
@@ -44,7 +48,7 @@ export function Page() {
 const WHY: { [status in License['status']]?: string } = {
   suspended: 'This license is suspended. Nobody can take a seat until the vendor reinstates it.',
   revoked: 'This license was revoked. It cannot be used any more.',
-  expired: 'This license has expired. Nobody can take a seat until it is extended.',
+  expired: 'This license has expired. Nobody can take a seat until it is renewed.',
   not_started: 'This license has not started yet.',
 };
 
@@ -54,6 +58,7 @@ function Shown({ license }: { license: License }) {
   const isAdmin = usePermissions().support;
   const mayRotate = isAdmin && license.status !== 'revoked';
   const why = WHY[license.status];
+  const isFull = license.status === 'active' && license.seats.in_use >= license.seats.limit;
   return (
     <PageLayout
       title={`${license.product.name} ${license.plan.name}`}
@@ -68,8 +73,17 @@ function Shown({ license }: { license: License }) {
     >
       {why && (
         <Callout tone="warn" title={why}>
-          {license.reason ?? 'Ask your vendor for details.'}
+          {license.status === 'expired' ? (
+            <Renewal license={license} isAdmin={isAdmin} />
+          ) : (
+            (license.reason ?? 'Ask your vendor for details.')
+          )}
         </Callout>
+      )}
+      {license.status !== 'revoked' && (
+        <Panel title="Get started">
+          <GetStarted license={license} />
+        </Panel>
       )}
       <Panel>
         <FactList
@@ -90,15 +104,10 @@ function Shown({ license }: { license: License }) {
           }}
         />
         <TemporaryTerms license={license} />
-        {!mayRotate && license.status !== 'revoked' && (
-          <Text size="xs" c="dimmed" mt="sm">
-            Did you lose the key? A team admin can create a new one.
-          </Text>
-        )}
       </Panel>
       {isAdmin && <SubscriptionPanel license={license} isBrief />}
       {hasNamedSeats(license) && <NamedSeats license={license} />}
-      <Panel title="Live seats" flush>
+      <Panel title="Live seats" flush actions={isAdmin && isFull && <BuyMoreButton license={license} />}>
         <LiveSeatTable
           label="Live seats"
           of="license"
@@ -113,8 +122,29 @@ function Shown({ license }: { license: License }) {
       <Usage license={license} />
       {isAdmin && <Refused license={license} />}
       {dialog === 'key' && <RotateKeyForm license={license} onClose={close} onDone={setKey} />}
-      <LicenseKeyDialog license={key} onClose={() => setKey(null)} />
+      {key && <NewKeyDialog license={license} value={key} onClose={() => setKey(null)} />}
     </PageLayout>
+  );
+}
+
+function Renewal({ license, isAdmin }: { license: License; isAdmin: boolean }) {
+  const admins = useQuery(activationOf(license.id)).data?.admins;
+  if (isAdmin) {
+    return (
+      <>
+        <div>Your key stays the same.</div>
+        <div>
+          <BuyMoreButton license={license} />
+        </div>
+      </>
+    );
+  }
+  return (
+    admins && (
+      <div>
+        Ask <TeamAdmins admins={admins} /> to renew it.
+      </div>
+    )
   );
 }
 

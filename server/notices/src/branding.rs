@@ -1,0 +1,73 @@
+//! The parts of the vendor's branding that are documents: its links and its logo.
+
+use licensing::document::Collection;
+use licensing::ledger::Ledger;
+use serde::{Deserialize, Serialize};
+use usher_api::BASE;
+use usher_node::documents::{self, Document, ONLY};
+
+/// The vendor's own pages.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Links {
+    /// Its website.
+    pub website_url: Option<String>,
+    /// Its terms of service.
+    pub terms_url: Option<String>,
+    /// Its privacy policy.
+    pub privacy_url: Option<String>,
+}
+
+impl Document for Links {
+    const COLLECTION: Collection = Collection::named("branding_links");
+}
+
+impl Links {
+    pub fn of(ledger: &Ledger) -> Self {
+        documents::get(ledger, ONLY).map_or_else(Self::default, |stored| stored.value)
+    }
+
+    /// The links that are set, with their labels.
+    pub(crate) fn labelled(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        let all = [
+            ("Website", &self.website_url),
+            ("Terms", &self.terms_url),
+            ("Privacy", &self.privacy_url),
+        ];
+        all.into_iter()
+            .filter_map(|(label, url)| Some((label, url.as_deref()?)))
+    }
+}
+
+/// What pages and mails need to show the logo. The image is a separate document, because it is large.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Logo {
+    /// A hash of the image. It is part of the address, so a new logo replaces a cached one.
+    pub tag: String,
+    /// Its width in pixels.
+    pub width: u32,
+    /// Its height in pixels.
+    pub height: u32,
+}
+
+impl Document for Logo {
+    const COLLECTION: Collection = Collection::named("logo");
+}
+
+impl Logo {
+    pub fn of(ledger: &Ledger) -> Option<Self> {
+        documents::get(ledger, ONLY).map(|stored| stored.value)
+    }
+
+    /// Its path below the server's address.
+    pub fn path(&self) -> String {
+        format!("{BASE}/branding/logo?v={}", self.tag)
+    }
+
+    /// Its width and height in a box of this size. It is never enlarged.
+    pub(crate) fn fitted(&self, width_max: u32, height_max: u32) -> (u32, u32) {
+        let width = (self.width * height_max / self.height)
+            .min(self.width)
+            .clamp(1, width_max);
+        (width, (self.height * width / self.width).clamp(1, height_max))
+    }
+}

@@ -1,0 +1,168 @@
+//! `usher branding`: how the shop, the portal and mails look to customers.
+
+use std::fs::File;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, ensure};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use clap::{Args, Subcommand};
+use serde_json::{Value, json};
+
+use super::connection::Connection;
+use super::output::Output;
+use super::resource::{Kind, cell, require_change, set};
+use super::{Answered, Failure};
+use crate::client::{Call, Client};
+
+const LOGO_PATH: &str = "/branding/logo";
+const LOGO_KIB_MAX: u64 = 128;
+
+/// Show or set the name, logo, colour and links that customers see
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  usher branding show
+  usher branding set --name 'Example Ltd' --terms-url https://example.com/terms
+  usher branding logo logo.png")]
+pub(super) struct Noun {
+    #[command(subcommand)]
+    verb: Verb,
+
+    #[command(flatten)]
+    connection: Connection,
+}
+
+#[derive(Debug, Subcommand)]
+enum Verb {
+    /// Show the branding
+    #[command(after_help = "\
+Example:
+  usher branding show")]
+    Show,
+    /// Change the branding; options that are not given stay unchanged, and an empty value removes one
+    #[command(after_help = "\
+Examples:
+  usher branding set --name 'Example Ltd' --colour '#e8590c' --support help@example.com
+  usher branding set --terms-url https://example.com/terms --privacy-url https://example.com/privacy
+  usher branding set --website-url ''")]
+    Set(Change),
+    /// Upload or remove the logo
+    #[command(after_help = "\
+Examples:
+  usher branding logo logo.png
+  usher branding logo --remove")]
+    Logo {
+        /// A PNG or JPEG file of at most 128 KiB
+        #[arg(required_unless_present = "remove")]
+        file: Option<PathBuf>,
+
+        /// Remove the logo
+        #[arg(long, conflicts_with = "file")]
+        remove: bool,
+    },
+}
+
+#[derive(Debug, Args)]
+struct Change {
+    /// Your name, as customers know it
+    #[arg(long)]
+    name: Option<String>,
+
+    /// The colour of buttons, links and the menu, such as '#e8590c'
+    #[arg(long)]
+    colour: Option<String>,
+
+    /// Where customers get help: an e-mail address or an https:// URL
+    #[arg(long, value_name = "ADDRESS")]
+    support: Option<String>,
+
+    /// Your website
+    #[arg(long, value_name = "URL")]
+    website_url: Option<String>,
+
+    /// Your terms of service
+    #[arg(long, value_name = "URL")]
+    terms_url: Option<String>,
+
+    /// Your privacy policy
+    #[arg(long, value_name = "URL")]
+    privacy_url: Option<String>,
+}
+
+/// How it is shown.
+const KIND: Kind = Kind {
+    path: "/branding",
+    columns: &[],
+    lines: &[
+        ("name", |item| cell(item, "/name")),
+        ("colour", |item| cell(item, "/colour")),
+        ("support", |item| cell(item, "/support")),
+        ("website", |item| cell(item, "/website_url")),
+        ("terms", |item| cell(item, "/terms_url")),
+        ("privacy", |item| cell(item, "/privacy_url")),
+        ("logo", |item| cell(item, "/logo_url")),
+        ("version", |item| cell(item, "/version")),
+    ],
+    order: |_| String::new(),
+    none: "",
+};
+
+impl Noun {
+    pub(super) async fn run(self, output: Output) -> Answered {
+        let client = self.connection.client()?;
+        let item = match self.verb {
+            Verb::Show => client.call(Call::get(KIND.path)).await?,
+            Verb::Set(change) => change.send(&client).await?,
+            Verb::Logo { file: Some(file), .. } => {
+                let body = json!({"file": STANDARD.encode(read_logo(&file)?)});
+                client.call(Call::put(LOGO_PATH, &body)).await?
+            }
+            Verb::Logo { file: None, .. } => client.call(Call::delete(LOGO_PATH)).await?,
+        };
+        KIND.show(output, &item)
+    }
+}
+
+impl Change {
+    async fn send(self, client: &Client) -> Result<Value, Failure> {
+        let mut body = json!({});
+        for (member, given) in [
+            ("name", self.name),
+            ("colour", self.colour),
+            ("support", self.support),
+            ("website_url", self.website_url),
+            ("terms_url", self.terms_url),
+            ("privacy_url", self.privacy_url),
+        ] {
+            set(
+                &mut body,
+                member,
+                given.map(|text| json!((!text.is_empty()).then_some(text))),
+            );
+        }
+        require_change(&body)?;
+        // The call removes these members if they are missing.
+        let now = client.call(Call::get(KIND.path)).await?;
+        for member in ["name", "colour", "support"] {
+            if body.get(member).is_none() {
+                body[member] = now[member].clone();
+            }
+        }
+        body["if_version"] = now["version"].clone();
+        Ok(client.call(Call::put(KIND.path, &body)).await?)
+    }
+}
+
+fn read_logo(path: &Path) -> anyhow::Result<Vec<u8>> {
+    let (mut bytes, max) = (Vec::new(), LOGO_KIB_MAX << 10);
+    let read = File::open(path).and_then(|file| file.take(max + 1).read_to_end(&mut bytes));
+    let size = read.with_context(|| format!("{} cannot be read", path.display()))?;
+    ensure!(
+        size as u64 <= max,
+        "{} is larger than {LOGO_KIB_MAX} KiB; save the logo at a smaller size",
+        path.display()
+    );
+    Ok(bytes)
+}

@@ -1,0 +1,36 @@
+// Leads a team admin to more seats or to a renewal, by the best way that the license has.
+import { Button } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import { activationOf } from '../api/activation';
+import { billing } from '../api/billing';
+import type { License } from '../api/queries';
+import { isPaid } from '../format/price';
+import { supportLink, useBranding } from '../shell/branding';
+
+export function BuyMoreButton({ license }: { license: License }) {
+  const { id, product, status } = license;
+  const { name, support } = useBranding();
+  const sold = useQuery(billing.ofLicense(id)).data;
+  const offers = useQuery(billing.offers).data?.items;
+  const activation = useQuery(activationOf(id)).data;
+  if (!sold || !offers || !activation || (status !== 'active' && status !== 'expired')) return null;
+  const label = status === 'expired' ? 'Renew' : 'Add seats';
+  const to = (to: string, search: object, text = label) => (
+    <Button variant="filled" size="sm" renderRoot={(props) => <Link to={to} search={search} {...props} />}>
+      {text}
+    </Button>
+  );
+  if (sold.can_change && status === 'active') return to('/portal/billing', { dialog: `seats:${id}` });
+  if (sold.subscription && !sold.can_buy) return to('/portal/billing', {}, 'Open Billing');
+  const isForSale = sold.can_buy && offers.some((offer) => offer.product_id === product.id && isPaid(offer));
+  const prefersOwnPage = sold.source === 'manual' && activation.renewal_url;
+  if (isForSale && !prefersOwnPage) return to('/buy', { product: product.code, license: id });
+  const href = activation.renewal_url ?? (support && supportLink(support));
+  if (!href) return null;
+  return (
+    <Button component="a" href={href} rel="noreferrer" variant="filled" size="sm">
+      {activation.renewal_url ? label : `Ask ${name} to ${label.toLowerCase()}`}
+    </Button>
+  );
+}
