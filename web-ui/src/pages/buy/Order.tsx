@@ -13,6 +13,7 @@ import { StripePortalButton } from '../../billing/StripePortalButton';
 import { useSoldLicenses } from '../../billing/useSoldLicenses';
 import { choosePrice, isPaid, nextDiscount, priceText, seatsOf, seatText } from '../../format/price';
 import { quantity } from '../../format/refusal';
+import { useBranding } from '../../shell/branding';
 import { Callout } from '../../ui/Callout';
 import { ErrorMessage } from '../../ui/ErrorMessage';
 import { Panel } from '../../ui/PageLayout';
@@ -151,6 +152,7 @@ const ACTIONS: { [kind in Offer['kind']]?: string } = {
 
 function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
   const [keepsKey, setKeepsKey] = useState(true);
+  const termsUrl = useBranding().all?.terms_url;
   const [accepts, setAccepts] = useState(false);
   const navigate = useNavigate();
   const { searchStr } = useLocation();
@@ -180,7 +182,7 @@ function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
       )}
       {offer.requires_terms && (
         <Checkbox
-          label="I accept the terms"
+          label={<>I accept the {termsUrl ? <a href={termsUrl} target="_blank" rel="noreferrer">terms</a> : 'terms'}</>}
           checked={accepts}
           error={lacksTerms && !accepts && 'Accept the terms to order.'}
           onChange={(event) => setAccepts(event.currentTarget.checked)}
