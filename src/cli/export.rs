@@ -1,7 +1,6 @@
 //! `--csv`: lists as tables that `usher import` reads.
 
 use clap::Args;
-use jiff::{RoundMode, Timestamp, TimestampRound, Unit};
 use serde_json::Value;
 
 use super::Answered;
@@ -53,29 +52,11 @@ impl Exportable {
     }
 }
 
-/// A member as a spreadsheet reads it. Times are in UTC and whole seconds. A start at the beginning of a day and an end
-/// at the end of a day are dates, which the import reads as the same moments.
-fn field(item: &Value, member: &str) -> String {
-    let text = text(item, member);
-    // An end is rounded up, so that it stays after its start.
-    let (whole_day, mode) = match member {
-        "/starts_at" | "/billing/renews_at" => ("T00:00:00.000Z", RoundMode::Floor),
-        "/expires_at" => ("T23:59:59.999Z", RoundMode::Ceil),
-        _ => return text,
-    };
-    if let Some(date) = text.strip_suffix(whole_day) {
-        return date.to_owned();
-    }
-    let seconds = TimestampRound::new().smallest(Unit::Second).mode(mode);
-    let time = text.parse::<Timestamp>().and_then(|time| time.round(seconds));
-    time.map_or(text, |time| time.strftime("%Y-%m-%d %H:%M:%S").to_string())
-}
-
 /// Writes the items, sorted by their values.
 pub(super) fn write(columns: &[Column], items: &[Value]) -> Answered {
     let row = |item| {
         let value = |(_, members): &Column| {
-            let mut values = members.iter().map(|member| field(item, member));
+            let mut values = members.iter().map(|member| text(item, member));
             values.find(|value| !value.is_empty()).unwrap_or_default()
         };
         columns.iter().map(value).collect()

@@ -72,7 +72,7 @@ struct Create {
     #[arg(long, value_name = "PREFIX")]
     key_prefix: Option<String>,
 
-    /// The URL where customers can renew; shown with refusals [default: the portal]
+    /// The URL where customers can renew; shown with refusals. Without it, expired licenses lead to the portal
     #[arg(long, value_name = "URL")]
     renewal_url: Option<String>,
 

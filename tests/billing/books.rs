@@ -86,7 +86,7 @@ impl Papers {
             .push((bills_before, add_on(now, [7, 365][chance.below(2)], payment)));
     }
 
-    /// Gives back most of the unused time of the bill `paid`, as money or as credit.
+    /// Returns most of the unused time of the bill `paid`, as money or as credit.
     pub(crate) fn pay_back(&mut self, bills: &[Bill], paid: usize, now: At, chance: &mut Chance) {
         let rest = Bill {
             period_start: now,

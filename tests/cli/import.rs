@@ -205,7 +205,6 @@ fn exported_lists_change_nothing_here_and_are_created_on_another_server() {
             .collect()
     };
     assert_eq!(without_ids(&here), without_ids(&there));
-    assert!(without_ids(&there).concat().contains(",2099-12-31,"));
     assert!(without_ids(&there).concat().contains(r#"{""gpu"":2}"#));
 }
 

@@ -147,9 +147,30 @@ def test_a_renewal_that_stripe_cannot_finalize_shows_the_reason(vendor: Vendor, 
     assert sale.seen()["alert"] and "location isn't recognized" in sale.seen()["explanation"]
 
 
-def test_a_subscription_from_elsewhere_is_not_canceled_when_it_is_connected(vendor: Vendor, stripe: Stripe) -> None:
+@pytest.mark.parametrize("days_since", [0, 40])
+def test_a_subscription_from_elsewhere_is_not_canceled_when_it_is_connected(
+    vendor: Vendor, stripe: Stripe, days_since: int
+) -> None:
     id = vendor.subscribe_elsewhere(vendor.monthly, "Old")
     stripe.close_dispute(stripe.open_dispute(stripe.last_charge(id)), won=False)
+    stripe.advance(days_since * DAY)
     stripe.call("POST", f"/v1/subscriptions/{id}", {"metadata.usher_customer": vendor.customer()})
     seen = vendor.subscriptions()[id]
     assert (seen["status"], seen["license_id"], seen["alert"]) == ("active", None, True)
+
+
+def test_the_refund_of_what_the_balance_did_not_pay_ends_nothing(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy()
+    stripe.store.all("customer")[0]["balance"] = 500 - 3 * 2900
+    stripe.advance(32 * DAY)
+    refund(stripe, sale)
+    assert stripe.store.all("refund")[0]["amount"] == 500 and runs(sale)
+
+
+def test_a_pause_of_the_collection_does_not_waive_an_open_invoice(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(price=vendor.yearly)
+    paid = sale.period_end()
+    stripe.set_card(sale.subscription, works=False)
+    stripe.advance(paid - stripe.store.now + DAY)
+    sale.at_stripe("POST", "", {"pause_collection.behavior": "void"})
+    assert sale.end() == paid + GRACE

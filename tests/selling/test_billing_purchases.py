@@ -68,6 +68,9 @@ def test_seats_are_added_with_a_bank_debit_and_at_an_archived_price(vendor: Vend
     stripe.call("POST", f"/v1/prices/{vendor.monthly}", {"active": False})
     assert sale.change(seats=5)["applied"] and sale.terms()["seats"]["limit"] == 5
     assert not [call for call in stripe.requests if "items.0.price" in call.form]
+    stripe.settle_debit(sale.subscription, succeeds=True)
+    stripe.set_card(sale.subscription, works=False)
+    assert not sale.change(seats=9)["applied"], "a card decides at once"
 
 
 def test_a_buyer_changes_the_currency_until_they_subscribe(vendor: Vendor, stripe: Stripe) -> None:
@@ -112,6 +115,15 @@ def test_a_retry_uses_the_card_from_the_portal_and_keeps_it(vendor: Vendor, stri
     assert sale.post("billing/pay").body["subscription"]["state"] == "active"
     stripe.advance(31 * DAY)
     assert sale.seen()["state"] == "active"
+
+
+def test_an_older_card_from_the_portal_is_not_used(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(vendor.admin())
+    stripe.save_card_in_portal(sale.subscription)
+    stripe.advance(DAY)
+    stripe.set_card(sale.subscription, works=False)
+    stripe.advance(32 * DAY)
+    assert sale.post("billing/pay").body["detail"] == "Your card was declined."
 
 
 def test_a_retry_that_the_bank_wants_confirmed_leads_to_the_invoice(vendor: Vendor, stripe: Stripe) -> None:

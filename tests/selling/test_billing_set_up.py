@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Callable
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -108,23 +109,26 @@ def test_a_new_price_is_checked_before_stripe_is_called(vendor: Vendor, stripe: 
 
 def test_subscribers_of_an_archived_price_are_adopted_after_a_preview(vendor: Vendor, stripe: Stripe, run: Run) -> None:
     usher, old = vendor.usher, stripe.add_price("Pro 2019", 1900)
-    names = ["new", "imported", "known", "twin", "charged-back", "sixth", "seventh"]
+    names = ["new", "imported", "known", "twin", "charged-back", "larger", "seventh", "eighth"]
     ids = {name: vendor.subscribe_elsewhere(old, name) for name in names}
     stripe.call("POST", f"/v1/prices/{old}", {"active": False})
     stripe.close_dispute(stripe.open_dispute(stripe.last_charge(ids["charged-back"])), won=False)
-    imported, known, *_ = (
+    imported, known, larger, *_ = (
         usher.must("POST", "/customers", {"name": name, "email": f"IT@{name}.example"})["id"]
-        for name in ("imported", "known", "twin", "twin")
+        for name in ("imported", "known", "larger", "twin", "twin")
     )
-    made = usher.must("POST", "/licenses", {"plan": vendor.pro, "customer": imported, "expires_at": "2090-01-01"})
+    terms = {"plan": vendor.pro, "expires_at": f"{datetime.now(UTC) + timedelta(days=20):%Y-%m-%d}"}
+    made = usher.must("POST", "/licenses", terms | {"customer": imported, "seats": 2})
+    usher.must("POST", "/licenses", terms | {"customer": larger, "seats": 100})
     vendor.settle()
     before = [usher.must("GET", path) for path in ("/customers", "/billing/subscriptions")]
 
     command = f"billing adopt coditect:pro --price {old}"
-    assert "To adopt: 5. To skip: 2. Nothing was changed" in run(command)
+    assert "To adopt: 5. To skip: 3. Nothing was changed" in run(command)
     preview = {each["name"]: each for each in json.loads(run(f"{command} -o json"))["items"]}
     assert [preview[name]["action"] for name in names[:5]] == ["new_license", "keep_key", "new_license", "skip", "skip"]
     assert [preview[name]["customer_id"] for name in names[:3]] == [None, imported, known]
+    assert "more seats" in preview["larger"]["reason"]
     assert changes(stripe) == []
     assert [usher.must("GET", path) for path in ("/customers", "/billing/subscriptions")] == before
 
@@ -132,7 +136,7 @@ def test_subscribers_of_an_archived_price_are_adopted_after_a_preview(vendor: Ve
     for member in ("action", "seats", "license_ends_at"):
         assert [each[member] for each in applied.values()] == [each[member] for each in preview.values()]
     assert (applied["imported"]["license_id"], acquire(usher, made["license_key"])) == (made["id"], "granted")
-    assert "Adopted: 0. Skipped: 2." in run(f"{command} --apply")
+    assert "Adopted: 0. Skipped: 3." in run(f"{command} --apply")
     assert len(usher.must("GET", "/customers")["items"]) == len(before[0]["items"]) + 3
     assert {each["status"] for each in vendor.subscriptions().values()} == {"active"}
     assert old not in str(usher.must("GET", "/offers"))

@@ -101,9 +101,12 @@ def test_the_export_has_dates_addresses_and_states_and_is_imported_again(
     usher.must("POST", f"/licenses/{failed.license}/extend", {"expires_at": "2099-06-30"})
     table = run(usher, "license", "list", "--csv").stdout
     rows = {row["Id"]: row for row in csv.DictReader(io.StringIO(table))}
-    assert (rows[failed.license]["Ends"], rows[failed.license]["Billing"]) == ("2099-06-30", "payment_failed")
+    assert (rows[failed.license]["Ends"], rows[failed.license]["Billing"]) == (
+        "2099-06-30T23:59:59.999Z",
+        "payment_failed",
+    )
     assert rows[renewing.license]["E-mail"] == "it@buyer0.example"
-    assert seconds(rows[renewing.license]["Renews"] + "+00:00") == renewing.period_end()
+    assert seconds(rows[renewing.license]["Renews"]) == renewing.period_end()
     (tmp_path / "all.csv").write_text(table)
     assert '"licenses": 0' in run(usher, "import", tmp_path / "all.csv", "-o", "json").stdout
 

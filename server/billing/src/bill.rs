@@ -63,7 +63,12 @@ pub struct Bill {
 impl Bill {
     /// Whether the vendor has received something for it, and still has it.
     pub(crate) fn is_revenue(&self) -> bool {
-        matches!(self.payment, Payment::Paid | Payment::Disputed) && self.funding != Funding::Nothing
+        self.is_kept() && self.funding != Funding::Nothing
+    }
+
+    /// Whether it is paid, and the payment has not gone back in full.
+    pub(crate) const fn is_kept(&self) -> bool {
+        matches!(self.payment, Payment::Paid | Payment::Disputed)
     }
 
     pub(crate) fn has_other_item(&self, other: &Self) -> bool {

@@ -101,9 +101,12 @@ impl Run {
     /// Whether the subscription must be canceled at Stripe, now that `record` describes it. That cannot be undone, so it
     /// is left to a person if usher has neither sold nor licensed the subscription.
     pub fn must_cancel(&self, ledger: &Ledger, record: &Record) -> bool {
+        (record.license.is_some() || self.was_sold_by(ledger)) && record.charges_for_nothing()
+    }
+
+    fn was_sold_by(&self, ledger: &Ledger) -> bool {
         let cluster = self.subscription.named(CLUSTER);
-        let is_ours = record.license.is_some() || (cluster.is_some() && cluster == ledger.cluster_id());
-        is_ours && record.charges_for_nothing()
+        cluster.is_some() && cluster == ledger.cluster_id()
     }
 
     /// Adds the next change of the subscription's license, if it has one.
@@ -146,6 +149,8 @@ impl Run {
         let is_late = matches!(&*subscription.status, "past_due" | "unpaid");
         let mut bills = self.statement.iter().flat_map(|statement| &statement.bills);
         let failed = bills.rfind(|bill| is_late && bill.payment == Payment::Open);
+        let waived = item.zip(self.statement.as_ref());
+        let waived = waived.and_then(|(item, statement)| statement.waived_until(subscription, item));
         Record {
             id: subscription.id.clone(),
             created: subscription.created.at(),
@@ -170,9 +175,7 @@ impl Run {
                 ..before.standing
             },
             amount_due: self.statement.as_ref().map_or(0, |statement| statement.payable),
-            waived_until: before
-                .waived_until
-                .max(item.and_then(|item| subscription.waived_until(item))),
+            waived_until: before.waived_until.max(waived),
             concern: None,
             digest: Some(subscription.digest()),
             checked_at: ledger.at(),
@@ -243,7 +246,9 @@ impl Run {
             let sale = Sale::of(ledger, license).filter(|sale| sale.value.subscription.as_ref() == Some(&record.id))?;
             return Some((sale.value, Some(sale.revision)));
         }
-        if terms.block.is_some() || terms.end <= ledger.at() {
+        // With a license, usher would cancel it.
+        let is_left_to_a_person = record.charges_for_nothing() && !self.was_sold_by(ledger);
+        if terms.block.is_some() || terms.end <= ledger.at() || is_left_to_a_person {
             return None;
         }
         let license = self.choose_license(ledger, lookup, terms)?;

@@ -1,4 +1,4 @@
-//! Tells the vendor when Stripe refuses what a buyer does. Otherwise only the buyer would see it.
+//! Reports to the vendor that Stripe refuses what a buyer does. Otherwise only the buyer would see it.
 
 use std::sync::Arc;
 

@@ -98,7 +98,7 @@ pub(crate) struct Settings {
     pub(crate) automatic_tax: bool,
     /// Whether buyers can enter promotion codes.
     pub(crate) promotion_codes: bool,
-    /// Whether Stripe is the seller in Checkout. This and the following members exist since cluster version 3.
+    /// Whether Stripe is the seller on its payment page. This and the next members exist since cluster version 3.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub(crate) managed_payments: bool,
     /// Whether buyers must accept the vendor's terms.

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use licensing::time::At;
 use usher_node::http_client::shortened;
 
 use crate::bill::{Bill, Funding, Payment, share};
@@ -56,6 +57,17 @@ pub struct Statement {
     pub(crate) finalization_error: Option<String>,
 }
 
+impl Statement {
+    /// The end of the present period, if the vendor collects no payment for it. An invoice that was open before the
+    /// pause is still owed.
+    pub(crate) fn waived_until(&self, subscription: &Subscription, item: &Item) -> Option<At> {
+        let end = item.current_period_end.at();
+        let first = self.bills.iter().find(|bill| bill.period_end == end);
+        let is_owed = first.is_some_and(|bill| bill.payment == Payment::Open);
+        (subscription.pause_collection.is_some() && !is_owed).then_some(end)
+    }
+}
+
 impl Books {
     /// `item` buys the license. Lines of other items count too if `is_mapped` accepts their price: the vendor may have
     /// replaced the item.
@@ -94,7 +106,9 @@ impl Books {
         let payments = self.contested.get(&invoice.id).copied().unwrap_or_default();
         let paid = payments.paid.max(invoice.amount_paid);
         let kept = paid - payments.refunded - payments.lost;
-        let is_returned = kept <= 0 && kept < paid;
+        // What the customer's balance has paid does not go back with a refund.
+        let is_paid_with_money = invoice.total - invoice.amount_due <= invoice.amount_due;
+        let is_returned = kept <= 0 && kept < paid && is_paid_with_money;
         let payment = match &*invoice.status {
             "paid" if is_returned && payments.lost > 0 => Payment::Lost,
             "paid" if is_returned => Payment::Refunded,
@@ -177,14 +191,16 @@ fn charge<'a>(invoice: &'a Invoice, is_ours: &impl Fn(&Line) -> bool) -> Option<
     charges.max_by_key(|line| (line.period.end.at(), line.amount))
 }
 
-/// Adds the credits for unused time to the last bill of their period. A credit with a charge for the same time is only
+/// Adds the credits for unused time to the last paid bill of their period. A credit with a charge for the same time is only
 /// a change of seats or plan.
 fn add_credits(bills: &mut [Bill], prorations: &[&Line]) {
     for credit in prorations.iter().filter(|line| line.amount < 0) {
         let is_change = prorations
             .iter()
             .any(|line| line.amount >= 0 && line.period.start == credit.period.start);
-        let bill = bills.iter_mut().rfind(|bill| bill.period_end == credit.period.end.at());
+        let bill = bills
+            .iter_mut()
+            .rfind(|bill| bill.period_end == credit.period.end.at() && bill.is_kept());
         if let Some(bill) = bill.filter(|_| !is_change) {
             bill.returned = bill.returned.saturating_sub(credit.amount);
         }

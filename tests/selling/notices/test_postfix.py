@@ -59,8 +59,9 @@ def assert_said_goodbye(server: Postfix) -> None:
         ("DATA", "550 5.4.5 Daily user sending limit exceeded", "sending limit"),
         ("RCPT", "550 5.4.5 Daily user sending limit exceeded", "sending limit"),
         ("RCPT", "554 5.7.1 Relay access denied", "check the from address"),
+        ("RCPT", "550 5.0.0 Account suspended", "check the from address"),
     ],
-    ids=["ses", "microsoft", "ses_quota", "unknown", "gmail", "gmail_early", "relay"],
+    ids=["ses", "microsoft", "ses_quota", "unknown", "gmail", "gmail_early", "relay", "unknown_early"],
 )
 def test_a_refusal_of_the_sender_is_retried_and_reported(
     usher: OneNode, open_relay: Postfix, binary: Path, step: str, refusal: str, advice: str
@@ -105,6 +106,14 @@ def test_a_refusal_of_one_recipient_alerts_nobody(
     assert_said_goodbye(open_relay)
     assert usher.must("GET", "/mail/settings")["health"]["state"] == "working"
     assert open_relay.mails(SENDER) == []
+
+
+def test_a_relay_that_accepts_only_its_own_domain_is_reported(usher: OneNode, open_relay: Postfix) -> None:
+    usher.must("PUT", "/mail/settings", plain(open_relay))
+    open_relay.policy = lambda step, to: "REJECT" if step == "RCPT" and to != SENDER else None
+    invite(usher, ANN)
+    assert attempted(usher, ANN)["state"] == "queued"
+    assert "5.7.1" in health(usher, "failing")["error"]
 
 
 def test_a_sandbox_stays_reported_although_a_test_arrives(usher: OneNode, server: Postfix, binary: Path) -> None:

@@ -122,6 +122,7 @@ ROUTES = [
     Route("invoice", "pay", invoices.pay, "paid_out_of_band payment_method"),
     Route("invoice", "list_lines", _list_lines, "limit starting_after"),
     Route("invoice", "void_invoice", invoices.void),
+    Route("payment_method", "retrieve", lambda _store, found, _form: found),
     Route("payment_method", "attach", payment_methods.attach, "customer"),
     Route(
         "price",

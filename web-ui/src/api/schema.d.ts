@@ -60,6 +60,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/billing/adoptions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Preview or adopt the running subscriptions of a price, a few with each call. Repeating a call is safe. */
+        post: operations["adopt_subscriptions"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/billing/figures": {
         parameters: {
             query?: never;
@@ -101,10 +118,11 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** List the active recurring prices at Stripe that have a fixed amount per seat, at most 1,000. */
+        /** List the active recurring prices at Stripe that can buy seats, at most 1,000. */
         get: operations["list_prices"];
         put?: never;
-        post?: never;
+        /** Create a price at Stripe, and a product for its plan. The key must be able to write both. An offer puts it on sale. */
+        post: operations["create_price"];
         delete?: never;
         options?: never;
         head?: never;
@@ -207,7 +225,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Test the connection to Stripe. It changes nothing there, so it cannot check write permissions. */
+        /** Test the connection to Stripe. With a temporary customer, it opens and expires a payment page for each offered price. */
         post: operations["test_stripe"];
         delete?: never;
         options?: never;
@@ -226,6 +244,23 @@ export interface paths {
         put?: never;
         /** Receive a classic or thin event from Stripe, of up to 1 MiB. Its signature authorises the call. */
         post: operations["receive_stripe_event"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/webhook-endpoint": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Create the webhook endpoint at Stripe and store its secret. An existing one is enabled, and gets all events and the present address. */
+        post: operations["set_up_webhook_endpoint"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2724,6 +2759,38 @@ export interface components {
         };
         /** @description Plain text that explains how to use a license key. `{key}` stands for the key. */
         ActivationText: string;
+        /** @description A subscription, and the license that it gets. */
+        Adoption: {
+            action: components["schemas"]["AdoptionAction"];
+            customer_id?: components["schemas"]["CustomerId"] | null;
+            email?: string | null;
+            ended_before_at?: components["schemas"]["Timestamp"] | null;
+            license_ends_at?: components["schemas"]["Timestamp"] | null;
+            license_id?: components["schemas"]["LicenseId"] | null;
+            /** @description The name at Stripe. */
+            name: string;
+            /** @description Why it is skipped. */
+            reason?: string | null;
+            /** Format: int32 */
+            seats: number;
+            /** @description Its id at Stripe. */
+            subscription: string;
+        };
+        /**
+         * @description What adopting does to a subscription.
+         * @enum {string}
+         */
+        AdoptionAction: "new_license" | "keep_key" | "already_licensed" | "skip";
+        /** @description Whose subscriptions to adopt. */
+        AdoptionRequest: {
+            /** @description Without it, the call is a preview and changes nothing. */
+            apply?: boolean;
+            cursor?: components["schemas"]["Handle"] | null;
+            /** @description The id of the plan that it buys, or PRODUCT:PLAN. */
+            plan: components["schemas"]["Handle"];
+            /** @description The id of a price at Stripe. It may be archived, and is not put on sale. */
+            price: components["schemas"]["Handle"];
+        };
         ApiTokenId: string;
         /** @description A person with an assigned seat. */
         Assignee: {
@@ -2918,6 +2985,8 @@ export interface components {
             grace_days: number;
             /** @description The error of a job that is waiting for a retry. */
             last_error?: string | null;
+            last_refusal?: components["schemas"]["StripeRefusal"] | null;
+            managed_payments: boolean;
             /** @description `test` or `live`. */
             mode?: string | null;
             on_dispute: components["schemas"]["OnDispute"];
@@ -2925,6 +2994,8 @@ export interface components {
             /** @description The number of queued jobs. */
             pending: number;
             promotion_codes: boolean;
+            require_address: boolean;
+            require_terms: boolean;
             return_url?: string | null;
             /** @description The events to select for it. */
             webhook_events: string[];
@@ -2944,10 +3015,16 @@ export interface components {
              * @description How long a license works after the paid period, while a payment is still expected.
              */
             grace_days?: number;
+            /** @description Whether Stripe is the merchant of record for new subscriptions from its payment page (Managed Payments). */
+            managed_payments?: boolean;
             on_dispute?: components["schemas"]["OnDispute"];
             on_refund?: components["schemas"]["OnRefund"];
             /** @description Whether buyers can enter promotion codes. */
             promotion_codes?: boolean;
+            /** @description Whether buyers must give a billing address, and are asked for a VAT or other tax id. */
+            require_address?: boolean;
+            /** @description Whether buyers must accept your terms. */
+            require_terms?: boolean;
             /** @description The address at which buyers reach usher. With `null`, it is the one in the links of mails. */
             return_url?: string | null;
             /** @description The signing secrets of up to 5 webhook endpoints. Replaces all. */
@@ -3962,6 +4039,8 @@ export interface components {
             can_show_key: boolean;
             /** @description The last 20 changes of the subscription, newest first. */
             history: components["schemas"]["SubscriptionStep"][];
+            /** @description After a payment that the bank wants confirmed: the page where the buyer confirms it. */
+            payment_url?: string;
             source: components["schemas"]["LicenseSource"];
             subscription?: components["schemas"]["Subscription"] | null;
         };
@@ -4213,7 +4292,7 @@ export interface components {
          * @description The kind of a mail.
          * @enum {string}
          */
-        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset" | "ending" | "sign_in";
+        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset" | "ending" | "sign_in" | "purchase_failed";
         /** @description How mail is sent. */
         MailSettings: {
             health?: components["schemas"]["MailHealth"] | null;
@@ -4447,7 +4526,7 @@ export interface components {
              * @description Its place among the offers, lowest first; default 0. Offers with the same position are ordered by price.
              */
             position?: number | null;
-            /** @description For `subscription` and `invoice`: the ids of 1 to 10 recurring prices per seat at Stripe. */
+            /** @description For `subscription` and `invoice`: the ids of 1 to 10 recurring prices at Stripe. */
             prices?: components["schemas"]["Handle"][];
             /**
              * Format: int32
@@ -4541,6 +4620,22 @@ export interface components {
              */
             seats?: number | null;
         };
+        /** @description A price to create at Stripe. Amounts are in the currency's smallest unit. */
+        NewPrice: {
+            /** @description An ISO code, such as `usd`. */
+            currency: string;
+            interval: components["schemas"]["PriceInterval"];
+            /** @description The plan's id, or PRODUCT:PLAN. It names the product at Stripe. */
+            plan: components["schemas"]["Handle"];
+            tax_code?: components["schemas"]["Handle"] | null;
+            /**
+             * Format: int32
+             * @description For each seat and period.
+             */
+            unit_amount: number;
+            /** @description Up to 10 other amounts for larger orders, fewest seats first. */
+            volume?: components["schemas"]["VolumeAmount"][];
+        };
         /** @description A product to create. */
         NewProduct: {
             activation_text?: components["schemas"]["ActivationText"] | null;
@@ -4552,6 +4647,8 @@ export interface components {
         };
         /** @description What to buy. */
         NewPurchase: {
+            /** @description Must be `true` if the offer has `requires_terms`. */
+            accept_terms?: boolean;
             customer_id?: components["schemas"]["CustomerId"] | null;
             license_id?: components["schemas"]["LicenseId"] | null;
             plan_id: components["schemas"]["PlanId"];
@@ -4787,6 +4884,8 @@ export interface components {
             product_code: string;
             product_id: components["schemas"]["ProductId"];
             product_name: string;
+            /** @description Whether a purchase needs `accept_terms`. For a subscription, Stripe's payment page asks instead. */
+            requires_terms: boolean;
             /**
              * Format: int32
              * @description The seats of a free or trial license.
@@ -4832,12 +4931,39 @@ export interface components {
          * @description What a full refund or a lost dispute does to a license.
          * @enum {string}
          */
-        OnRefund: "end" | "revoke";
+        OnRefund: "end" | "revoke" | "keep";
         /**
          * @description The sort direction.
          * @enum {string}
          */
         Order: "asc" | "desc";
+        /** @description A page of a list. */
+        Page_Adoption: {
+            /** @description The items of this page. */
+            items: {
+                action: components["schemas"]["AdoptionAction"];
+                customer_id?: components["schemas"]["CustomerId"] | null;
+                email?: string | null;
+                ended_before_at?: components["schemas"]["Timestamp"] | null;
+                license_ends_at?: components["schemas"]["Timestamp"] | null;
+                license_id?: components["schemas"]["LicenseId"] | null;
+                /** @description The name at Stripe. */
+                name: string;
+                /** @description Why it is skipped. */
+                reason?: string | null;
+                /** Format: int32 */
+                seats: number;
+                /** @description Its id at Stripe. */
+                subscription: string;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
         /** @description A page of a list. */
         Page_Assignment: {
             /** @description The items of this page. */
@@ -5129,6 +5255,8 @@ export interface components {
                 product_code: string;
                 product_id: components["schemas"]["ProductId"];
                 product_name: string;
+                /** @description Whether a purchase needs `accept_terms`. For a subscription, Stripe's payment page asks instead. */
+                requires_terms: boolean;
                 /**
                  * Format: int32
                  * @description The seats of a free or trial license.
@@ -5780,7 +5908,7 @@ export interface components {
             /** @description When it stops working. */
             until: components["schemas"]["Timestamp"];
         };
-        /** @description A recurring price per seat at Stripe. */
+        /** @description A recurring price at Stripe. */
         Price: {
             /** @description The ISO code in lower case. */
             currency: string;
@@ -5793,11 +5921,43 @@ export interface components {
              * @description The number of intervals in a period.
              */
             interval_count: number;
+            /** @description How the amount depends on the seats; missing if every seat costs the same. */
+            tiers?: components["schemas"]["PriceTiers"];
             /**
              * Format: int64
-             * @description The amount per seat and period, in the currency's smallest unit.
+             * @description The amount per seat and period, in the currency's smallest unit. With `tiers`, it is the amount for one seat.
              */
             unit_amount: number;
+        };
+        /**
+         * @description How often a price is charged.
+         * @enum {string}
+         */
+        PriceInterval: "day" | "week" | "month" | "year";
+        /** @description The amounts for a range of seats. */
+        PriceStep: {
+            /**
+             * Format: int64
+             * @description Once for the step.
+             */
+            flat_amount: number;
+            /**
+             * Format: int64
+             * @description For each seat.
+             */
+            unit_amount: number;
+            /**
+             * Format: int32
+             * @description The last seat of the range; `null` for the last step.
+             */
+            up_to?: number | null;
+        };
+        /** @description The amounts of a price that depends on the number of seats. They are stored since cluster version 3. */
+        PriceTiers: {
+            /** @description With `true`, each step prices the seats in its range. With `false`, the step of the last seat prices all. */
+            graduated: boolean;
+            /** @description Fewest seats first. */
+            steps: components["schemas"]["PriceStep"][];
         };
         /** @description An error (RFC 9457). */
         Problem: {
@@ -5896,7 +6056,7 @@ export interface components {
             status: components["schemas"]["PurchaseStatus"];
         };
         /**
-         * @description The buyer has yet to pay, the payment is on its way, the license exists, or the purchase was given up.
+         * @description The buyer has yet to pay, the payment is on its way, the license exists, or the purchase was given up or its payment has failed.
          * @enum {string}
          */
         PurchaseStatus: "checkout" | "pending" | "complete" | "expired";
@@ -6570,6 +6730,12 @@ export interface components {
             /** @description The name of its product at Stripe. */
             product_name: string;
         };
+        /** @description A refusal that only the vendor can resolve. */
+        StripeRefusal: {
+            at: components["schemas"]["Timestamp"];
+            /** @description Stripe's text. */
+            reason: string;
+        };
         /** @description The result of a connection test. */
         StripeTest: {
             checks: components["schemas"]["StripeCheck"][];
@@ -6961,6 +7127,13 @@ export interface components {
             /** @description The versions, most used first. */
             items: components["schemas"]["VersionInUse"][];
             license: components["schemas"]["LicenseId"];
+        };
+        /** @description From this number of seats, every seat costs this amount. */
+        VolumeAmount: {
+            /** Format: int32 */
+            from_seats: number;
+            /** Format: int32 */
+            unit_amount: number;
         };
         /** @description The queues of a node. */
         Waiting: {
@@ -7524,6 +7697,45 @@ export interface operations {
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
+    adopt_subscriptions: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AdoptionRequest"];
+            };
+        };
+        responses: {
+            /** @description A page of subscriptions. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_Adoption"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     get_sales_figures: {
         parameters: {
             query?: {
@@ -7620,6 +7832,45 @@ export interface operations {
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+        };
+    };
+    create_price: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewPrice"];
+            };
+        };
+        responses: {
+            /** @description The price. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Price"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
     start_purchase: {
@@ -7942,6 +8193,41 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    set_up_webhook_endpoint: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The settings. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingSettings"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };

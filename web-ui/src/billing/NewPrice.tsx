@@ -48,10 +48,23 @@ export function NewPrice({ plan, onDone }: { plan: string; onDone: (price: Price
     if (form.validate().hasErrors) return;
     const steps = volume.map((step) => ({ from_seats: Number(step.from_seats), unit_amount: units(step.amount) }));
     steps.sort((a, b) => a.from_seats - b.from_seats);
-    create.mutate({ plan, currency, interval, unit_amount: units(amount), volume: steps, tax_code: tax_code.trim() || undefined });
+    create.mutate({
+      plan,
+      currency,
+      interval,
+      unit_amount: units(amount),
+      volume: steps,
+      tax_code: tax_code.trim() || undefined,
+    });
   };
   const money = (label: string, name: string) => (
-    <NumberInput label={label} allowNegative={false} decimalScale={decimals} hideControls {...form.getInputProps(name)} />
+    <NumberInput
+      label={label}
+      allowNegative={false}
+      decimalScale={decimals}
+      hideControls
+      {...form.getInputProps(name)}
+    />
   );
   if (!settings?.connected) return null;
   if (!isOpen) {

@@ -25,7 +25,11 @@ test('savings are rounded down and compare one currency', () => {
 });
 
 test('tiers cost what Stripe documents', () => {
-  const steps = [5, 10, null].map((up_to, at) => ({ up_to, unit_amount: 500 - 100 * at, flat_amount: 1000 * (at + 1) }));
+  const steps = [5, 10, null].map((up_to, at) => ({
+    up_to,
+    unit_amount: 500 - 100 * at,
+    flat_amount: 1000 * (at + 1),
+  }));
   const amounts = (graduated: boolean) =>
     [1, 5, 6, 12].map((seats) => amountOf({ ...monthly, tiers: { graduated, steps } }, seats));
   expect(amounts(false)).toEqual([1500, 3500, 4400, 6600]);

@@ -23,7 +23,7 @@ export const perPeriod = (price: Price) => `per ${periodOf(price).replace('-', '
 
 const ADVERBS: { [period: string]: string } = { day: 'Daily', week: 'Weekly', month: 'Monthly', year: 'Yearly' };
 
-const periodName = (period: string) => ADVERBS[period] ?? `Every ${period.replace('-', ' ')}`;
+export const periodName = (period: string) => ADVERBS[period] ?? `Every ${period.replace('-', ' ')}`;
 
 /** What the seats cost in one period. */
 export function amountOf({ unit_amount, tiers }: Price, seats: number): number {

@@ -126,7 +126,7 @@ export function ProductForm(props: { product?: Product; onClose: () => void; onD
       />
       <TextInput
         label="Renewal page"
-        description="Shown when a license has expired or has no free seat. Leave empty for the customer portal."
+        description="Shown when a license has expired or has no free seat. Without it, an expired license leads to the portal."
         placeholder="https://example.com/renew"
         {...form.getInputProps('renewal_url')}
       />

@@ -277,6 +277,14 @@ groups:
           summary: "{{ $labels.job }} cannot apply subscriptions from Stripe to its licenses."
           runbook: docs/billing.md#outages-and-restores
 
+      - alert: UsherStripeRefuses
+        expr: sum by (job) (increase(usher_stripe_refusals_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Stripe has refused a purchase or a change of a subscription in {{ $labels.job }}."
+          runbook: docs/billing.md#when-stripe-refuses
+
       - alert: UsherMailFails
         expr: max by (job) (max_over_time(usher_mail_failing[2m])) > 0
         for: 15m

@@ -224,9 +224,22 @@ impl Adopter<'_> {
             Err(reason) => return Ok(adoption.skip(reason)),
         };
         adoption.customer_id = customer.map(Id);
-        if let Some(kept) = self.ledger(|ledger| self.kept_license(ledger, subscription, customer?)) {
+        let Some(kept) = self.ledger(|ledger| self.kept_license(ledger, subscription, customer?)) else {
+            return Ok(adoption);
+        };
+        let had_seats = kept
+            .seats
+            .or_else(|| self.ledger(|ledger| Some(ledger.plan(kept.plan)?.terms.seats)));
+        let loses = kept.plan != self.plan || had_seats > Some(seats) || kept.expires_at > Some(end);
+        if !loses || subscription.metadata.contains_key(LICENSE) {
             (adoption.action, adoption.license_id) = (AdoptionAction::KeepKey, Some(Id(kept.id)));
             adoption.ended_before_at = kept.expires_at.map(Timestamp);
+        } else if !subscription.metadata.contains_key(CUSTOMER) {
+            // Stripe does not verify addresses, so a stranger could take over the license.
+            return Ok(adoption.skip(
+                "Its customer has a license with more seats, a later end or another plan. At Stripe, set the metadata \
+                 usher_license to continue that license, or usher_customer for a separate one.",
+            ));
         }
         Ok(adoption)
     }
@@ -252,7 +265,10 @@ impl Adopter<'_> {
             .books(subscription)
             .await?
             .statement(subscription, item, is_mapped);
-        let (policy, waived_until) = (self.ledger(Settings::of).policy, subscription.waived_until(item));
+        let (policy, waived_until) = (
+            self.ledger(Settings::of).policy,
+            statement.waived_until(subscription, item),
+        );
         let Some((wanted, seats)) = wanted(subscription, item, &statement, waived_until, policy).zip(item.quantity)
         else {
             return Ok(Err("It has an unknown status, or no quantity."));

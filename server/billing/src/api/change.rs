@@ -324,7 +324,7 @@ pub(crate) async fn change_subscription(
     call.note("change_subscription", &request.bytes).await?;
     let form = target.form(record, proration_date, str::to_owned);
     // Stripe can hold a change back only for a payment whose result is known at once.
-    let waits = !record.by_invoice && !call.stripe.pays_by_debit(&record.payer).await?;
+    let waits = !record.by_invoice && !call.stripe.pays_by_debit(&record.id).await?;
     let form = form.maybe("payment_behavior", waits.then_some("pending_if_incomplete"));
     let applied = call.update(form).await?.pending_update.is_none();
     let invoices = if applied {

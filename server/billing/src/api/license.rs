@@ -181,16 +181,6 @@ impl Subscribed {
         self.fetch().await
     }
 
-    /// The customer's default payment method, if the subscription has another. Checkout stores the card on the
-    /// subscription, where it overrides one that the buyer later saves in Stripe's portal.
-    async fn replacement_card(&self) -> Result<Option<String>, ApiError> {
-        let own = self.fetch().await?.default_payment_method;
-        let payer: objects::Customer = self.stripe.get("customers", &self.record.payer).await?;
-        let default = payer.invoice_settings["default_payment_method"].as_str();
-        let differs = |default: &&str| own.as_deref().is_some_and(|own| own != *default);
-        Ok(default.filter(differs).map(str::to_owned))
-    }
-
     pub(super) async fn update(&self, form: Form) -> Result<objects::Subscription, ApiError> {
         let path = format!("subscriptions/{}", self.record.id);
         Ok(self
@@ -284,7 +274,7 @@ pub(crate) async fn pay_open_invoices(
     if let Some(newest) = invoices.first_mut().filter(|invoice| invoice.status == "draft") {
         *newest = call.stripe.finalize(&newest.id, &call.api.draw_name()).await?;
     }
-    let card = call.replacement_card().await?;
+    let card = call.stripe.newer_card(&call.record.id).await?;
     invoices.retain(|invoice| invoice.status == "open");
     let (mut has_paid, mut payment_url) = (false, None);
     while let Some(invoice) = invoices.pop() {

@@ -46,7 +46,9 @@ pub enum StripeError {
     #[error("Enter your billing address first.")]
     NeedsAddress,
     /// A refusal that was reported to the vendor, as a buyer sees it.
-    #[error("This is not possible right now, and nothing was charged. The vendor has been notified.")]
+    #[error(
+        "This is not possible right now, and the vendor has been notified. If you have just paid, do not pay again."
+    )]
     Reported,
     #[error("Stripe does not know the object: {0}")]
     Missing(String),

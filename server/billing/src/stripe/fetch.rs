@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::client::{Form, Stripe, StripeError};
-use super::objects::{Charge, Dispute, Invoice, InvoicePayment, Line, Price, Subscription};
+use super::objects::{Charge, Customer, Dispute, Invoice, InvoicePayment, Line, PaymentMethod, Price, Subscription};
 use crate::statement::{Books, Payments};
 
 impl Stripe {
@@ -122,13 +122,56 @@ impl Stripe {
         Ok(items)
     }
 
-    /// Whether the customer last paid with a bank debit, whose result takes days.
-    pub(crate) async fn pays_by_debit(&self, customer: &str) -> Result<bool, StripeError> {
-        let (charges, _) = self.page("charges", Form::of("customer", customer), None).await?;
-        let charges: Vec<Charge> = serde_json::from_value(charges.into())?;
-        let last = charges.iter().find(|charge| charge.status != "failed");
-        let method = last.and_then(|charge| charge.payment_method_details["type"].as_str());
-        Ok(method.is_some_and(|method| method.ends_with("_debit") || method.ends_with("_bank_account")))
+    /// `None` if the key cannot read payment methods, as those for earlier releases could not.
+    async fn payment_method(&self, id: &str) -> Result<Option<PaymentMethod>, StripeError> {
+        match self.reporting(None).get("payment_methods", id).await {
+            Err(StripeError::Refused(_) | StripeError::Missing(_)) => Ok(None),
+            other => other.map(Some),
+        }
+    }
+
+    /// A subscription, and its customer's default payment method.
+    async fn payment_methods(&self, subscription: &str) -> Result<(Subscription, Option<String>), StripeError> {
+        let subscription: Subscription = self.get("subscriptions", subscription).await?;
+        let payer: Customer = self.get("customers", &subscription.customer).await?;
+        let default = payer.invoice_settings["default_payment_method"].as_str();
+        Ok((subscription, default.map(str::to_owned)))
+    }
+
+    /// The customer's default payment method, if it is newer than the subscription's own. The payment page stores the card
+    /// on the subscription, where it overrides one that the buyer later saves in Stripe's portal.
+    pub(crate) async fn newer_card(&self, subscription: &str) -> Result<Option<String>, StripeError> {
+        let (subscription, default) = self.payment_methods(subscription).await?;
+        let Some((own, default)) = subscription
+            .default_payment_method
+            .zip(default)
+            .filter(|(own, default)| own != default)
+        else {
+            return Ok(None);
+        };
+        let both = self
+            .payment_method(&own)
+            .await?
+            .zip(self.payment_method(&default).await?);
+        let is_older = both.is_some_and(|(own, default)| default.created.at() < own.created.at());
+        Ok((!is_older).then_some(default))
+    }
+
+    /// Whether a subscription is paid by bank debit, whose result takes days.
+    pub(crate) async fn pays_by_debit(&self, subscription: &str) -> Result<bool, StripeError> {
+        let is_debit = |kind: &str| kind.ends_with("_debit") || kind.ends_with("_bank_account");
+        let (subscription, default) = self.payment_methods(subscription).await?;
+        if let Some(id) = subscription.default_payment_method.or(default)
+            && let Some(method) = self.payment_method(&id).await?
+        {
+            return Ok(is_debit(&method.kind));
+        }
+        let filter = Form::of("customer", subscription.customer);
+        let (charges, _) = self.page_of(1, "charges", filter, None).await?;
+        let last = charges
+            .first()
+            .and_then(|charge| charge["payment_method_details"]["type"].as_str());
+        Ok(last.is_some_and(is_debit))
     }
 
     /// The payments of those `invoices` that have a refund or a dispute. The invoices themselves remain `paid`.

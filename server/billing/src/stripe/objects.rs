@@ -124,11 +124,6 @@ impl Subscription {
         self.metadata.get(key)?.trim().parse().ok()
     }
 
-    /// The end of the present period, if the vendor collects no payment for it.
-    pub(crate) fn waived_until(&self, item: &Item) -> Option<At> {
-        self.pause_collection.map(|_| item.current_period_end.at())
-    }
-
     /// When it will be canceled. Stripe sets one member or the other, depending on the billing mode.
     pub(crate) fn cancels_at(&self, item: &Item) -> Option<At> {
         self.cancel_at
@@ -158,7 +153,7 @@ pub struct Invoice {
     /// The total without what the customer's balance pays.
     pub amount_due: i64,
     pub amount_paid: i64,
-    /// What credit notes have given back after the payment, in any way.
+    /// What credit notes have returned after the payment, in any way.
     #[serde(rename = "post_payment_credit_notes_amount")]
     pub amount_credited: i64,
     pub created: Time,
@@ -229,8 +224,13 @@ pub(crate) struct Charge {
     pub(crate) amount: i64,
     pub(crate) amount_refunded: i64,
     pub(crate) disputed: bool,
-    #[serde(default)]
-    pub(crate) payment_method_details: Value,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct PaymentMethod {
+    #[serde(rename = "type")]
+    pub(crate) kind: String,
+    pub(crate) created: Time,
 }
 
 #[derive(Debug, Deserialize)]

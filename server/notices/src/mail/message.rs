@@ -43,7 +43,10 @@ const BULK_PENDING_MAX: usize = 500;
 const DEFERRED_MAX: usize = 10_000;
 
 /// The last rank: that of deferred mails.
-const RETRY_RANK: u8 = 4;
+const RETRY_RANK: u8 = 5;
+
+/// The rank of mails that come in thousands: the keys of an import, and reminders.
+const BULK_RANK: u8 = 4;
 
 /// The rank of mails about licenses.
 const LICENSE_RANK: u8 = 1;
@@ -149,11 +152,12 @@ impl Scheduled for Message {
         Next { step, at }
     }
 
-    /// Mails that strangers can cause must not delay a paid key.
+    /// Mails that strangers can cause must not delay a paid key, and an import must delay neither.
     fn rank(&self) -> u8 {
         match self.kind {
             _ if self.is_test => 0,
             _ if self.is_deferred() => RETRY_RANK,
+            kind if self.is_manual_key || kind == Kind::Ending => BULK_RANK,
             Kind::Invitation => 2,
             kind if kind.is_requested() => 3,
             _ => LICENSE_RANK,
@@ -161,7 +165,11 @@ impl Scheduled for Message {
     }
 
     fn finished_max(rank: u8) -> usize {
-        if rank == LICENSE_RANK { 50_000 } else { 10_000 }
+        if matches!(rank, LICENSE_RANK | BULK_RANK) {
+            50_000
+        } else {
+            10_000
+        }
     }
 }
 

@@ -105,7 +105,7 @@ pub fn queue_failed_purchase(ledger: &Ledger, transaction: &mut Transaction, cus
 /// The customer's address, or else that of its first admin.
 pub(super) fn recipient(ledger: &Ledger, customer: CustomerId) -> Option<&str> {
     ledger.customer(customer)?.email.as_deref().or_else(|| {
-        let people = ledger.people(None).filter(|person| person.disabled_at.is_none());
+        let people = ledger.people_of(customer).filter(|person| person.disabled_at.is_none());
         let admins = people.filter(|person| person.role == Role::MemberAdmin(customer));
         Some(&*admins.min_by_key(|person| person.created_at)?.email)
     })

@@ -44,9 +44,7 @@ impl Refusal {
         match self.status() {
             Some((1, 1..=3 | 6 | 10) | (2, 1 | 2)) => Some(self.of_recipient()),
             _ if self.is_about_sender() => Some(self.of_sender()),
-            Some((7, _)) => None,
-            _ if self.is_temporary() => None,
-            _ => Some(self.of_recipient()),
+            _ => None,
         }
     }
 

@@ -153,8 +153,10 @@ async fn announce(
         return Err(failure);
     }
     // Postfix answers a blocked recipient and a missing login in the same words. Another recipient shows which it is.
-    let own = connection.command(Rcpt::new(from.clone(), Vec::new())).await;
-    let is_same = own.is_err_and(|error| Refusal::of(&error).is_none_or(|other| other.has_codes_of(&refusal)));
+    // It is outside the vendor's domain, which a relay may accept from anyone. No content follows, so nothing is sent.
+    let outside = Address::new("postmaster", "example.com").expect("this is an address");
+    let other = connection.command(Rcpt::new(outside, Vec::new())).await;
+    let is_same = other.is_err_and(|error| Refusal::of(&error).is_none_or(|other| other.has_codes_of(&refusal)));
     Err(if is_same {
         refusal.of_sender()
     } else {

@@ -50,8 +50,8 @@ function Purchase({ id }: { id: string }) {
               <EmptyState title="This order is not paid yet" action={<a href={checkout_url}>Continue to payment</a>} />
             ) : (
               <EmptyState title="This order has expired" action={<Link to="/buy">Back to the plans</Link>}>
-It was not paid, or its payment has failed. You can order again.
-</EmptyState>
+                It was not paid, or its payment has failed. You can order again.
+              </EmptyState>
             )}
           </Panel>
         )}

@@ -33,7 +33,9 @@ export function Order({ offer }: { offer: Offer }) {
   const account = useAccount();
   // Stripe keeps a subscriber to one currency.
   const currency = useOwnCurrency(account);
-  const price = isPaid(offer) ? choosePrice(offer.prices, { ...choice, currency: currency ?? choice.currency }) : undefined;
+  const price = isPaid(offer)
+    ? choosePrice(offer.prices, { ...choice, currency: currency ?? choice.currency })
+    : undefined;
   const seats = seatsOf(offer, choice.seats);
   return (
     <ShopLayout title={`${offer.product_name} ${offer.plan_name}`} about={offer.description} narrow>
@@ -47,7 +49,12 @@ export function Order({ offer }: { offer: Offer }) {
           }
         >
           <Stack>
-            <Choices offers={[{ ...offer, prices: offer.prices.filter((each) => !currency || each.currency === price?.currency) }]} justify="space-between" />
+            <Choices
+              offers={[
+                { ...offer, prices: offer.prices.filter((each) => !currency || each.currency === price?.currency) },
+              ]}
+              justify="space-between"
+            />
             <AmountList
               lines={[
                 [quantity(seats, 'seat'), price ? `${seatText(price, seats)} each` : ''],
@@ -66,7 +73,8 @@ export function Order({ offer }: { offer: Offer }) {
 }
 
 function useOwnCurrency(account?: Account | null) {
-  const subscriptions = useQuery({ ...billing.allSubscriptions, enabled: account?.role === 'member-admin' }).data?.items;
+  const subscriptions = useQuery({ ...billing.allSubscriptions, enabled: account?.role === 'member-admin' }).data
+    ?.items;
   const running = subscriptions?.find(({ status }) => status !== 'canceled' && status !== 'incomplete_expired');
   return account?.role === 'member-admin' ? running?.price?.currency : undefined;
 }
@@ -182,7 +190,18 @@ function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
       )}
       {offer.requires_terms && (
         <Checkbox
-          label={<>I accept the {termsUrl ? <a href={termsUrl} target="_blank" rel="noreferrer">terms</a> : 'terms'}</>}
+          label={
+            <>
+              I accept the{' '}
+              {termsUrl ? (
+                <a href={termsUrl} target="_blank" rel="noreferrer">
+                  terms
+                </a>
+              ) : (
+                'terms'
+              )}
+            </>
+          }
           checked={accepts}
           error={lacksTerms && !accepts && 'Accept the terms to order.'}
           onChange={(event) => setAccepts(event.currentTarget.checked)}

@@ -11,7 +11,11 @@ import { useFieldErrors } from '../../forms/useFieldErrors';
 import { CopyIcon } from '../../ui/CopyIcon';
 import { FormDialog } from '../../ui/FormDialog';
 
-export const ON_REFUND = { end: 'End the license', revoke: 'Revoke the license', keep: 'Keep it after a refund, end it after a dispute' };
+export const ON_REFUND = {
+  end: 'End the license',
+  revoke: 'Revoke the license',
+  keep: 'Keep it after a refund, end it after a dispute',
+};
 export const ON_DISPUTE = { flag: 'Show it as at risk', suspend: 'Suspend the license' };
 
 interface Props {
@@ -40,7 +44,8 @@ export function ConnectForm({ settings, onClose }: Props) {
     onDone: onClose,
   });
   const save = useSaveSettings(({ webhook_secret_hints, webhook_url }) =>
-    form.values.webhook_secrets.trim() || (webhook_secret_hints.length && webhook_url === settings.webhook_url && !form.values.api_key.trim())
+    form.values.webhook_secrets.trim() ||
+    (webhook_secret_hints.length && webhook_url === settings.webhook_url && !form.values.api_key.trim())
       ? onClose()
       : createWebhook.mutate(undefined),
   );
@@ -71,7 +76,8 @@ export function ConnectForm({ settings, onClose }: Props) {
       )}
       <Text size="sm">
         1. <StripeLink to="apikeys">Create a restricted key</StripeLink> that may write Checkout Sessions, Customers,
-        Customer portal, Invoices, Prices, Products, Subscriptions and Webhook Endpoints, and read Charges, Disputes, Events, Payment Intents and Refunds. usher then creates its webhook endpoint.
+        Customer portal, Invoices, Prices, Products, Subscriptions and Webhook Endpoints, and read Charges, Disputes,
+        Events, Payment Intents, Payment Methods and Refunds. usher then creates its webhook endpoint.
       </Text>
       <PasswordInput
         label="API key"
@@ -80,34 +86,39 @@ export function ConnectForm({ settings, onClose }: Props) {
         data-autofocus
         {...form.getInputProps('api_key')}
       />
-      <details open={Boolean(createWebhook.error || save.error?.fields.some(({ field }) => field === 'webhook_secrets')) || undefined}>
-      <Text component="summary" size="sm">
-        Add the webhook endpoint yourself
-      </Text>
-      <Stack gap="sm" mt="sm">
-      <Text size="sm">
-        <StripeLink to="webhooks">Add an endpoint at Stripe</StripeLink> with this address:
-      </Text>
-      <div className="secret">
-        <span data-testid="webhook-url">{webhook}</span>
-        <CopyIcon value={webhook} what="webhook address" />
-      </div>
-      <details>
+      <details
+        open={
+          Boolean(createWebhook.error || save.error?.fields.some(({ field }) => field === 'webhook_secrets')) ||
+          undefined
+        }
+      >
         <Text component="summary" size="sm">
-          The {webhook_events.length} events to select
+          Add the webhook endpoint yourself
         </Text>
-        <div className="secret" data-testid="webhook-events">
-          {webhook_events.join('\n')}
-        </div>
-      </details>
-      <PasswordInput
-        label="Signing secret"
-        description="Separate several with commas. They replace all stored ones."
-        placeholder={connected ? 'Unchanged' : 'whsec_…'}
-        autoComplete="off"
-        {...form.getInputProps('webhook_secrets')}
-      />
-      </Stack>
+        <Stack gap="sm" mt="sm">
+          <Text size="sm">
+            <StripeLink to="webhooks">Add an endpoint at Stripe</StripeLink> with this address:
+          </Text>
+          <div className="secret">
+            <span data-testid="webhook-url">{webhook}</span>
+            <CopyIcon value={webhook} what="webhook address" />
+          </div>
+          <details>
+            <Text component="summary" size="sm">
+              The {webhook_events.length} events to select
+            </Text>
+            <div className="secret" data-testid="webhook-events">
+              {webhook_events.join('\n')}
+            </div>
+          </details>
+          <PasswordInput
+            label="Signing secret"
+            description="Separate several with commas. They replace all stored ones."
+            placeholder={connected ? 'Unchanged' : 'whsec_…'}
+            autoComplete="off"
+            {...form.getInputProps('webhook_secrets')}
+          />
+        </Stack>
       </details>
       <Text size="sm">
         2. <StripeLink to="settings/billing/portal">Save the settings of the customer portal</StripeLink> once, so that

@@ -1,4 +1,4 @@
-"""Until the upgrade is finished, mail stores nothing that release 0.2.0 cannot read."""
+"""Until the upgrade is finished, mail and selling store nothing that release 0.2.0 cannot read."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from .store import NO_STRIPE
 
 
 @pytest.mark.parametrize("sample", [Path(__file__).with_name("vendor-12de488.tgz")])
-def test_new_features_of_mail_wait_for_the_upgrade(binary: Path, tmp_path: Path, expected: Json) -> None:
+def test_new_features_wait_for_the_upgrade(binary: Path, tmp_path: Path, expected: Json) -> None:
     with Node(binary, tmp_path, tls=False) as node:
         node.start(NO_STRIPE)
         api = node.client(expected["token"])
@@ -19,11 +19,20 @@ def test_new_features_of_mail_wait_for_the_upgrade(binary: Path, tmp_path: Path,
         oauth = {"tenant": "t", "client_id": "c", "client_secret": "s", "authority": "http://127.0.0.1:1"}
         assert api.must("PUT", "/mail/settings", server)["health"] is None
         assert api.must("GET", "/sign-in/link") == {"by_mail": False}
+        sold = api.must("GET", "/billing/subscriptions")["items"][0]["license_id"]
         for method, path, body in [
             ("PUT", "/mail/settings", {**server, "oauth": oauth}),
             ("POST", "/mail/test", {"to": "ann@acme.example", "kind": "sign_in"}),
             ("PATCH", "/mail/templates/ending", {"enabled": True}),
             ("POST", "/mail/keys", {"license_keys": ["an imported key"]}),
+            ("PUT", "/branding", {"terms_url": "https://vendor.example/terms"}),
+            ("PATCH", "/products/coditect", {"download_url": "https://vendor.example/download"}),
+            ("PATCH", "/products/coditect", {"activation_text": "Enter {key}."}),
+            ("POST", f"/licenses/{sold}/share-key", {"shared": True}),
+            ("PATCH", "/billing/settings", {"on_refund": "keep"}),
+            ("PATCH", "/billing/settings", {"managed_payments": True}),
+            ("PATCH", "/billing/settings", {"require_terms": True}),
+            ("PATCH", "/billing/settings", {"require_address": True}),
         ]:
             assert "after the upgrade is finished" in str(api.call(method, path, body).body), path
 
