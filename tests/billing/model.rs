@@ -331,7 +331,6 @@ impl Model {
             quantity: Some(self.seats),
             current_period_end: time(self.period_end),
             price,
-            ..Item::default()
         };
         Subscription {
             id: self.id.clone(),

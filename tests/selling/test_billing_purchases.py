@@ -141,7 +141,8 @@ def test_a_payment_may_take_longer_than_a_read(vendor: Vendor, stripe: Stripe) -
 
 def test_terms_and_address_are_asked_for_on_both_ways_of_buying(vendor: Vendor, stripe: Stripe, relay: Relay) -> None:
     vendor.usher.must("PATCH", "/billing/settings", {"require_terms": True, "require_address": True})
-    assert "terms of service" in str(vendor.usher.must("POST", "/billing/test")["checks"])
+    checks = str(vendor.usher.must("POST", "/billing/test")["checks"])
+    assert "terms of service" in checks and "terms that have no address" in checks
     stripe.store.terms_url = "https://vendor.example/terms"
     vendor.start()
     asked = {"consent_collection.terms_of_service", "billing_address_collection", "tax_id_collection.enabled"}

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from usher_kit import try_command, until
 
+from .relay import Relay
 from .servers import OneNode
 from .stand_in import DAY, Json, Refused, Stripe
 from .vendor import Vendor, acquire, seconds
@@ -39,7 +40,7 @@ def test_a_key_is_enough_for_the_first_sale(usher: OneNode, stripe: Stripe, run:
     yearly = json.loads(run(f"{create} year --amount 290 --volume 50=200 --volume 10=250 --tax-code txcd_10202003"))
     [product] = stripe.store.all("product")
     assert (monthly["unit_amount"], monthly["currency"], product["tax_code"]) == (2990, "eur", "txcd_10202003")
-    assert "290.00 EUR (tiered)" in run("billing prices")
+    assert "290.00 EUR; from 10: 250.00 EUR; from 50: 200.00 EUR" in run("billing prices")
     run(f"plan offer coditect:pro --kind subscription --price {monthly['id']} --price {yearly['id']}")
 
     assert run("billing test").count("The payment page opens.") == 2
@@ -107,7 +108,9 @@ def test_a_new_price_is_checked_before_stripe_is_called(vendor: Vendor, stripe: 
     assert changes(stripe) == []
 
 
-def test_subscribers_of_an_archived_price_are_adopted_after_a_preview(vendor: Vendor, stripe: Stripe, run: Run) -> None:
+def test_subscribers_of_an_archived_price_are_adopted_after_a_preview(
+    vendor: Vendor, stripe: Stripe, relay: Relay, run: Run
+) -> None:
     usher, old = vendor.usher, stripe.add_price("Pro 2019", 1900)
     names = ["new", "imported", "known", "twin", "charged-back", "larger", "seventh", "eighth"]
     ids = {name: vendor.subscribe_elsewhere(old, name) for name in names}
@@ -124,6 +127,8 @@ def test_subscribers_of_an_archived_price_are_adopted_after_a_preview(vendor: Ve
     before = [usher.must("GET", path) for path in ("/customers", "/billing/subscriptions")]
 
     command = f"billing adopt coditect:pro --price {old}"
+    assert "warning: mail is not set up" in run(command)
+    usher.must("PUT", "/mail/settings", relay.settings())
     assert "To adopt: 5. To skip: 3. Nothing was changed" in run(command)
     preview = {each["name"]: each for each in json.loads(run(f"{command} -o json"))["items"]}
     assert [preview[name]["action"] for name in names[:5]] == ["new_license", "keep_key", "new_license", "skip", "skip"]
@@ -139,6 +144,8 @@ def test_subscribers_of_an_archived_price_are_adopted_after_a_preview(vendor: Ve
     assert "Adopted: 0. Skipped: 3." in run(f"{command} --apply")
     assert len(usher.must("GET", "/customers")["items"]) == len(before[0]["items"]) + 3
     assert {each["status"] for each in vendor.subscriptions().values()} == {"active"}
+    admins = {each["email"].lower() for each in usher.must("GET", "/people")["items"] if each["role"] == "member-admin"}
+    assert admins == {f"it@{name}.example" for name in names if applied[name]["action"] != "skip"}
     assert old not in str(usher.must("GET", "/offers"))
 
     stripe.advance(32 * DAY)

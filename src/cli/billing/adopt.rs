@@ -1,5 +1,7 @@
 //! `usher billing adopt`.
 
+use std::collections::BTreeSet;
+
 use clap::Args;
 use serde_json::{Value, json};
 
@@ -16,8 +18,8 @@ Examples:
   usher billing adopt coditect:pro --price price_1Old
   usher billing adopt coditect:pro --price price_1Old --apply
 
-The price may be archived, and is not put on sale. Each subscriber gets the key mail. No subscription is cancelled, and
-the command can be repeated.")]
+The price may be archived, and is not put on sale. Each subscriber gets the key mail, and an invitation to the portal if
+their customer has no people. No subscription is cancelled, and the command can be repeated.")]
 pub(super) struct Adopt {
     /// The plan that the price buys
     plan: String,
@@ -55,6 +57,23 @@ fn result(item: &Value) -> String {
     }
 }
 
+/// Without an admin, a customer could not open the portal, and would sign up as a second customer.
+async fn invite_admins(client: &Client, page: &Value) -> Answered {
+    let mut invited = BTreeSet::new();
+    for item in page["items"].as_array().into_iter().flatten() {
+        if item["needs_admin"] == true
+            && item["can_mail"] == true
+            && invited.insert(text(item, "/email").to_lowercase())
+        {
+            let admin = json!({
+                "email": item["email"], "name": item["name"], "role": "member-admin", "customer": item["customer_id"],
+            });
+            client.call(Call::post("/people", &admin)).await?;
+        }
+    }
+    Ok(())
+}
+
 impl Adopt {
     pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
         let mut body = json!({"plan": self.plan, "price": self.price, "apply": self.apply});
@@ -63,6 +82,9 @@ impl Adopt {
             let page = client
                 .call(Call::post("/billing/adoptions", &body).within(MANY_CALLS))
                 .await?;
+            if self.apply {
+                invite_admins(client, &page).await?;
+            }
             items.extend(page["items"].as_array().into_iter().flatten().cloned());
             if page["next_cursor"].is_null() {
                 break;
@@ -78,6 +100,15 @@ impl Adopt {
         };
         let (adopted, skipped) = (count(&["new_license", "keep_key"]), count(&["skip"]));
         table(output, &json!({"items": items}), "items", COLUMNS)?;
+        if items
+            .iter()
+            .any(|item| item["can_mail"] == false && item["action"] != "skip")
+        {
+            remark(
+                "warning: mail is not set up, or a subscriber has no address. They get no key and no invitation; see \
+                 `usher mail connect`.",
+            );
+        }
         remark(&if self.apply {
             format!("Adopted: {adopted}. Skipped: {skipped}.")
         } else {

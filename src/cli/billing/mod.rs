@@ -285,8 +285,18 @@ impl Noun {
         let settings = match self.verb {
             Verb::SelfTest(_) => unreachable!("it needs no server, and has run above"),
             Verb::Show => client.call(Call::get(SETTINGS.path)).await?,
-            Verb::Set(changes) => client.call(Call::patch(SETTINGS.path, &changes.body()?)).await?,
-            Verb::CreateWebhook => client.call(Call::post("/billing/webhook-endpoint", &json!({}))).await?,
+            Verb::Set(changes) => {
+                let settings = client.call(Call::patch(SETTINGS.path, &changes.body()?)).await?;
+                return SETTINGS.show_with(
+                    output,
+                    &settings,
+                    "\n`usher billing test` tries these settings at Stripe.\n",
+                );
+            }
+            Verb::CreateWebhook => {
+                let settings = client.call(Call::post("/billing/webhook-endpoint", &json!({}))).await?;
+                return SETTINGS.show_with(output, &settings, "\nThe webhook endpoint is set up.\n");
+            }
             Verb::CreatePrice(price) => return price.run(&client, output).await,
             Verb::Adopt(adopt) => return adopt.run(&client, output).await,
             Verb::Disconnect => {

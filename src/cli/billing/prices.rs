@@ -28,12 +28,18 @@ const PRICES: &[Column] = &[
     }),
 ];
 
+/// The amount for one seat, and those from further numbers of seats.
 fn per_seat(price: &Value) -> String {
-    let amount = money(&price["unit_amount"], &text(price, "/currency"));
-    if price["tiers"].is_null() {
-        return amount;
-    }
-    format!("{amount} (tiered)")
+    let amount = |of: &Value| money(&of["unit_amount"], &text(price, "/currency"));
+    let steps = price["tiers"]["steps"].as_array().map_or(&[][..], Vec::as_slice);
+    let further = steps.windows(2).map(|pair| {
+        let from = pair[0]["up_to"].as_u64().unwrap_or_default() + 1;
+        format!("from {from}: {}", amount(&pair[1]))
+    });
+    std::iter::once(amount(price))
+        .chain(further)
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 pub(super) async fn list(client: &Client, output: Output) -> Answered {
@@ -94,7 +100,7 @@ impl NewPrice {
             .map(|(seats, amount)| json!({"from_seats": seats, "unit_amount": amount}));
         let mut body = json!({
             "plan": self.plan, "currency": self.currency, "interval": self.interval,
-            "unit_amount": amount("--amount", &self.amount)?, "volume": Value::from_iter(volume),
+            "unit_amount": amount("--amount", &self.amount)?, "volume": volume.collect::<Value>(),
         });
         set(&mut body, "tax_code", self.tax_code);
         Ok(body)

@@ -99,7 +99,7 @@ def test_a_provider_signs_up_for_a_trial_that_is_then_bought_by_invoice(shop: Sh
     shop.usher.must("PATCH", "/billing/settings", {"automatic_tax": True})
     tab.page.goto(f"{shop.url}/buy?plan=enterprise&license=lic_other")
     tab.press("Order and pay by invoice")
-    tab.sees("location is not known")
+    tab.sees("Enter your billing address first.")
     expect(tab.page.get_by_label("Keep my key")).to_have_count(0)
     tab.press("Enter billing address first")
     tab.fill("Country", "DE")

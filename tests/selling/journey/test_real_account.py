@@ -56,7 +56,7 @@ def test_an_owner_needs_only_a_key_and_learns_of_refusals(shop: Shop, tab: Tab) 
 def test_an_owner_adopts_a_subscriber_on_a_phone(shop: Shop, tab: Tab) -> None:
     shop.open()
     old = shop.stripe.add_price("Studio 2019", 1900)
-    payer = shop.stripe.call("POST", "/v1/customers", {"name": "Engines <b>& Co"})["id"]
+    payer = shop.stripe.call("POST", "/v1/customers", {"name": "Engines <b>& Co", "email": "it@engines.example"})["id"]
     shop.stripe.call("POST", "/v1/subscriptions", {"customer": payer, "items.0.price": old, "trial_period_days": 9})
     tab.page.set_viewport_size(PHONE)
     sign_in_as_owner(shop, tab)
@@ -69,6 +69,7 @@ def test_an_owner_adopts_a_subscriber_on_a_phone(shop: Shop, tab: Tab) -> None:
     tab.press("Adopt 1 subscriber")
     tab.confirm("Done")
     assert shop.usher.must("GET", "/billing/subscriptions")["items"][0]["license_id"]
+    assert shop.usher.must("GET", "/people/it@engines.example")["role"] == "member-admin"
 
 
 def test_a_buyer_accepts_the_terms_and_replaces_a_declined_card(shop: Shop, tab: Tab) -> None:

@@ -2762,6 +2762,8 @@ export interface components {
         /** @description A subscription, and the license that it gets. */
         Adoption: {
             action: components["schemas"]["AdoptionAction"];
+            /** @description Whether mails can reach the subscriber. */
+            can_mail: boolean;
             customer_id?: components["schemas"]["CustomerId"] | null;
             email?: string | null;
             ended_before_at?: components["schemas"]["Timestamp"] | null;
@@ -2769,6 +2771,8 @@ export interface components {
             license_id?: components["schemas"]["LicenseId"] | null;
             /** @description The name at Stripe. */
             name: string;
+            /** @description Whether nobody can open the license in the portal yet. Invite `email` as the customer's `member-admin`. */
+            needs_admin: boolean;
             /** @description Why it is skipped. */
             reason?: string | null;
             /** Format: int32 */
@@ -4942,6 +4946,8 @@ export interface components {
             /** @description The items of this page. */
             items: {
                 action: components["schemas"]["AdoptionAction"];
+                /** @description Whether mails can reach the subscriber. */
+                can_mail: boolean;
                 customer_id?: components["schemas"]["CustomerId"] | null;
                 email?: string | null;
                 ended_before_at?: components["schemas"]["Timestamp"] | null;
@@ -4949,6 +4955,8 @@ export interface components {
                 license_id?: components["schemas"]["LicenseId"] | null;
                 /** @description The name at Stripe. */
                 name: string;
+                /** @description Whether nobody can open the license in the portal yet. Invite `email` as the customer's `member-admin`. */
+                needs_admin: boolean;
                 /** @description Why it is skipped. */
                 reason?: string | null;
                 /** Format: int32 */

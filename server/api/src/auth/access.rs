@@ -126,7 +126,7 @@ pub(crate) const RULES: &[Rule] = &[
     rule("POST", "/billing/webhook-endpoint", Owner, Nobody),
     rule("GET", "/billing/prices", Auditor, Nobody),
     rule("POST", "/billing/prices", Operator, Nobody),
-    rule("POST", "/billing/adoptions", Operator, Nobody),
+    rule("POST", "/billing/adoptions", Owner, Nobody),
     rule("GET", "/billing/figures", Auditor, Nobody),
     rule("GET", "/billing/subscriptions", Auditor, Admin),
     rule("POST", "/billing/purchases", Operator, Admin),

@@ -25,6 +25,7 @@ use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::plans::named;
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::http_client::shortened;
+use usher_notices::mail;
 use utoipa::ToSchema;
 
 use super::prices::{fetch_price, map_price};
@@ -88,9 +89,25 @@ pub(crate) struct Adoption {
     license_ends_at: Option<Timestamp>,
     /// With `keep_key`: the end that the license had before.
     ended_before_at: Option<Timestamp>,
+    /// Whether mails can reach the subscriber.
+    can_mail: bool,
+    /// Whether nobody can open the license in the portal yet. Invite `email` as the customer's `member-admin`.
+    needs_admin: bool,
 }
 
 impl Adoption {
+    /// The address at Stripe is invited only if it is the customer's own, and has no account.
+    fn lacks_admin(&self, ledger: &Ledger) -> bool {
+        let Some(email) = self.email.as_deref().filter(|_| self.action != AdoptionAction::Skip) else {
+            return false;
+        };
+        let is_own = |id| {
+            let own = ledger.customer(id).and_then(|customer| customer.email.as_deref());
+            own.is_some_and(|own| own.eq_ignore_ascii_case(email)) && ledger.people_of(id).next().is_none()
+        };
+        self.customer_id.is_none_or(|Id(id)| is_own(id)) && ledger.person_by_email(email).is_none()
+    }
+
     fn skip(self, reason: &'static str) -> Self {
         Self {
             action: AdoptionAction::Skip,
@@ -156,6 +173,9 @@ pub(crate) async fn adopt_subscriptions(
             adoption
         });
     }
+    for item in &mut items {
+        item.needs_admin = api.cluster().ledger(|ledger| item.lacks_admin(ledger));
+    }
     let mut page = Page::whole(items);
     page.next_cursor = next_cursor;
     Ok(Resource::plain(page))
@@ -205,6 +225,8 @@ impl Adopter<'_> {
             seats: 0,
             license_ends_at: None,
             ended_before_at: None,
+            can_mail: payer.email.is_some() && self.ledger(mail::can_send),
+            needs_admin: false,
         };
         let record = self.ledger(|ledger| Record::of(ledger, &subscription.id));
         if let Some(record) = record

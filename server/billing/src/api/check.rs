@@ -10,6 +10,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::Resource;
 use usher_node::documents;
+use usher_notices::branding::Links;
 use utoipa::ToSchema;
 
 use super::endpoint::Endpoint;
@@ -84,6 +85,15 @@ pub(crate) async fn test_stripe(
         StripeCheck::new("read permissions", reading(stripe).await),
         StripeCheck::new("webhook secret", webhook(&api, stripe).await),
     ];
+    let (settings, links) = api.cluster().ledger(|ledger| (Settings::of(ledger), Links::of(ledger)));
+    if settings.require_terms {
+        let remedy =
+            "Buyers must accept terms that have no address. Enter it under Settings, or with `usher branding`.";
+        checks.push(StripeCheck::new(
+            "terms",
+            links.terms_url.map(|_| "Buyers can read them.").ok_or(remedy),
+        ));
+    }
     let form = Form::of("name", "usher's test of the connection");
     match stripe.post::<Created>("customers", form, &api.draw_name()).await {
         Ok(payer) => {
@@ -111,7 +121,7 @@ async fn reading(stripe: &Stripe) -> Result<&'static str, String> {
     let results = join_all(READ.map(|collection| stripe.has_any(collection))).await;
     let failed: Vec<_> = READ.iter().zip(results).filter(|(_, read)| read.is_err()).collect();
     let Some((_, Err(error))) = failed.first() else {
-        return Ok("The key can read payments and subscriptions. `usher billing self-test` tries to change them.");
+        return Ok("The key can read payments and subscriptions. Changing them is not tested.");
     };
     let names: Vec<_> = failed.iter().map(|(name, _)| name.replace(['_', '/'], " ")).collect();
     Err(format!("The key cannot read {}. {error}", names.join(", ")))
@@ -120,7 +130,7 @@ async fn reading(stripe: &Stripe) -> Result<&'static str, String> {
 async fn webhook(api: &BillingApi, stripe: &Stripe) -> Result<&'static str, String> {
     if api.cluster().ledger(Settings::of).webhook_secrets.is_empty() {
         return Err(
-            "Let usher create the webhook endpoint, or add one at Stripe and enter its signing secret.".to_owned(),
+            "Run `usher billing create-webhook`, or add an endpoint at Stripe and enter its signing secret.".to_owned(),
         );
     }
     // An endpoint for thin events is not listed, and the key need not be able to list any.
@@ -150,7 +160,7 @@ async fn offers(api: &BillingApi, stripe: &Stripe, payer: &str) -> Vec<StripeChe
     let prices = offers
         .iter()
         .flat_map(|offer| offer.prices.iter().map(move |price| (offer, price)));
-    let (prices, mut checks) = (Vec::from_iter(prices.take(PRICES_TRIED_MAX)), Vec::new());
+    let (prices, mut checks) = (prices.take(PRICES_TRIED_MAX).collect::<Vec<_>>(), Vec::new());
     for (offer, price) in prices {
         let name = api.cluster().ledger(|ledger| name_of(ledger, offer, price));
         let result = match offer.kind {

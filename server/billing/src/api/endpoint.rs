@@ -49,14 +49,16 @@ impl Endpoint {
     /// Why events would be lost.
     pub(super) fn problem(&self, url: &str) -> Option<String> {
         if self.url != url {
-            return Some("The endpoint has an earlier public address. Let usher repair it.".to_owned());
+            return Some("The endpoint has an earlier public address. Run `usher billing create-webhook`.".to_owned());
         }
         let is_enabled = |kind: &&str| self.enabled_events.iter().any(|each| each == kind || each == "*");
         let missing: Vec<_> = event::TYPES.into_iter().filter(|kind| !is_enabled(kind)).collect();
         if self.status != "enabled" {
-            return Some("Stripe has disabled the endpoint. Let usher repair it, or enable it there.".to_owned());
+            return Some(
+                "Stripe has disabled the endpoint. Run `usher billing create-webhook`, or enable it there.".to_owned(),
+            );
         }
-        let remedy = "Let usher repair it, or select them there.";
+        let remedy = "Run `usher billing create-webhook`, or select them there.";
         (!missing.is_empty()).then(|| format!("The endpoint lacks the events {}. {remedy}", missing.join(", ")))
     }
 

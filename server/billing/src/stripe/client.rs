@@ -116,6 +116,7 @@ impl Form {
         Self::default().with(name, value)
     }
 
+    #[must_use]
     pub fn with(self, name: &str, value: impl Display) -> Self {
         Self(
             form_urlencoded::Serializer::for_suffix(self.0, 0)

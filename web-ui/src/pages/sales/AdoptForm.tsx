@@ -6,6 +6,7 @@ import { api, body, type Schemas } from '../../api/client';
 import { queries } from '../../api/queries';
 import { quantity } from '../../format/refusal';
 import { dateText } from '../../format/time';
+import { Callout } from '../../ui/Callout';
 import { FormDialog } from '../../ui/FormDialog';
 import { type Column, Table } from '../../ui/Table';
 
@@ -31,6 +32,17 @@ const columns: Column<Adoption>[] = [
   { label: 'Result', wrap: true, cell: resultOf },
 ];
 
+/** Without an admin, a customer could not open the portal, and would sign up as a second customer. */
+async function inviteAdmins(items: Adoption[]) {
+  const waiting = items.filter(({ needs_admin, can_mail }) => needs_admin && can_mail);
+  for (const { email, name, customer_id } of new Map(
+    waiting.map((item) => [item.email?.toLowerCase(), item]),
+  ).values()) {
+    if (!email) continue;
+    await body(api.POST('/api/v1/people', { body: { email, name, role: 'member-admin', customer: customer_id } }));
+  }
+}
+
 export function AdoptForm({ onClose }: { onClose: () => void }) {
   const client = useQueryClient();
   const products = useQuery(queries.allProducts).data?.items ?? [];
@@ -47,6 +59,7 @@ export function AdoptForm({ onClose }: { onClose: () => void }) {
       let cursor: string | null | undefined;
       do {
         const page = await body(api.POST('/api/v1/billing/adoptions', { body: { ...request, cursor } }));
+        if (apply) await inviteAdmins(page.items);
         setRows((rows) => [...rows, ...page.items]);
         cursor = page.next_cursor;
       } while (cursor);
@@ -88,12 +101,17 @@ export function AdoptForm({ onClose }: { onClose: () => void }) {
         onChange={(event) => choose({ plan: event.currentTarget.value })}
       />
       {rows.length > 0 && <Table label="Subscribers" rows={rows} id={(row) => row.subscription} columns={columns} />}
+      {rows.some(({ can_mail, action }) => !can_mail && action !== 'skip') && (
+        <Callout tone="warn">
+          Mail is not set up, or a subscriber has no address. They get no key and no invitation.
+        </Callout>
+      )}
       <Text size="sm" role="status">
         {isDone
           ? `Adopted ${subscribers}.`
           : run.isSuccess && rows.length === 0
             ? 'This price has no running subscriptions.'
-            : 'The preview changes nothing. Adopting cancels no subscription, and each subscriber gets the key mail.'}
+            : 'The preview changes nothing. Adopting cancels no subscription, and mails each subscriber the key and an invitation.'}
       </Text>
     </FormDialog>
   );

@@ -56,15 +56,7 @@ export function Page() {
                 <Panel title="Rules" actions={button('rules', 'Edit rules')}>
                   <Rules settings={settings} />
                 </Panel>
-                <Prices
-                  action={
-                    may.sell && (
-                      <Button variant="default" onClick={() => open('adopt')}>
-                        Adopt existing subscribers
-                      </Button>
-                    )
-                  }
-                />
+                <Prices action={button('adopt', 'Adopt existing subscribers')} />
               </>
             ) : (
               <Panel>
