@@ -238,7 +238,7 @@ async fn a_named_seat_needs_an_address_that_the_provider_has_verified() {
         let link = json!({"link": url.split_once("/refused#").unwrap().1});
         let said = world.server.public("POST", "/refusals/explain", &link).await;
         let next = text(&said.expect(200)["next"][0]);
-        assert!(next.contains("`email_verified`"), "{next}");
+        assert!(next.contains("Confirm your address"), "{next}");
     }
     let verified = |email: &str| json!({"email_verified": true, "email": email});
     ask("bob", verified("bob@example.com"))

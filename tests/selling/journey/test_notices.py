@@ -41,6 +41,7 @@ def test_an_owner_sets_up_mail_and_edits_its_wording(usher: OneNode, relay: Rela
 
 
 def test_an_invited_admin_confirms_their_address_and_reads_messages(usher: OneNode, relay: Relay, tab: Tab) -> None:
+    usher.must("PUT", "/branding", {"name": "Lumen"})
     usher.person(ANN, customer="EXAMPLE-1")
     usher.must("PUT", "/mail/settings", relay.settings())
     tab.page.set_viewport_size(PHONE)

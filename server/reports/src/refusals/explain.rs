@@ -204,8 +204,8 @@ fn next(facts: &LinkFacts, now: SeatsNow, status: Status, holder: HolderPolicy, 
     match facts.reason {
         Reason::NotAssigned if !has_address => {
             next.push(
-                "Sign in by an account whose provider says that your e-mail address is verified (`email_verified`), or with \
-                 `usher login`: without an address no seat can be yours."
+                "Seats are assigned to e-mail addresses, and your account has no confirmed one. Confirm your address, or \
+                 sign in with another account."
                     .to_owned(),
             );
             next.push("If you are refused again, ask your license administrator to assign you a seat.".to_owned());
