@@ -164,12 +164,17 @@ def differences(old: Any, new: Any, path: str = "") -> Iterator[str]:
                 yield from differences(item, found[name(item, place)], f"{path}[{name(item, place)}]")
             else:
                 yield f"{path}[{name(item, place)}] is missing"
+    elif path.startswith(".mails[") and path.endswith("].text"):
+        # A mail is shown with the present wording, which may have further paragraphs.
+        yield from (f"{path} lacks {each!r}" for each in old.split("\n\n") if each not in new)
     elif old != new and path != ".retention.at":
         yield f"{path} was {old!r} and is {new!r}"
 
 
 def name(item: Any, place: int) -> Any:
     """What an item of a list is known by."""
+    if isinstance(item, dict) and {"kind", "variables"} <= item.keys():
+        return item["kind"]
     return item.get("id", place) if isinstance(item, dict) else place
 
 

@@ -102,6 +102,7 @@ RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("docs/monitoring.md", "sh", "", Elsewhere("`make watch` runs it")),
     ("docs/monitoring.md", "yaml", "", Elsewhere("`make prometheus` runs it")),
     ("docs/branding.md", "sh", "", Elsewhere("`make selling` runs it")),
+    ("docs/mail.md", "text", "", Elsewhere("it needs a tenant at Microsoft")),
     ("docs/mail.md", "sh", "", Elsewhere("`make selling` runs it")),
     ("docs/webhooks.md", "sh", "", Elsewhere("`make selling` runs it")),
     ("docs/webhooks.md", "python", "", Elsewhere("`make selling` runs it")),

@@ -102,6 +102,7 @@ EXPECTED = [
     Expected("no key", "*", "license_key", "check digits|copy it again|is empty"),
     Expected("no image", "set_logo", "file", "base64$|PNG or JPEG"),
     Expected("unknown variable", "*_product", "activation_text", "^unknown variable|^empty; write"),
+    Expected("no key", "mail_license_keys", "license_keys*", "check digits|copy it again|is empty|not the current key"),
     Expected("no table", "import_table", "file", "base64|^no row has the headings|^the file "),
     Expected("no table", "import_table", "encoding", "^unknown encoding|not saved as UTF-8"),
     Expected("no request of a machine", "borrow_seat", "request", "^expected the machine's|copy it again"),
