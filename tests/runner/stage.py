@@ -28,7 +28,7 @@ class Result(enum.Enum):
 
 
 def lower_priority() -> None:
-    os.nice(19)
+    os.setpriority(os.PRIO_PROCESS, 0, 19)
     # Linux may share the processor between sessions first.
     with contextlib.suppress(OSError):
         Path("/proc/self/autogroup").write_text("19")
