@@ -30,6 +30,8 @@ LISTS = (
     "branding",
 )
 
+# A mail is shown with the present wording, which adds this paragraph to key mails.
+ACTIVATION_TEXT = "Enter this key in CODITECT.\n\n"
 # Members that change as time passes, as the node is used, or with its address.
 VOLATILE = {
     *("beat_at", "last_beat_at", "last_heartbeat_at", "last_seen_at", "last_used_at", "used_at", "server_time"),
@@ -164,9 +166,8 @@ def differences(old: Any, new: Any, path: str = "") -> Iterator[str]:
                 yield from differences(item, found[name(item, place)], f"{path}[{name(item, place)}]")
             else:
                 yield f"{path}[{name(item, place)}] is missing"
-    elif path.startswith(".mails[") and path.endswith("].text"):
-        # A mail is shown with the present wording, which may have further paragraphs.
-        yield from (f"{path} lacks {each!r}" for each in old.split("\n\n") if each not in new)
+    elif path.startswith(".mails[") and path.endswith("].text") and ACTIVATION_TEXT in new:
+        yield from differences(old, new.replace(ACTIVATION_TEXT, ""), path)
     elif old != new and path != ".retention.at":
         yield f"{path} was {old!r} and is {new!r}"
 

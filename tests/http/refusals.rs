@@ -274,8 +274,12 @@ async fn a_refused_user_gets_a_link_that_explains_why_and_names_nobody() {
     assert_eq!(said["now"], json!({"limit": 1, "in_use": 1}));
     assert_eq!(said["renewal_url"], "https://vendor.example/renew");
     assert_eq!(said["refusal"], refusals(&server, "").await[0]["id"]);
-    let words = said.to_string();
-    for mark in ["first", "second", "Acme", "hld_", "ses_", "cus_", "crm-1"] {
+    // The buttons of the page need the license's id. No other member may contain one.
+    let mut others = said.clone();
+    let license = others.as_object_mut().unwrap().remove("license").unwrap();
+    assert_eq!(license, refusals(&server, "").await[0]["license"]);
+    let words = others.to_string();
+    for mark in ["first", "second", "Acme", "hld_", "ses_", "lic_", "cus_", "crm-1"] {
         assert!(!words.contains(mark), "{mark} in {words}");
     }
     // It also reports free seats.
