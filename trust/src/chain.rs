@@ -13,6 +13,7 @@ use crate::key::{KeyId, PublicKey};
 use crate::name::ProductCode;
 use crate::roots::RootSet;
 use crate::session::{LicenseDates, SessionClaims};
+use crate::session_use::SessionUse;
 use crate::time::{CLOCK_TOLERANCE, Seq, UnixSeconds};
 use crate::verify_error::{Artefact, VerifyError};
 
@@ -103,6 +104,8 @@ pub struct VerifiedSession {
     pub claims: SessionClaims,
     /// The license's dates. Only a session token 2 states any.
     pub dates: LicenseDates,
+    /// The units that it covers. Only a session token 2 states any.
+    pub usage: SessionUse,
     /// The certificates of the token.
     pub chain: VerifiedChain,
 }
@@ -118,19 +121,24 @@ pub fn verify_session(
     expectations: &Expectations,
 ) -> Result<VerifiedSession, VerifyError> {
     let chain = read_chain(chain, roots)?;
-    let (claims, dates) = read_session(token, chain.leaf())?;
+    let (claims, dates, usage) = read_session(token, chain.leaf())?;
     claims.check_under(chain.leaf())?;
     chain.check_begun(claims.issued_at)?;
     chain.check_unexpired(expectations.now)?;
     check_expectations(&claims, expectations)?;
-    Ok(VerifiedSession { claims, dates, chain })
+    Ok(VerifiedSession {
+        claims,
+        dates,
+        usage,
+        chain,
+    })
 }
 
 /// Reads a session token and compares it with the caller's expectations, without verifying any signature: anybody may
 /// have written it. Only for `usher run` without a root.
 pub fn read_session_unverified(token: &str, expectations: &Expectations) -> Result<SessionClaims, VerifyError> {
     let artefact = session_type(token);
-    let (claims, _) = read_session_claims(Unverified::parse(token, artefact)?.unverified_claims()?, artefact)?;
+    let (claims, ..) = read_session_claims(Unverified::parse(token, artefact)?.unverified_claims()?, artefact)?;
     claims.check_times()?;
     check_expectations(&claims, expectations)?;
     Ok(claims)
@@ -198,7 +206,10 @@ fn read_certificate(
     Ok(claims)
 }
 
-fn read_session(token: &str, certificate: &IssuerClaims) -> Result<(SessionClaims, LicenseDates), VerifyError> {
+fn read_session(
+    token: &str,
+    certificate: &IssuerClaims,
+) -> Result<(SessionClaims, LicenseDates, SessionUse), VerifyError> {
     let artefact = session_type(token);
     let token = Unverified::parse(token, artefact)?;
     let signer = certified_signer(&token, artefact, certificate)?;
@@ -213,13 +224,19 @@ fn session_type(token: &str) -> Artefact {
     }
 }
 
-fn read_session_claims(mut members: Members, artefact: Artefact) -> Result<(SessionClaims, LicenseDates), VerifyError> {
+fn read_session_claims(
+    mut members: Members,
+    artefact: Artefact,
+) -> Result<(SessionClaims, LicenseDates, SessionUse), VerifyError> {
     let invalid = |source| VerifyError::Claims { artefact, source };
-    let dates = match artefact {
-        Artefact::Session2 => LicenseDates::read(&mut members).map_err(invalid)?,
-        _ => LicenseDates::default(),
+    let (dates, usage) = match artefact {
+        Artefact::Session2 => (
+            LicenseDates::read(&mut members).map_err(invalid)?,
+            SessionUse::read(&mut members).map_err(invalid)?,
+        ),
+        _ => Default::default(),
     };
-    Ok((SessionClaims::read(members).map_err(invalid)?, dates))
+    Ok((SessionClaims::read(members).map_err(invalid)?, dates, usage))
 }
 
 pub(crate) fn check_not_withdrawn(kid: KeyId, roots: &RootSet) -> Result<(), VerifyError> {

@@ -12,6 +12,7 @@ use crate::jws::{TooLong, Typ, encode_header, sign};
 use crate::key::{KeyId, SigningKey};
 use crate::permit::{PermitClaims, PermitFault};
 use crate::session::{LicenseDates, SessionClaims, SessionFault};
+use crate::session_use::SessionUse;
 use crate::time::UnixSeconds;
 
 /// Why an artefact cannot be signed.
@@ -145,16 +146,23 @@ impl SessionSigner {
     }
 
     /// Signs a session token 2, which only clients of protocol 2 accept.
-    pub fn sign_2(&self, claims: &SessionClaims, dates: &LicenseDates) -> Result<String, SignError> {
+    pub fn sign_2(
+        &self,
+        claims: &SessionClaims,
+        dates: &LicenseDates,
+        usage: &SessionUse,
+    ) -> Result<String, SignError> {
         #[derive(Serialize)]
-        struct Dated<'a> {
+        struct Extended<'a> {
             #[serde(flatten)]
             claims: &'a SessionClaims,
             #[serde(flatten)]
             dates: &'a LicenseDates,
+            #[serde(flatten)]
+            usage: &'a SessionUse,
         }
         claims.check_under(&self.certificate)?;
-        self.sign_as(Typ::Session2, &Dated { claims, dates })
+        self.sign_as(Typ::Session2, &Extended { claims, dates, usage })
             .map_err(SignError::SessionTooLong)
     }
 

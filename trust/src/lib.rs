@@ -31,6 +31,7 @@ mod permit;
 mod root_key_file;
 mod roots;
 mod session;
+mod session_use;
 mod site;
 mod time;
 mod user;
@@ -57,6 +58,7 @@ pub use permit::{PermitClaims, PermitFault};
 pub use root_key_file::{RootKeyFile, RootKeyFileError};
 pub use roots::{RootSet, RootSetError};
 pub use session::{EntitlementValue, LicenseDates, OfflineMode, SessionClaims, SessionFault};
+pub use session_use::SessionUse;
 pub use site::{
     AuditHash, Continuation, GRANT_LICENSES_MAX, GrantClaims, GrantedActivation, GrantedLicense, Holder, LicenseUsage,
     RequestClaims, SiteFileError, SiteState, UsageClaims, UsedHour, VerifiedGrant, issue_grant, read_grant_unverified,

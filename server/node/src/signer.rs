@@ -248,6 +248,7 @@ impl Signer {
         &self,
         allowance: &Allowance,
         updates_until: Option<At>,
+        usage: &trust::SessionUse,
         seq: Seq,
         at: At,
     ) -> Result<Signed, SignerError> {
@@ -255,7 +256,9 @@ impl Signer {
             ends_at: allowance.license_until.map(seconds),
             updates_until: updates_until.map(seconds),
         };
-        self.sign_with(allowance, seq, at, |signer, claims| signer.sign_2(claims, &dates))
+        self.sign_with(allowance, seq, at, |signer, claims| {
+            signer.sign_2(claims, &dates, usage)
+        })
     }
 
     /// Signs a permit: an endless one under this certificate, or else under the cluster's chain.

@@ -184,7 +184,10 @@ fn seat(
 /// Signs the small token unless the license needs the larger one, so that a client can share it with older programs.
 fn sign(api: &Api, protocol: Protocol, allowance: &Allowance, seq: Seq, at: At) -> Result<Signed, ApiError> {
     let dates = (protocol == Protocol::Second).then(|| api.cluster().ledger(|ledger| ledger.dates(allowance.license)));
-    let large = |dates: Dates| api.signer().sign_2(allowance, dates.updates_until, seq, at);
+    let large = |dates: Dates| {
+        api.signer()
+            .sign_2(allowance, dates.updates_until, &trust::SessionUse::default(), seq, at)
+    };
     let signed = match dates {
         Some(dates) if dates.updates_until.is_some() || dates.late > Span::default() => large(dates),
         _ => match api.signer().sign(allowance, seq, at) {

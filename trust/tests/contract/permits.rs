@@ -172,7 +172,7 @@ fn four_kibibytes_of_entitlements_fit_a_permit_and_a_session_token_2() {
         ends_at: None,
         updates_until: Some(at(7)),
     };
-    let token = signer().sign_2(&claims, &dates).unwrap();
+    let token = signer().sign_2(&claims, &dates, &trust::SessionUse::default()).unwrap();
     let session = trust::verify_session(&token, &chain(), &roots(), &Expectations::at(at(ISSUED))).unwrap();
     assert_eq!((session.claims, session.dates), (claims, dates));
 }

@@ -205,7 +205,10 @@ impl Ledger {
             fingerprint: FingerprintHash::of(&machine),
             entitlements: self.entitlements.clone(),
         };
-        let Ok(token) = self.signer.sign_2(&claims, &self.dates()) else {
+        let Ok(token) = self
+            .signer
+            .sign_2(&claims, &self.dates(), &trust::SessionUse::default())
+        else {
             return problem(500, "INTERNAL");
         };
         let answer =

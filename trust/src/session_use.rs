@@ -1,0 +1,36 @@
+//! The claims of a session token 2 about counted units.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use crate::json::{Json, JsonError, Members};
+
+/// The units and counted features that a token covers. The default is a plain seat.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+pub struct SessionUse {
+    /// `use`: what the request named. It is empty if the plan's default use was charged.
+    #[serde(rename = "use", skip_serializing_if = "BTreeMap::is_empty")]
+    pub named: BTreeMap<String, u32>,
+    /// `sum`: whether a unit of the session adds up over sessions. The token then serves one process at a time.
+    #[serde(rename = "sum", skip_serializing_if = "std::ops::Not::not")]
+    pub adds_up: bool,
+}
+
+impl SessionUse {
+    pub(crate) fn read(claims: &mut Members) -> Result<Self, JsonError> {
+        let counts = |value| match value {
+            Json::Object(members) => members
+                .into_iter()
+                .map(|(name, count)| Some((name, count.whole().filter(|count| *count > 0)?)))
+                .collect(),
+            _ => None,
+        };
+        let named = claims.optional("use", "an object of positive integers of 32 bits", counts)?;
+        let adds_up = claims.optional("sum", "`true`", |value| matches!(value, Json::Bool(true)).then_some(()))?;
+        Ok(Self {
+            named: named.unwrap_or_default(),
+            adds_up: adds_up.is_some(),
+        })
+    }
+}
