@@ -267,6 +267,14 @@ number!(
     /// An activation in the ledger: the [`Seq`] of the command that made it.
     ActivationNo
 );
+number!(
+    /// A ticket in a queue: the [`Seq`] of its first acquire.
+    TicketNo
+);
+number!(
+    /// A dated addition to a unit: the [`Seq`] of the command that made it.
+    AdditionNo
+);
 
 /// The first half of the holder of an activation's sessions. All other holders are hashes.
 const ACTIVATED: [u8; 8] = *b"activate";

@@ -7,11 +7,14 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{PersonId, ProviderId, SessionNo, SubjectHash};
+use crate::id::{CustomerId, PersonId, ProviderId, SessionNo, SubjectHash};
 use crate::time::At;
 
-/// The maximum number of identity providers. Each has a button on the sign-in page.
+/// The maximum number of identity providers for everybody. Each has a button on the sign-in page.
 pub const PROVIDERS_MAX: usize = 32;
+
+/// The maximum number of identity providers for one customer.
+pub const PROVIDERS_PER_CUSTOMER_MAX: usize = 4;
 
 /// A provider's protocol.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -75,6 +78,16 @@ pub struct ProviderTerms {
     pub audience: Option<Arc<str>>,
     /// Its keys as a JSON web key set, if they cannot be fetched.
     pub keys: Option<Arc<str>>,
+}
+
+/// The row of a provider that serves one customer or states groups.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProviderScope {
+    pub provider: ProviderId,
+    /// The customer on whose acquires alone it is accepted. Such a provider signs nobody in.
+    pub customer: Option<CustomerId>,
+    /// The claim of its tokens that lists the user's groups.
+    pub groups_claim: Option<Arc<str>>,
 }
 
 /// A link between an account at a provider and a person.

@@ -12,7 +12,7 @@
 //! [`temporary`], [`person`], [`identity`], [`retention`], [`document`], [`cluster`] and [`epoch`] (the stored types),
 //! [`seats`] (the seat limit), [`version`] (what mixed clusters may use),
 //! [`machine`] (marks), [`loan`] (borrowed seats), [`activation`] and [`hardware`] (seats without sessions), [`dates`],
-//! [`token_room`], [`site`] (grants), [`ledger`] (the state and how it
+//! [`sharing`] (units, queue and rules), [`token_room`], [`site`] (grants), [`ledger`] (the state and how it
 //! changes), `apply` (the rules, one file per family of commands, `acquire` first), `state` (the tables with their
 //! indexes), [`row`] (the encoding of rows), [`audit`] and [`merkle`] (the audit log), [`invariant`] (the invariants).
 //! The scripts in `tests/scripts` show all of it in use.
@@ -46,6 +46,7 @@ pub mod retention;
 pub mod row;
 pub mod seats;
 pub mod session;
+pub mod sharing;
 pub mod site;
 mod state;
 pub mod temporary;

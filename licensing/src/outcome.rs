@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 use crate::activation::Permit;
 use crate::catalogue::{Entitlements, OfflineMode};
 use crate::id::{CustomerId, FingerprintHash, LicenseId, NodeId, Seq, SessionHash, SessionNo};
+use crate::sharing::Counter;
+use crate::sharing::queue::Place;
 use crate::time::{At, Span};
 
 /// The result of a command, with its position in the log.
@@ -47,6 +49,8 @@ pub enum Outcome {
     Rejected(Rejection),
     /// The seat of this activated machine.
     Permitted(Box<Permit>),
+    /// The request waits.
+    Queued(Place),
 }
 
 /// What a session may use, and until when: the data for the response to a client and for its token.
@@ -107,6 +111,9 @@ pub enum Kind {
     /// The retention settings.
     Retention,
     Activation,
+    Ticket,
+    /// The rules of a license.
+    Rules,
 }
 
 impl fmt::Display for Kind {
@@ -127,6 +134,8 @@ impl fmt::Display for Kind {
             Self::Assignment => "assignment",
             Self::Retention => "retention",
             Self::Activation => "activation",
+            Self::Ticket => "ticket",
+            Self::Rules => "list of rules",
         })
     }
 }
@@ -318,6 +327,51 @@ pub enum Rejection {
     /// The activation of a permit has ended.
     #[error("the computer was deactivated")]
     ActivationEnded,
+    /// Not enough of a unit is free, or the free seats are kept for others.
+    #[error("{wanted} {counter} do not fit: of {limit}, {in_use} are in use and {kept} are kept for others")]
+    UnitLimitReached {
+        counter: Counter,
+        wanted: u32,
+        /// The license's amount.
+        limit: u32,
+        in_use: u32,
+        /// What is not in use, but reserved for others or set aside for tickets.
+        kept: u32,
+    },
+    /// A maximum of the license's rules is reached.
+    #[error("{wanted} {counter} do not fit: rule {rule} allows {limit}, and {in_use} are in use")]
+    RuleLimitReached {
+        /// The rule's position, from 1.
+        rule: u32,
+        counter: Counter,
+        wanted: u32,
+        limit: u32,
+        /// The use under the rule, with what is set aside for tickets.
+        in_use: u32,
+    },
+    /// A rule of the license denies the request.
+    #[error("rule {rule} denies {counter}")]
+    DeniedByRule {
+        /// The rule's position, from 1.
+        rule: u32,
+        counter: Counter,
+    },
+    /// The request does not fit even if nobody else uses the license.
+    #[error("{wanted} {counter} can never fit: the most is {most}")]
+    UseTooLarge {
+        counter: Counter,
+        wanted: u32,
+        /// A rule's maximum, or the amount without the reservations of others.
+        most: u32,
+        /// The position of that rule, from 1.
+        rule: Option<u32>,
+    },
+    /// The plan has units and no default use, and the request names none.
+    #[error("the request names no units, and the plan has no default use")]
+    UseRequired,
+    /// The request would wait, but its holder or its license has the maximum number of tickets.
+    #[error("the queue has reached its limit of {limit} tickets")]
+    QueueFull { limit: u32, is_of_holder: bool },
 }
 
 fn whom(email: Option<&str>) -> &str {
@@ -328,7 +382,11 @@ impl Rejection {
     /// The permanent code for clients. The meaning of a code never changes.
     pub const fn code(&self) -> &'static str {
         match self {
-            Self::SeatLimitReached { .. } => "SEAT_LIMIT_REACHED",
+            Self::SeatLimitReached { .. }
+            | Self::UnitLimitReached {
+                counter: Counter::Seats,
+                ..
+            } => "SEAT_LIMIT_REACHED",
             Self::GhostLimitReached { .. } => "GHOST_LIMIT_REACHED",
             Self::HolderLimitReached { .. } => "HOLDER_LIMIT_REACHED",
             Self::LicenseExpired { .. } => "LICENSE_EXPIRED",
@@ -358,6 +416,12 @@ impl Rejection {
             Self::FingerprintNotAllowed => "FINGERPRINT_NOT_ALLOWED",
             Self::MovesUsedUp { .. } => "MOVES_USED_UP",
             Self::ActivationEnded => "ACTIVATION_ENDED",
+            Self::UnitLimitReached { .. } => "UNIT_LIMIT_REACHED",
+            Self::RuleLimitReached { .. } => "RULE_LIMIT_REACHED",
+            Self::DeniedByRule { .. } => "DENIED_BY_RULE",
+            Self::UseTooLarge { .. } => "USE_TOO_LARGE",
+            Self::UseRequired => "USE_REQUIRED",
+            Self::QueueFull { .. } => "QUEUE_FULL",
         }
     }
 }

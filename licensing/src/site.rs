@@ -3,7 +3,7 @@
 //! Each license in the grant is an allotment of seats. The site's own licenses are pools that share an allotment. The
 //! server verifies the grant's signatures; the ledger enforces its limits.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -12,6 +12,7 @@ use crate::activation::ActivationTerms;
 use crate::catalogue::PlanTerms;
 use crate::document::Collection;
 use crate::id::{LicenseId, PlanId, ProductId};
+use crate::sharing::units::UnitTerms;
 use crate::time::At;
 
 /// The maximum number of pools of an allotment. Each acquire adds up their seats in use.
@@ -55,6 +56,26 @@ impl Allotment {
     pub fn sum(&self, of_pool: impl Fn(LicenseId) -> u32) -> u32 {
         self.pools.iter().copied().map(of_pool).fold(0, u32::saturating_add)
     }
+
+    /// Divides `limit` among pools in proportion to what they have, if that is more. Returns those that get less.
+    pub(crate) fn reduced_shares(pools: Vec<(LicenseId, u32)>, limit: u32) -> Vec<(LicenseId, u32)> {
+        let mut wanted: u64 = pools.iter().map(|(_, has)| u64::from(*has)).sum();
+        let (mut left, mut reduced) = (u64::from(limit), Vec::new());
+        for (pool, has) in pools {
+            if wanted <= left {
+                break;
+            }
+            let share = (u64::from(has) * left + wanted / 2) / wanted;
+            (wanted, left) = (wanted - u64::from(has), left - share);
+            reduced.extend(
+                u32::try_from(share)
+                    .ok()
+                    .filter(|share| *share < has)
+                    .map(|share| (pool, share)),
+            );
+        }
+        reduced
+    }
 }
 
 impl Site {
@@ -78,6 +99,14 @@ pub struct InstallGrantWith {
     pub grant: InstallGrant,
     /// At most one for each license of the grant.
     pub extras: Vec<GrantedExtras>,
+}
+
+/// Install a verified grant with units.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct InstallGrantWithUnits {
+    pub grant: InstallGrantWith,
+    /// The units for all pools together, by the vendor's id of the license.
+    pub units: BTreeMap<LicenseId, UnitTerms>,
 }
 
 /// The further terms of a license in a grant.

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::LicenseId;
 use crate::outcome::Rejection;
+use crate::sharing::Counter;
 use crate::time::Hour;
 
 /// One hour of a license. During the hour it is a row; afterwards it is part of the history and no longer in memory.
@@ -68,13 +69,26 @@ pub enum Refusal {
     Other,
     /// The license has named seats, and none was assigned to the user.
     NotAssigned,
+    /// Not enough of a unit was free.
+    UnitLimit,
+    /// The maximum of a rule was reached.
+    RuleLimit,
+    /// A rule denied it.
+    DeniedByRule,
 }
 
 impl Refusal {
     /// The reason of a rejection.
     pub const fn of(rejection: &Rejection) -> Self {
         match rejection {
-            Rejection::SeatLimitReached { .. } => Self::SeatLimit,
+            Rejection::SeatLimitReached { .. }
+            | Rejection::UnitLimitReached {
+                counter: Counter::Seats,
+                ..
+            } => Self::SeatLimit,
+            Rejection::UnitLimitReached { .. } => Self::UnitLimit,
+            Rejection::RuleLimitReached { .. } => Self::RuleLimit,
+            Rejection::DeniedByRule { .. } => Self::DeniedByRule,
             Rejection::GhostLimitReached { .. } => Self::GhostLimit,
             Rejection::HolderLimitReached { .. } => Self::HolderLimit,
             Rejection::LicenseExpired { .. } => Self::LicenseExpired,
@@ -105,6 +119,9 @@ impl Refusal {
             | Rejection::FingerprintNotAllowed
             | Rejection::MovesUsedUp { .. }
             | Rejection::ActivationEnded
+            | Rejection::UseTooLarge { .. }
+            | Rejection::UseRequired
+            | Rejection::QueueFull { .. }
             | Rejection::DocumentChanged => Self::Other,
         }
     }
@@ -121,6 +138,9 @@ impl Refusal {
             Self::LicenseRevoked => "license_revoked",
             Self::Other => "other",
             Self::NotAssigned => "seat_not_assigned",
+            Self::UnitLimit => "unit_limit_reached",
+            Self::RuleLimit => "rule_limit_reached",
+            Self::DeniedByRule => "denied_by_rule",
         }
     }
 }

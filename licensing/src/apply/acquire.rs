@@ -7,6 +7,7 @@ use crate::apply::activation::Seat;
 use crate::apply::dates::check_released;
 use crate::apply::deadlines::Until;
 use crate::apply::machine::Place;
+use crate::apply::sharing::Shared;
 use crate::apply::usable::check_usable;
 use crate::apply::validate;
 use crate::audit::AuditEvent;
@@ -21,15 +22,17 @@ use crate::state::{Counted, Terms};
 
 /// Where an acquire is counted, and the session that it replaces.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Claim {
+pub(crate) struct Claim {
     pub(super) place: Place,
     pub(super) replaced: Option<SessionNo>,
 }
 
 /// What an acquire gets, by the kind of its plan.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub(super) enum Admitted {
     Floating(Claim),
+    /// A floating seat of a license with units, rules or a queue.
+    Shared(Claim, Shared),
     Activation(Seat),
 }
 
@@ -44,6 +47,10 @@ impl Ledger {
         }
         let outcome = match self.check_claim(asked)? {
             Admitted::Floating(claim) => Outcome::Granted(self.take_seat(actor, ask, claim, None)),
+            Admitted::Shared(claim, shared) if shared.fits => {
+                Outcome::Granted(self.take_share(actor, ask, claim, shared, None))
+            }
+            Admitted::Shared(claim, shared) => self.join_queue(ask, claim.place.holder, shared)?,
             Admitted::Activation(seat) => self.activate(actor, asked, seat),
         };
         if let (Outcome::Granted(allowance), Some(by_user)) = (&outcome, user) {
@@ -56,6 +63,7 @@ impl Ledger {
     pub(super) fn check_asked(&self, asked: Asked<'_>) -> Result<(), Rejection> {
         self.check_served_here(asked.ask.license)?;
         validate::client(asked.ask.client.as_deref())?;
+        asked.wants.validate()?;
         validate::optional(asked.user, |by_user| validate::user(&by_user.user))?;
         if asked.by_address.is_some() {
             validate::sign_in_email(asked.email().map_or("", |email| email))?;
@@ -99,7 +107,10 @@ impl Ledger {
         let is_clone = machine
             .zip(mark)
             .is_some_and(|(machine, mark)| !mark.includes(machine.mark));
-        session.license == ask.license && holders.contains(&Some(hardware)) && !is_clone
+        session.license == ask.license
+            && holders.contains(&Some(hardware))
+            && !is_clone
+            && self.was_granted_for(session.no, asked.wants)
     }
 
     /// Rejects an acquire if the limits do not allow it. Changes nothing.
@@ -109,13 +120,21 @@ impl Ledger {
         check_usable(terms, self.meta.at)?;
         check_released(terms, asked.released)?;
         if terms.activation.is_some() {
+            Self::check_seat_only(asked.wants)?;
             return self.check_activation(terms, asked).map(Admitted::Activation);
         }
         let claim = self.claim(terms, asked)?;
         let sessions = self.sessions.of_holder(license, claim.place.holder).len();
-        self.check_holder_limit(terms, claim, sessions)?;
-        self.check_room(terms, claim, sessions)
-            .map(|()| Admitted::Floating(claim))
+        let seats = self
+            .check_holder_limit(terms, claim, sessions)
+            .and_then(|()| self.check_room(terms, claim, sessions));
+        match self.demand(terms, asked.wants, None)? {
+            Some(demand) => Ok(Admitted::Shared(
+                claim,
+                self.admit_acquire(terms, asked, claim, demand, seats)?,
+            )),
+            None => seats.map(|()| Admitted::Floating(claim)),
+        }
     }
 
     /// Rejects a holder with this many sessions if it needs a seat and none is free.

@@ -59,6 +59,7 @@ impl Ledger {
         if self.assignments.remove(license, holder).is_none() {
             return Err(not_found(Kind::Assignment));
         }
+        self.refuse_tickets(actor, license, Some(holder));
         self.settle(license);
         for session in self.sessions.of_holder(license, holder).to_vec() {
             let reason = UNASSIGNED.into();

@@ -6,6 +6,7 @@
 use crate::dates::LicenseDates;
 use crate::ledger::Ledger;
 use crate::retention::{DROPS_AFTER, History, days_before};
+use crate::sharing::Tenure;
 use crate::time::{At, Hour};
 
 /// The time step of second factors (RFC 6238).
@@ -38,6 +39,7 @@ impl Ledger {
         }
         self.meta.at = to;
         self.set_seats_back(back);
+        self.set_sharing_back(back);
         self.set_activations_back(back);
         self.set_access_back(back);
         self.set_history_back(to);
@@ -54,6 +56,21 @@ impl Ledger {
             ghost.grace_until = back.deadline(ghost.grace_until);
             self.ghosts.add(ghost);
         }
+    }
+
+    fn set_sharing_back(&mut self, back: SetBack) {
+        for mut holding in copies(self.sharing.holdings.rows.iter()) {
+            holding.since = holding.since.min(back.to);
+            if let Tenure::Ghost { until } = &mut holding.tenure {
+                *until = back.deadline(*until);
+            }
+            self.sharing.holdings.put(holding);
+        }
+        for mut ticket in copies(self.sharing.queues.rows.iter()) {
+            ticket.joined_at = ticket.joined_at.min(back.to);
+            self.sharing.queues.put(ticket);
+        }
+        self.touch_queues(None);
     }
 
     fn set_activations_back(&mut self, back: SetBack) {

@@ -1,4 +1,4 @@
-//! Expiry of sessions, activations, ghosts, extra seats, previous keys, stored results and usage hours.
+//! Expiry of sessions, activations, ghosts, tickets, extra seats, previous keys, stored results and usage hours.
 //!
 //! A command first ends all expired sessions and ghosts of its license, so that they are not counted. Ticks end the
 //! rest, a limited number at a time, so that no entry takes long when many expire together.
@@ -32,6 +32,10 @@ impl Ledger {
                 self.end_session(Actor::System, no, EndCause::LicenseEnded);
             } else if let Some((license, no)) = self.activations.overdue(self.meta.session_time) {
                 self.deactivate(Actor::System, license, no, Deactivation::Unheard);
+            } else if let Some(no) = self.sharing.holdings.over(self.meta.at) {
+                self.end_ghost_holding(no);
+            } else if let Some(no) = self.sharing.queues.due(self.meta.session_time) {
+                self.advance_ticket(no);
             } else {
                 break;
             }
@@ -64,12 +68,14 @@ impl Ledger {
             || self.sessions.outliving(at).is_some()
             || self.activations.overdue(now).is_some()
             || self.ghosts.over(at).is_some()
+            || self.sharing.holdings.over(at).is_some()
+            || self.sharing.queues.due(now).is_some()
             || self.catalogue.temporary.due(at).is_some()
             || self.hours.over(Hour::of(at)).is_some()
     }
 
-    /// Ends everything of a license that has expired, and returns its seats in use. Sessions of an expired license
-    /// are left to ticks and their own heartbeats, because its seats are not counted.
+    /// Ends everything of a license that has expired, serves its queue, and returns its seats in use. Sessions of an
+    /// expired license are left to ticks and their own heartbeats, because its seats are not counted.
     pub(super) fn settle(&mut self, license: LicenseId) -> u32 {
         self.end_temporary(license);
         self.settle_over_seats(license);
@@ -79,6 +85,13 @@ impl Ledger {
         while let Some(no) = self.sessions.overdue_of(license, self.meta.session_time) {
             self.end_session(Actor::System, no, EndCause::Expired);
         }
+        while let Some(no) = self.sharing.holdings.over_of(license, self.meta.at) {
+            self.end_ghost_holding(no);
+        }
+        while let Some(no) = self.sharing.queues.due_of(license, self.meta.session_time) {
+            self.advance_ticket(no);
+        }
+        self.serve_queues();
         self.sessions.seats(license)
     }
 
@@ -94,6 +107,9 @@ impl Ledger {
         self.identities.users.remove(no);
         let (at, now) = (self.meta.at, self.meta.session_time);
         let mut forget_at = now.after(REMEMBERED_FOR);
+        if let Some(until) = self.end_holding(&session, &cause) {
+            forget_at = forget_at.max(now.after(until.since(at)));
+        }
         let is_last = self.sessions.of_holder(license, session.holder).is_empty();
         let keeps_seat = self.activations.below(license, session.holder).is_some();
         if cause == EndCause::Expired && session.grace_until > at && is_last && !keeps_seat {
@@ -135,7 +151,9 @@ impl Ledger {
     /// Ends a holder's ghost before the end of its grace period. From then on, the expired session is deleted like any
     /// other: only sessions of ghosts are kept longer.
     pub(super) fn end_ghost(&mut self, license: LicenseId, holder: HolderKey) {
-        if let Some(ghost) = self.remove_ghost(license, holder) {
+        if let Some(ghost) = self.remove_ghost(license, holder)
+            && self.holding(ghost.session).is_none()
+        {
             let forget_at = self.meta.session_time.after(REMEMBERED_FOR);
             self.sessions.forget_by(ghost.session, forget_at);
         }
@@ -144,6 +162,7 @@ impl Ledger {
     fn remove_ghost(&mut self, license: LicenseId, holder: HolderKey) -> Option<Ghost> {
         let ghost = self.ghosts.remove(license, holder)?;
         self.machines.remove(ghost.session);
+        self.touch_queue(license);
         Some(ghost)
     }
 

@@ -27,13 +27,17 @@ impl Ledger {
         Ok(())
     }
 
+    /// Whether machines may run on a license's seats or units.
+    pub(super) fn may_be_running(&self, license: LicenseId) -> bool {
+        self.seats_in_use(license) > 0 || self.ghosts.count(license) > 0 || self.sharing.holdings.count(license) > 0
+    }
+
     /// Rejects granting a license to a site while machines may run on its seats.
     pub(super) fn check_handovers(&self, command: &WriteDocuments) -> Result<(), Rejection> {
         let marks = command.writes.iter().filter(|write| write.key.collection == AT_SITE);
         let new = marks.filter(|write| write.if_revision.is_none() && write.body.is_some());
         let mut licenses = new.map(|write| LicenseId::from_bytes(*write.key.id.as_bytes()));
-        let is_used = |license| self.seats_in_use(license) > 0 || self.ghosts.count(license) > 0;
-        if self.has_reached(ClusterVersion::V3) && licenses.any(is_used) {
+        if self.has_reached(ClusterVersion::V3) && licenses.any(|license| self.may_be_running(license)) {
             return Err(not_allowed(
                 "a license of the grant has seats in use on this cluster; revoke its sessions and try again",
             ));

@@ -8,22 +8,62 @@ use std::sync::Arc;
 use crate::apply::{already_exists, check_version, not_allowed, not_found, validate};
 use crate::audit::AuditEvent;
 use crate::catalogue::Customer;
-use crate::command::{Actor, CreateIdentityProvider, SignInByProvider, UpdateIdentityProvider};
-use crate::id::{PersonId, ProviderId};
-use crate::identity::{Identity, IdentityProvider, PROVIDERS_MAX, ProviderKind, ProviderTerms};
+use crate::command::{Actor, CreateIdentityProvider, SetProvider, SignInByProvider, UpdateIdentityProvider, Write};
+use crate::id::{CustomerId, PersonId, ProviderId};
+use crate::identity::{
+    Identity, IdentityProvider, PROVIDERS_MAX, PROVIDERS_PER_CUSTOMER_MAX, ProviderKind, ProviderScope, ProviderTerms,
+};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::person::{Login, Person, Role};
 
 impl Ledger {
     pub(super) fn create_identity_provider(&mut self, create: &CreateIdentityProvider) -> Result<Outcome, Rejection> {
+        self.create_provider_for(None, create)
+    }
+
+    pub(super) fn set_provider(&mut self, set: &SetProvider) -> Result<Outcome, Rejection> {
+        validate::optional(set.groups_claim.as_deref(), |claim| {
+            validate::text("groups_claim", claim)
+        })?;
+        let provider = set.id();
+        let (outcome, customer) = match (&set.provider, set.trust_email) {
+            (Write::Create(create), _) => (self.create_provider_for(set.customer, create)?, set.customer),
+            (Write::Update(update), Some(trust)) => (
+                self.update_provider_trust(update, trust)?,
+                self.provider_customer(provider),
+            ),
+            (Write::Update(update), None) => (self.update_identity_provider(update)?, self.provider_customer(provider)),
+        };
+        let groups_claim = set.groups_claim.clone();
+        self.identities.put_scope(ProviderScope {
+            provider,
+            customer,
+            groups_claim,
+        });
+        Ok(outcome)
+    }
+
+    fn create_provider_for(
+        &mut self,
+        customer: Option<CustomerId>,
+        create: &CreateIdentityProvider,
+    ) -> Result<Outcome, Rejection> {
         self.check_provider_name(create.id, &create.name)?;
         validate::issuer(&create.issuer)?;
         check_terms(create.kind, &create.terms, create.client_secret.as_deref())?;
         if self.identities.providers.contains(create.id) {
             return Err(already_exists(Kind::IdentityProvider, "id"));
         }
-        if self.identities.providers.len() >= PROVIDERS_MAX {
+        if let Some(customer) = customer {
+            self.customer(customer).ok_or(not_found(Kind::Customer))?;
+            check_signs_nobody_in(&create.terms)?;
+            if self.providers_of(customer).count() >= PROVIDERS_PER_CUSTOMER_MAX {
+                return Err(not_allowed(&format!(
+                    "the customer has {PROVIDERS_PER_CUSTOMER_MAX} identity providers, which is the maximum; remove one first"
+                )));
+            }
+        } else if self.providers_for_everybody().count() >= PROVIDERS_MAX {
             return Err(not_allowed(
                 "there are 32 identity providers, which is the most; remove one that is not needed",
             ));
@@ -36,7 +76,7 @@ impl Ledger {
             terms,
             client_secret,
         } = create.clone();
-        self.identities.providers.put(IdentityProvider {
+        let provider = IdentityProvider {
             id,
             name,
             kind,
@@ -45,7 +85,8 @@ impl Ledger {
             client_secret,
             created_at: self.meta.at,
             version: 1,
-        });
+        };
+        self.identities.add_provider(provider, customer);
         Ok(Outcome::Changed { version: 1 })
     }
 
@@ -82,6 +123,9 @@ impl Ledger {
         }
         provider.terms = update.terms.clone().unwrap_or(provider.terms);
         provider.client_secret = update.client_secret.clone().unwrap_or(provider.client_secret);
+        if self.provider_customer(provider.id).is_some() {
+            check_signs_nobody_in(&provider.terms)?;
+        }
         check_terms(provider.kind, &provider.terms, provider.client_secret.as_deref())?;
         provider.version += 1;
         let version = provider.version;
@@ -230,6 +274,15 @@ impl Ledger {
             version: 1,
         })
     }
+}
+
+/// A customer's administrators control the accounts of its provider, so those never become people here.
+fn check_signs_nobody_in(terms: &ProviderTerms) -> Result<(), Rejection> {
+    if terms.client_id.is_some() {
+        let problem = "a customer's provider signs nobody in; give only an audience, and accept it on acquire";
+        return Err(validate::invalid("client_id", problem.to_owned()));
+    }
+    Ok(())
 }
 
 /// Checks the terms of a provider that depend on each other.

@@ -56,6 +56,7 @@ impl Ledger {
             created_at: self.meta.at,
             version: 1,
         });
+        self.limit_new_pool(id);
         Ok(Outcome::Changed { version: 1 })
     }
 
@@ -190,6 +191,7 @@ impl Ledger {
         let (id, version) = (license.id, license.version);
         self.catalogue.put_license(license);
         self.settle_over_seats(id);
+        self.touch_queue(id);
         Outcome::Changed { version }
     }
 

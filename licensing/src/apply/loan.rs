@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use crate::apply::acquire::{Claim, allowance};
 use crate::apply::deadlines::Until;
+use crate::apply::sharing::Shared;
 use crate::apply::usable::check_usable;
 use crate::apply::{not_allowed, validate};
 use crate::audit::AuditEvent;
 use crate::catalogue::HolderPolicy;
-use crate::command::{Acquire, Actor, Command};
+use crate::command::{Acquire, Actor, Command, Wants};
 use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::ledger::{Ledger, SessionState};
 use crate::loan::{Borrow, Loan, days_max};
@@ -22,13 +23,22 @@ const LOANS_PER_SEAT_MAX: usize = 8;
 
 impl Ledger {
     /// Lends a seat, or returns the loan that the same request of the machine got before.
-    pub(super) fn borrow_seat(&mut self, actor: Actor, borrow: &Borrow) -> Result<Outcome, Rejection> {
+    pub(super) fn borrow_seat(
+        &mut self,
+        actor: Actor,
+        borrow: &Borrow,
+        wants: Wants<'_>,
+    ) -> Result<Outcome, Rejection> {
         self.check_served_here(borrow.license)?;
         validate::client(borrow.client.as_deref())?;
+        wants.validate()?;
         self.settle(borrow.license);
         let terms = self.catalogue.known_terms(borrow.license);
         check_usable(terms, self.meta.at)?;
         match self.sessions.by_hash(&borrow.session, self.meta.session_time) {
+            Some(SessionState::Live(session)) if !self.was_granted_for(session.no, wants) => {
+                return Err(Rejection::RequestIdReused);
+            }
             Some(SessionState::Live(session)) => return self.lend_again(terms, session, borrow).map(Outcome::Granted),
             Some(SessionState::Ended(ended)) => return Err(self.why_ended(ended)),
             None => {}
@@ -45,12 +55,16 @@ impl Ledger {
             replaced: None,
         };
         self.check_other_loans(borrow, claim.place.holder)?;
+        let demand = self.demand(terms, wants, Some(borrow.until.since(self.meta.at)))?;
         self.check_room(
             terms,
             claim,
             self.sessions.of_holder(borrow.license, claim.place.holder).len(),
         )?;
-        Ok(Outcome::Granted(self.lend(actor, borrow, claim)))
+        let shared = demand
+            .map(|demand| self.admit_loan(terms, claim.place.holder, demand))
+            .transpose()?;
+        Ok(Outcome::Granted(self.lend(actor, borrow, claim, shared)))
     }
 
     /// A token does not name a user, so the machine is the holder. Named seats are the exception: all of them may be
@@ -93,7 +107,7 @@ impl Ledger {
         Ok(())
     }
 
-    fn lend(&mut self, actor: Actor, borrow: &Borrow, claim: Claim) -> Box<Allowance> {
+    fn lend(&mut self, actor: Actor, borrow: &Borrow, claim: Claim, shared: Option<Shared>) -> Box<Allowance> {
         let ask = Acquire {
             license: borrow.license,
             session: borrow.session,
@@ -104,7 +118,10 @@ impl Ledger {
             client: borrow.client.clone(),
         };
         let until = Until::of_loan(borrow.until, self.meta.at, self.meta.session_time);
-        let allowance = self.take_seat(actor, &ask, claim, Some(until));
+        let allowance = match shared {
+            Some(shared) => self.take_share(actor, &ask, claim, shared, Some(until)),
+            None => self.take_seat(actor, &ask, claim, Some(until)),
+        };
         self.sessions.loans.add(Loan {
             session: allowance.session,
             license: borrow.license,

@@ -27,18 +27,20 @@ mod product;
 mod release;
 mod retention;
 mod retry;
+mod sharing;
 mod site;
 mod temporary;
 mod token;
 mod usable;
 mod validate;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::REMEMBERED_FOR;
 use crate::answer::Answer;
 use crate::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafV1};
-use crate::command::{Actor, Command, Proposal, Request};
+use crate::command::{Actor, Command, Proposal, Request, Wants};
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
@@ -65,6 +67,7 @@ impl Ledger {
             Ok(outcome) => self.accept(proposal, outcome),
             Err(rejection) => self.refuse(proposal, rejection),
         };
+        self.serve_queues();
         if let Some(request) = proposal.request {
             self.remember(request, &outcome);
         }
@@ -188,8 +191,11 @@ impl Ledger {
             Command::ReplaceKey(replace) => self.replace_key(actor, replace),
             Command::EndPreviousKey { license } => self.end_previous_key(*license),
             Command::WriteDocuments(write) => self.write_documents(actor, write),
-            Command::InstallGrant(grant) => self.install_grant(grant, &[]),
-            Command::InstallGrantWith(with) => self.install_grant(&with.grant, &with.extras),
+            Command::InstallGrant(grant) => self.install_grant(grant, &[], &BTreeMap::new()),
+            Command::InstallGrantWith(with) => self.install_grant(&with.grant, &with.extras, &BTreeMap::new()),
+            Command::InstallGrantWithUnits(with) => {
+                self.install_grant(&with.grant.grant, &with.grant.extras, &with.units)
+            }
             Command::SetPlan(set) => self.set_plan(actor, set),
             Command::SetLicense(set) => self.set_license(actor, set),
             Command::CheckPermit(check) => self.check_permit(actor, check),
@@ -199,7 +205,19 @@ impl Ledger {
                 activation,
                 ends_at,
             } => self.extend_trial(*license, *activation, *ends_at),
-            Command::Borrow(borrow) => self.borrow_seat(actor, borrow),
+            Command::Borrow(borrow) => self.borrow_seat(actor, borrow, Wants::default()),
+            Command::BorrowWith(with) => self.borrow_seat(actor, &with.borrow, with.as_ref().into()),
+            Command::SetPlanUnits(set) => self.set_plan_units(actor, set),
+            Command::ChangeUnits(change) => self.change_units(change),
+            Command::SetRules {
+                license,
+                if_version,
+                rules,
+            } => self.set_rules(*license, *if_version, rules),
+            Command::KeepTicket { ticket } => self.keep_ticket(*ticket),
+            Command::LeaveQueue { ticket } => Ok(self.leave_queue(actor, *ticket)),
+            Command::RestartTurns => Ok(self.restart_turns()),
+            Command::SetProvider(set) => self.set_provider(set),
             Command::EndLoan { session, written_off } => self.end_loan(actor, *session, written_off.as_ref()),
         }
     }
@@ -219,6 +237,10 @@ impl Ledger {
             | Command::EndLoan { .. }
             | Command::CheckPermit(_)
             | Command::EndActivation(_)
+            | Command::BorrowWith(_)
+            | Command::KeepTicket { .. }
+            | Command::LeaveQueue { .. }
+            | Command::RestartTurns
             | Command::NoteUse { .. } => {}
             Command::WriteDocuments(write) if write.note.is_none() => {}
             command => self.record(
@@ -231,7 +253,7 @@ impl Ledger {
         outcome
     }
 
-    /// Records a rejection in the audit log. Those of heartbeats and of checks of permits are not recorded.
+    /// Records a rejection in the audit log. Those of heartbeats, of checks of permits and of kept tickets are not.
     fn refuse(&mut self, proposal: &Proposal, rejection: Rejection) -> Outcome {
         let license = proposal.command.acquire().map(|asked| asked.ask.license);
         let holder = self.asker(&proposal.command);
@@ -239,8 +261,10 @@ impl Ledger {
             self.count(license, Counted::Refusal(Refusal::of(&rejection)));
         }
         // A write that lost a race is repeated by its sender, so it is no refusal of anybody.
-        if !matches!(proposal.command, Command::Heartbeat { .. } | Command::CheckPermit(_))
-            && rejection != Rejection::DocumentChanged
+        if !matches!(
+            proposal.command,
+            Command::Heartbeat { .. } | Command::CheckPermit(_) | Command::KeepTicket { .. }
+        ) && rejection != Rejection::DocumentChanged
         {
             let command = Arc::from(proposal.command.name());
             let client = proposal.command.acquire().and_then(|asked| asked.ask.client.as_deref());
@@ -259,11 +283,12 @@ impl Ledger {
     }
 
     /// Stores a result, so that a repeated request changes nothing. Grants are not stored, because a repeated request
-    /// finds their session or activation. Requests that were too late or reused an id are not stored either.
+    /// finds their session, activation or ticket. Requests that were too late or reused an id are not stored either.
     fn remember(&mut self, request: Request, outcome: &Outcome) {
         match outcome {
             Outcome::Granted(_)
             | Outcome::Permitted(_)
+            | Outcome::Queued(_)
             | Outcome::Beats(_)
             | Outcome::Rejected(Rejection::RequestTooLate | Rejection::RequestIdReused) => {}
             Outcome::Done

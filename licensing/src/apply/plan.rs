@@ -81,6 +81,7 @@ impl Ledger {
         plan.name = update.name.clone().unwrap_or(plan.name);
         plan.version += 1;
         let version = plan.version;
+        self.touch_queues(Some(plan.id));
         self.catalogue.put_plan(plan);
         Ok(Outcome::Changed { version })
     }

@@ -36,9 +36,11 @@ impl Ledger {
         let Some(site) = self.site() else { return Ok(()) };
         let covering = |pool| site.allotment_of(pool).ok_or_else(|| not_allowed(NOT_COVERED));
         match command {
-            Command::CreateProduct(_) | Command::CreatePlan(_) | Command::SetPlan(_) | Command::SetLicense(_) => {
-                Err(not_allowed(SET_BY_GRANT))
-            }
+            Command::CreateProduct(_)
+            | Command::CreatePlan(_)
+            | Command::SetPlan(_)
+            | Command::SetPlanUnits(_)
+            | Command::SetLicense(_) => Err(not_allowed(SET_BY_GRANT)),
             Command::UpdatePlan(update) => {
                 let granted = self.plan(update.id).map(|plan| &plan.terms);
                 require(update.terms.is_none() || update.terms.as_ref() == granted, SET_BY_GRANT)
@@ -49,6 +51,7 @@ impl Ledger {
             Command::RenewLicense {
                 license, expires_at, ..
             } => check_end(covering(*license)?, Some(*expires_at)),
+            Command::ChangeUnits(change) => self.check_pool_units(covering(change.license)?, change),
             Command::MoveLicense { .. } => Err(not_allowed(
                 "a pool of a site cannot move to another customer; create a new pool instead",
             )),
@@ -81,6 +84,12 @@ impl Ledger {
             | Command::EndActivation(_)
             | Command::ExtendTrial { .. }
             | Command::InstallGrantWith(_)
+            | Command::SetRules { .. }
+            | Command::KeepTicket { .. }
+            | Command::LeaveQueue { .. }
+            | Command::RestartTurns
+            | Command::BorrowWith(_)
+            | Command::InstallGrantWithUnits(_)
             | administration!() => Ok(()),
         }
     }

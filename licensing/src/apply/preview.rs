@@ -12,7 +12,7 @@ pub enum Preview {
     Refusal(Rejection),
     /// It repeats the request of this session, and has the effect of a heartbeat.
     Heartbeat(SessionNo),
-    /// It may start a session or get a permit. Only applying it decides.
+    /// It may start a session, or get a permit or a ticket. Only applying it decides.
     Undecided,
 }
 
@@ -48,11 +48,13 @@ impl Ledger {
         }
     }
 
-    /// Whether a command would first end a session, a ghost or extra seats of the license.
+    /// Whether a command would first end a session, a ghost or extra seats of the license, or change a ticket.
     pub(super) fn has_overdue(&self, license: LicenseId) -> bool {
         let at = self.meta.at;
         self.sessions.overdue_of(license, self.meta.session_time).is_some()
             || self.ghosts.over_of(license, at).is_some()
+            || self.sharing.holdings.over_of(license, at).is_some()
+            || self.sharing.queues.due_of(license, self.meta.session_time).is_some()
             || self.extra_seats(license).is_some_and(|extra| extra.until <= at)
     }
 }
@@ -60,6 +62,13 @@ impl Ledger {
 const fn depends_on_sessions(rejection: &Rejection) -> bool {
     matches!(
         rejection,
-        Rejection::SeatLimitReached { .. } | Rejection::GhostLimitReached { .. } | Rejection::HolderLimitReached { .. }
+        Rejection::SeatLimitReached { .. }
+            | Rejection::GhostLimitReached { .. }
+            | Rejection::HolderLimitReached { .. }
+            | Rejection::UnitLimitReached { .. }
+            | Rejection::RuleLimitReached { .. }
+            | Rejection::UseTooLarge { .. }
+            | Rejection::QueueFull { .. }
+            | Rejection::RequestIdReused
     )
 }

@@ -30,6 +30,7 @@ impl Ledger {
                 {
                     self.end_ghost(license, holder);
                 }
+                self.end_ghost_holding(no);
                 Ok(Outcome::Released { by_this: false })
             }
         }

@@ -2,7 +2,7 @@
 //!
 //! The audit log shows each consequence like the command with the same effect, so its readers need no rules for grants.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::activation::PlanExtras;
@@ -16,6 +16,7 @@ use crate::id::{LicenseId, PlanId, ProductId};
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
 use crate::session::EndCause;
+use crate::sharing::units::UnitTerms;
 use crate::site::{Allotment, GrantedExtras, GrantedTerms, InstallGrant, NOT_GRANTED, Named, Site};
 use crate::time::At;
 use crate::token_room::TokenRoom;
@@ -63,11 +64,16 @@ impl Ledger {
         &mut self,
         grant: &InstallGrant,
         extras: &[GrantedExtras],
+        units: &BTreeMap<LicenseId, UnitTerms>,
     ) -> Result<Outcome, Rejection> {
         let extras_of = |id| extras.iter().find(|extras| extras.id == id);
         self.check_installable(grant)?;
         for granted in &grant.licenses {
             self.check_granted_kind(granted, extras_of(granted.id))?;
+            validate::optional(units.get(&granted.id), UnitTerms::validate)?;
+            if units.contains_key(&granted.id) && extras_of(granted.id).is_some_and(|it| it.activation.is_some()) {
+                return Err(Self::units_with_activations());
+            }
         }
         // Nothing is rejected from here on. Without the row, the old grant does not restrict the changes.
         let old = self.site.remove(());
@@ -97,7 +103,9 @@ impl Ledger {
         for allotment in &allotments {
             self.shrink_pools(allotment);
             self.end_seats_beyond(allotment.limit, &allotment.pools);
+            self.fit_units(allotment, units.get(&allotment.id).cloned().unwrap_or_default());
         }
+        self.touch_queues(None);
         self.site.put(Site {
             serial: grant.serial,
             file: Arc::clone(&grant.file),
@@ -156,7 +164,7 @@ impl Ledger {
     }
 
     /// Runs and records a command. It is rejected only if there is nothing to do.
-    fn run_for_grant(&mut self, command: Command) {
+    pub(super) fn run_for_grant(&mut self, command: Command) {
         if self.run(Actor::System, &command).is_ok() {
             self.record_for_grant(command);
         }
@@ -223,7 +231,7 @@ impl Ledger {
     /// A pool follows the vendor's license, even to another plan of its product. Other licenses are placed by their plan.
     fn place_of(&self, license: &License, former: Option<&Allotment>, allotments: &[Allotment]) -> Option<usize> {
         // A revoked pool counts as long as machines may run on its seats.
-        if is_revoked(license) && self.seats_in_use(license.id) == 0 && self.ghosts.count(license.id) == 0 {
+        if is_revoked(license) && !self.may_be_running(license.id) {
             return None;
         }
         let product = |plan| self.plan(plan).map(|plan| plan.product);
@@ -277,24 +285,14 @@ impl Ledger {
 
     /// Reduces the pools in proportion to their seats, if they have more than the allotment.
     fn shrink_pools(&mut self, allotment: &Allotment) {
-        let seats_of = |pool: &LicenseId| (*pool, u64::from(self.catalogue.known_terms(*pool).seats()));
+        let seats_of = |pool: &LicenseId| (*pool, self.catalogue.known_terms(*pool).seats());
         let stands = |pool: &&LicenseId| !self.license(**pool).is_some_and(is_revoked);
-        let pools: Vec<_> = allotment.pools.iter().filter(stands).map(seats_of).collect();
-        let mut wanted: u64 = pools.iter().map(|(_, seats)| seats).sum();
-        let mut left = u64::from(allotment.limit);
-        for (pool, seats) in pools {
-            if wanted <= left {
-                return;
-            }
-            let share = (seats * left + wanted / 2) / wanted;
-            (wanted, left) = (wanted - seats, left - share);
-            if share < seats {
-                let seats = Some(u32::try_from(share).ok());
-                self.run_for_grant(Command::UpdateLicense(UpdateLicense {
-                    seats,
-                    ..unchanged(pool)
-                }));
-            }
+        let pools = allotment.pools.iter().filter(stands).map(seats_of).collect();
+        for (pool, share) in Allotment::reduced_shares(pools, allotment.limit) {
+            self.run_for_grant(Command::UpdateLicense(UpdateLicense {
+                seats: Some(Some(share)),
+                ..unchanged(pool)
+            }));
         }
     }
 

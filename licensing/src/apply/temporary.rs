@@ -58,6 +58,7 @@ impl Ledger {
                     self.end_session(actor, no, EndCause::Revoked { reason });
                 }
                 self.close_activations(actor, license.id);
+                self.refuse_tickets(actor, license.id, None);
             }
         }
         Ok(self.change_license(license))

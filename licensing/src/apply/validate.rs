@@ -64,7 +64,7 @@ pub(super) fn text(field: &str, text: &str) -> Checked {
     bounded_text(field, text, TEXT_CHARS_MAX)
 }
 
-fn bounded_text(field: &str, text: &str, max: usize) -> Checked {
+pub(super) fn bounded_text(field: &str, text: &str, max: usize) -> Checked {
     check(is_plain(text, 1..=max), field, || {
         format!(
             "give 1 to {max} characters without control characters; this has {}",
@@ -261,7 +261,7 @@ pub(super) fn extra_seats(seats: u32) -> Checked {
     count("seats", seats, 1..=SEATS_MAX)
 }
 
-fn count(field: &str, count: u32, allowed: RangeInclusive<u32>) -> Checked {
+pub(super) fn count(field: &str, count: u32, allowed: RangeInclusive<u32>) -> Checked {
     check(allowed.contains(&count), field, || {
         format!("give {} to {}, not {count}", allowed.start(), allowed.end())
     })

@@ -17,7 +17,9 @@ use crate::identity::User;
 use crate::outcome::Rejection;
 use crate::retention::History;
 use crate::session::EndCause;
-use crate::time::At;
+use crate::sharing::queue::Departure;
+use crate::sharing::{Counts, Requester, UnitUse};
+use crate::time::{At, Span};
 use crate::version::ClusterVersion;
 
 pub use topic::Topic;
@@ -138,16 +140,41 @@ pub enum AuditEvent {
         /// The license's activations now.
         in_use: u32,
     },
+    /// What the session in the previous `Granted` leaf holds of a shared license.
+    Charged {
+        license: LicenseId,
+        /// The session's public name.
+        session: SessionName,
+        /// Its number.
+        no: SessionNo,
+        holder: HolderKey,
+        /// The units and counted features that it named.
+        named: Counts,
+        units: Vec<UnitUse>,
+        requester: Requester,
+        /// How long it had a ticket, if it had one.
+        waited: Option<Span>,
+    },
+    /// A ticket ended without a session.
+    LeftQueue {
+        license: LicenseId,
+        holder: HolderKey,
+        /// What it would have cost.
+        units: Counts,
+        requester: Requester,
+        waited: Span,
+        cause: Departure,
+    },
 }
 
 impl AuditEvent {
-    /// Whether it is kept as long as [`History::Sessions`], by its own time: a rejected acquire, a sign-in, and the start
-    /// or end of an activation, which names a computer. Sessions are kept by their end. The permission for a user token is kept forever, because
-    /// it is the only record of that token.
+    /// Whether it is kept as long as [`History::Sessions`], by its own time: a rejected acquire, a ticket that left its
+    /// queue, a sign-in, and the start or end of an activation, which names a computer. Sessions are kept by their end.
+    /// The permission for a user token is kept forever, because it is the only record of that token.
     pub fn ages_like_sessions(&self) -> bool {
         match self {
             Self::Refused { license, .. } => license.is_some(),
-            Self::Activated { .. } | Self::Deactivated { .. } => true,
+            Self::Activated { .. } | Self::Deactivated { .. } | Self::LeftQueue { .. } => true,
             Self::Changed { command } => matches!(
                 command,
                 Command::SignIn(_) | Command::SignInByProvider(_) | Command::SignOut { .. }
@@ -155,6 +182,7 @@ impl AuditEvent {
             Self::Granted { .. }
             | Self::Ended { .. }
             | Self::Identified { .. }
+            | Self::Charged { .. }
             | Self::Dropped { .. }
             | Self::Linked { .. } => false,
         }

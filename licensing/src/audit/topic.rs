@@ -20,6 +20,8 @@ pub enum Topic {
     Plan(PlanId),
     /// Started and ended activations of a license.
     Activations(LicenseId),
+    /// What the sessions of a license were charged, and its tickets that ended without a session.
+    Sharing(LicenseId),
 }
 
 impl Topic {
@@ -35,6 +37,7 @@ impl Topic {
             Self::License(license) => (4, *license.as_bytes()),
             Self::Plan(plan) => (5, *plan.as_bytes()),
             Self::Activations(license) => (6, *license.as_bytes()),
+            Self::Sharing(license) => (7, *license.as_bytes()),
         };
         let mut bytes = [0; Self::BYTES];
         bytes[0] = kind;
@@ -47,6 +50,9 @@ impl Topic {
             AuditEvent::Granted { license, .. } | AuditEvent::Ended { license, .. } => vec![Self::Seats(*license)],
             AuditEvent::Activated { license, .. } | AuditEvent::Deactivated { license, .. } => {
                 vec![Self::Activations(*license)]
+            }
+            AuditEvent::Charged { license, .. } | AuditEvent::LeftQueue { license, .. } => {
+                vec![Self::Sharing(*license)]
             }
             AuditEvent::Refused {
                 license: Some(license), ..
@@ -67,10 +73,13 @@ impl Topic {
                 | Command::RevokeLicense { license, .. }
                 | Command::ExtendLicense { license, .. }
                 | Command::RenewLicense { license, .. }
+                | Command::SetRules { license, .. }
                 | Command::MoveLicense { license, .. } => vec![Self::License(*license)],
                 Command::CreatePlan(create) => vec![Self::Plan(create.id)],
                 Command::UpdatePlan(update) => vec![Self::Plan(update.id)],
                 Command::SetPlan(set) => vec![Self::Plan(set.id())],
+                Command::SetPlanUnits(set) => vec![Self::Plan(set.id())],
+                Command::ChangeUnits(change) => vec![Self::License(change.license)],
                 Command::SetLicense(set) => vec![Self::License(set.id())],
                 Command::ExtendTrial { license, .. } => vec![Self::Activations(*license)],
                 Command::Tick
@@ -92,6 +101,11 @@ impl Topic {
                 | Command::CheckPermit(_)
                 | Command::EndActivation(_)
                 | Command::InstallGrantWith(_)
+                | Command::KeepTicket { .. }
+                | Command::LeaveQueue { .. }
+                | Command::RestartTurns
+                | Command::BorrowWith(_)
+                | Command::InstallGrantWithUnits(_)
                 | administration!() => Vec::new(),
             },
         }
@@ -112,5 +126,6 @@ mod tests {
         assert_eq!(key(Topic::License(license)), (4, 7));
         assert_eq!(key(Topic::Plan(PlanId::from_bytes([9; 16]))), (5, 9));
         assert_eq!(key(Topic::Activations(license)), (6, 7));
+        assert_eq!(key(Topic::Sharing(license)), (7, 7));
     }
 }

@@ -4,6 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::command::{Acquire, AcquireByAddress, AcquireByUser, Asked, Command, ForPermit};
 use crate::machine::Mark;
+use crate::sharing::Counts;
+use crate::sharing::facts::Facts;
 use crate::time::At;
 
 /// Take a seat, with further details of the request.
@@ -35,6 +37,12 @@ pub enum Detail {
     Permit(ForPermit),
     /// When the application's build was released.
     Released(At),
+    /// The units and counted features that it uses.
+    Use(Counts),
+    /// What is known about it, for rules.
+    Facts(Box<Facts>),
+    /// It gets a ticket if it does not fit.
+    MayWait,
 }
 
 impl Acquirer {
@@ -61,6 +69,9 @@ impl<'a> From<&'a AcquireWith> for Asked<'a> {
                 Detail::Mark(mark) => asked.mark = Some(mark),
                 Detail::Permit(permit) => asked.permit = Some(permit),
                 Detail::Released(at) => asked.released = Some(*at),
+                Detail::Use(named) => asked.wants.named = Some(named).filter(|named| !named.is_empty()),
+                Detail::Facts(facts) => asked.wants.facts = Some(facts),
+                Detail::MayWait => asked.wants.may_wait = true,
             }
         }
         asked

@@ -35,6 +35,7 @@ macro_rules! administration {
             | $crate::command::Command::CreateIdentityProvider(_)
             | $crate::command::Command::UpdateIdentityProvider(_)
             | $crate::command::Command::UpdateProviderTrust { .. }
+            | $crate::command::Command::SetProvider(_)
             | $crate::command::Command::RemoveIdentityProvider { .. }
             | $crate::command::Command::SignInByProvider(_)
             | $crate::command::Command::UnlinkIdentities { .. }

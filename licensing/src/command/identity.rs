@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::administration;
-use crate::command::{Acquire, Command, ForPermit};
+use crate::command::{Acquire, Command, ForPermit, Wants, Write};
 use crate::id::{CustomerId, HolderKey, LoginId, PersonId, ProviderId, SecretHash, SubjectHash};
 use crate::identity::{ProviderKind, ProviderTerms, User};
 use crate::machine::Mark;
@@ -38,6 +38,27 @@ pub struct UpdateIdentityProvider {
     pub terms: Option<ProviderTerms>,
     /// The new encrypted client secret; `Some(None)` removes it.
     pub client_secret: Option<Option<Arc<[u8]>>>,
+}
+
+/// Add or change an identity provider, together with its scope.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetProvider {
+    pub provider: Write<CreateIdentityProvider, UpdateIdentityProvider>,
+    /// For a change: whether the addresses of all its accounts count as verified from now on.
+    pub trust_email: Option<bool>,
+    /// For a new provider: the one customer that it serves. A change keeps what it has.
+    pub customer: Option<CustomerId>,
+    /// The claim of its tokens that lists the user's groups.
+    pub groups_claim: Option<Arc<str>>,
+}
+
+impl SetProvider {
+    pub const fn id(&self) -> ProviderId {
+        match &self.provider {
+            Write::Create(create) => create.id,
+            Write::Update(update) => update.id,
+        }
+    }
 }
 
 /// Sign in with an account at an identity provider.
@@ -102,6 +123,8 @@ pub(crate) struct Asked<'a> {
     pub(crate) permit: Option<&'a ForPermit>,
     /// When the application's build was released, if it says so.
     pub(crate) released: Option<At>,
+    /// Its units, its facts and whether it may wait.
+    pub(crate) wants: Wants<'a>,
 }
 
 impl<'a> From<&'a Acquire> for Asked<'a> {
@@ -113,6 +136,7 @@ impl<'a> From<&'a Acquire> for Asked<'a> {
             mark: None,
             permit: None,
             released: None,
+            wants: Wants::default(),
         }
     }
 }
@@ -174,6 +198,14 @@ impl Command {
             | Self::ExtendTrial { .. }
             | Self::RenewLicense { .. }
             | Self::MoveLicense { .. }
+            | Self::SetPlanUnits(_)
+            | Self::ChangeUnits(_)
+            | Self::SetRules { .. }
+            | Self::KeepTicket { .. }
+            | Self::LeaveQueue { .. }
+            | Self::RestartTurns
+            | Self::BorrowWith(_)
+            | Self::InstallGrantWithUnits(_)
             | Self::InstallGrantWith(_)
             | administration!() => None,
         }

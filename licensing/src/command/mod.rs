@@ -12,6 +12,7 @@ mod identity;
 mod name;
 mod people;
 mod record;
+mod sharing;
 mod since;
 
 pub use acquire_with::{AcquireWith, Acquirer, Detail};
@@ -24,8 +25,12 @@ pub use catalogue::{
 pub use document::{AuditNote, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments};
 pub use entry::{Entry, Proposal, Request};
 pub(crate) use identity::Asked;
-pub use identity::{AcquireByAddress, AcquireByUser, CreateIdentityProvider, SignInByProvider, UpdateIdentityProvider};
+pub use identity::{
+    AcquireByAddress, AcquireByUser, CreateIdentityProvider, SetProvider, SignInByProvider, UpdateIdentityProvider,
+};
 pub use people::{AcceptInvitation, AllowUserToken, CreatePerson, NewInvitation, SignIn, UpdatePerson, UserTokenStep};
+pub(crate) use sharing::Wants;
+pub use sharing::{BorrowWith, ChangeUnits, SetPlanUnits, UnitChange};
 
 use std::sync::Arc;
 
@@ -36,11 +41,12 @@ use crate::dates::SetLicense;
 use crate::epoch::BeginEpoch;
 use crate::id::{
     ActivationNo, ApiTokenId, ClusterId, CustomerId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, LoginId,
-    NodeId, PersonId, ProviderId, SecretHash, SessionHash, SessionNo,
+    NodeId, PersonId, ProviderId, SecretHash, SessionHash, SessionNo, TicketNo,
 };
 use crate::loan::Borrow;
 use crate::session::ClientInfo;
-use crate::site::{InstallGrant, InstallGrantWith};
+use crate::sharing::rules::Rules;
+use crate::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits};
 use crate::temporary::{ExtraSeats, ReplaceKey};
 use crate::time::At;
 use crate::version::ClusterVersion;
@@ -347,6 +353,33 @@ pub enum Command {
         if_version: u32,
         customer: CustomerId,
     },
+    /// Create or change a plan, together with its units.
+    SetPlanUnits(Box<SetPlanUnits>),
+    /// Change what a license has of its units.
+    ChangeUnits(Box<ChangeUnits>),
+    /// Replace the rules of a license.
+    SetRules {
+        license: LicenseId,
+        /// The version of the rules that the caller read; the command is rejected if it has changed.
+        if_version: Option<u32>,
+        rules: Arc<Rules>,
+    },
+    /// The client of a ticket still waits.
+    KeepTicket {
+        ticket: TicketNo,
+    },
+    /// The client of a ticket gives it up.
+    LeaveQueue {
+        ticket: TicketNo,
+    },
+    /// A new leader gives each ticket whose share is set aside a whole turn.
+    RestartTurns,
+    /// Borrow a seat of a license with units or rules.
+    BorrowWith(Box<BorrowWith>),
+    /// Install a grant that has units.
+    InstallGrantWithUnits(Box<InstallGrantWithUnits>),
+    /// Add or change an identity provider, together with its customer and its claim of groups.
+    SetProvider(Box<SetProvider>),
 }
 
 /// Take a seat.

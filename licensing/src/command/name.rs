@@ -76,6 +76,15 @@ impl Command {
             Self::RenewLicense { .. } => "renew_license",
             Self::MoveLicense { .. } => "move_license",
             Self::InstallGrantWith(_) => "install_grant_with",
+            Self::SetPlanUnits(_) => "set_plan_units",
+            Self::ChangeUnits(_) => "change_units",
+            Self::SetRules { .. } => "set_rules",
+            Self::KeepTicket { .. } => "keep_ticket",
+            Self::LeaveQueue { .. } => "leave_queue",
+            Self::RestartTurns => "restart_turns",
+            Self::BorrowWith(_) => "borrow_seat_with",
+            Self::InstallGrantWithUnits(_) => "install_grant_with_units",
+            Self::SetProvider(_) => "set_provider_scope",
         }
     }
 }

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::command::{AcceptInvitation, Command, CreateIdentityProvider, UpdateIdentityProvider};
+use crate::command::{AcceptInvitation, Command, CreateIdentityProvider, UpdateIdentityProvider, Write};
+use crate::sharing::rules::Rules;
 
 impl Command {
     /// The command without documents, hashes of passwords and encrypted secrets of second factors and identity providers,
@@ -36,6 +37,22 @@ impl Command {
             Self::WriteDocuments(write) => (write.writes, write.license) = (Vec::new(), None),
             // The grant's file has the rest.
             Self::InstallGrantWith(with) => return Self::InstallGrant(with.grant.clone()),
+            Self::InstallGrantWithUnits(with) => return Self::InstallGrant(with.grant.grant.clone()),
+            // Rules can be large, and they name people.
+            Self::SetRules { rules, .. } => {
+                *rules = Arc::new(Rules {
+                    patience: rules.patience,
+                    ..Rules::default()
+                })
+            }
+            Self::SetProvider(set) => match &mut set.provider {
+                Write::Create(create) => create.client_secret.iter_mut().for_each(|it| *it = Arc::default()),
+                Write::Update(update) => update
+                    .client_secret
+                    .iter_mut()
+                    .flatten()
+                    .for_each(|it| *it = Arc::default()),
+            },
             // Readers of the log know one kind of record for a new end.
             Self::RenewLicense {
                 license, expires_at, ..
@@ -108,6 +125,12 @@ impl Command {
             | Self::EndActivation(_)
             | Self::ExtendTrial { .. }
             | Self::MoveLicense { .. }
+            | Self::SetPlanUnits(_)
+            | Self::ChangeUnits(_)
+            | Self::KeepTicket { .. }
+            | Self::LeaveQueue { .. }
+            | Self::RestartTurns
+            | Self::BorrowWith(_)
             | Self::Borrow(_)
             | Self::EndLoan { .. } => {}
         }

@@ -81,6 +81,15 @@ impl Command {
             | Self::ExtendTrial { .. }
             | Self::RenewLicense { .. }
             | Self::MoveLicense { .. }
+            | Self::SetPlanUnits(_)
+            | Self::ChangeUnits(_)
+            | Self::SetRules { .. }
+            | Self::KeepTicket { .. }
+            | Self::LeaveQueue { .. }
+            | Self::RestartTurns
+            | Self::BorrowWith(_)
+            | Self::InstallGrantWithUnits(_)
+            | Self::SetProvider(_)
             | Self::InstallGrantWith(_) => ClusterVersion::V3,
         }
     }

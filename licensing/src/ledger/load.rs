@@ -3,6 +3,7 @@
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::row::{Row, RowKey};
+use crate::sharing::Tenure;
 use crate::state::LoadError;
 use crate::time::Hour;
 
@@ -46,6 +47,7 @@ impl Ledger {
         self.ghosts.build_index();
         self.machines.build_index(|no| self.sessions.live.contains(no));
         self.activations.build_index();
+        self.sharing.build_index();
         self.answers.build_index();
         self.hours.build_index()?;
         self.members.build_index()?;
@@ -63,6 +65,7 @@ impl Ledger {
             && self.ghosts.index_follows_rows()
             && self.machines.index_follows_rows(|no| self.sessions.live.contains(no))
             && self.activations.index_follows_rows()
+            && self.sharing.index_follows_rows()
             && self.answers.index_follows_rows()
             && self.hours.index_follows_rows()
             && self.members.index_follows_rows()
@@ -141,6 +144,7 @@ impl Ledger {
             }
         }
         self.check_activations()?;
+        self.check_sharing()?;
         self.check_people()
     }
 
@@ -170,6 +174,36 @@ impl Ledger {
             }),
             None => Ok(()),
         }
+    }
+
+    /// Checks the references of units, rules, holdings and tickets.
+    fn check_sharing(&self) -> Result<(), LoadError> {
+        let sharing = &self.sharing;
+        if let Some(row) = sharing.plans.iter().find(|row| self.plan(row.plan).is_none()) {
+            let (row, missing) = (RowKey::PlanUnits(row.plan), RowKey::Plan(row.plan));
+            return Err(LoadError::Dangling { row, missing });
+        }
+        for row in sharing.licenses.iter() {
+            self.check_license(RowKey::LicenseUnits(row.license), row.license)?;
+        }
+        for row in sharing.rulebooks.rows.iter() {
+            self.check_license(RowKey::LicenseRules(row.license), row.license)?;
+        }
+        for ticket in sharing.queues.rows.iter() {
+            self.check_license(RowKey::Ticket(ticket.no), ticket.license)?;
+        }
+        for holding in sharing.holdings.rows.iter() {
+            let (row, own) = (RowKey::Holding(holding.session), (holding.license, holding.holder));
+            self.check_license(row, holding.license)?;
+            let session = self
+                .session(holding.session)
+                .map(|session| (session.license, session.holder));
+            if session != Some(own).filter(|_| !matches!(holding.tenure, Tenure::Ghost { .. })) {
+                let problem = "it is a ghost with a live session, or its holder has no such session";
+                return Err(LoadError::Impossible { row, problem });
+            }
+        }
+        Ok(())
     }
 
     /// Checks the references of people, logins, links, accounts, and the additional data of tokens and sessions.
@@ -207,6 +241,13 @@ impl Ledger {
             require(knows(link.person), row, RowKey::Person(link.person))?;
             let is_there = self.identities.providers.contains(link.provider);
             require(is_there, row, RowKey::IdentityProvider(link.provider))?;
+        }
+        for scope in self.identities.scopes.iter() {
+            let (row, missing) = (
+                RowKey::ProviderScope(scope.provider),
+                RowKey::IdentityProvider(scope.provider),
+            );
+            require(self.identities.providers.contains(scope.provider), row, missing)?;
         }
         for held in self.identities.users.iter() {
             let (row, missing) = (RowKey::SessionUser(held.session), RowKey::Session(held.session));

@@ -11,10 +11,12 @@ mod load;
 mod loans;
 mod lookup;
 mod people;
+mod sharing;
 
 pub use crate::apply::preview::Preview;
 pub use crate::seats::Seats;
 pub use crate::state::{LoadError, SessionState};
+pub use sharing::RuleTest;
 
 use crate::audit::AuditRecord;
 use crate::branding::Branding;
@@ -30,7 +32,7 @@ use crate::row::{self, Row, RowKey, Table};
 use crate::site::Site;
 use crate::state::{
     Activations, Answers, Assignments, Catalogue, Ghosts, Hours, Identities, Machines, Members, People, Rows, Sessions,
-    Texts,
+    Sharing, Texts,
 };
 use crate::time::{At, SESSION_TIME_STEP_MAX, SessionTime};
 use crate::usage::UsageHour;
@@ -44,6 +46,7 @@ pub struct Ledger {
     pub(crate) ghosts: Ghosts,
     pub(crate) machines: Machines,
     pub(crate) activations: Activations,
+    pub(crate) sharing: Sharing,
     pub(crate) answers: Answers,
     pub(crate) hours: Hours,
     pub(crate) members: Members,

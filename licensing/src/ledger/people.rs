@@ -80,6 +80,26 @@ impl Ledger {
         rows_after(&self.identities.providers, after)
     }
 
+    /// The providers that are not limited to one customer, in id order.
+    pub fn providers_for_everybody(&self) -> impl Iterator<Item = &IdentityProvider> {
+        self.identities.providers_of(None)
+    }
+
+    /// The providers that serve only this customer, in id order.
+    pub fn providers_of(&self, customer: CustomerId) -> impl Iterator<Item = &IdentityProvider> {
+        self.identities.providers_of(Some(customer))
+    }
+
+    /// The one customer that a provider serves, if it is limited to one.
+    pub fn provider_customer(&self, provider: ProviderId) -> Option<CustomerId> {
+        self.identities.customer_of(provider)
+    }
+
+    /// The claim of a provider's tokens that lists the user's groups.
+    pub fn groups_claim(&self, provider: ProviderId) -> Option<&str> {
+        self.identities.scopes.get(provider)?.groups_claim.as_deref()
+    }
+
     /// The person that is linked to an account.
     pub fn identity(&self, subject: SubjectHash) -> Option<&Identity> {
         self.identities.links.get(subject)

@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 use crate::document::DocumentKey;
 use crate::id::{
     ActivationNo, ApiTokenId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, PlanId,
-    ProductId, ProviderId, RequestId, SecretHash, SessionNo, SubjectHash,
+    ProductId, ProviderId, RequestId, SecretHash, SessionNo, SubjectHash, TicketNo,
 };
 use crate::meta::Meta;
 use crate::time::Hour;

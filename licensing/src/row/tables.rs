@@ -44,6 +44,12 @@ macro_rules! tables {
             32 "activations" Activations since V3: activation::Activation(license: LicenseId, no: ActivationNo) in activations.rows;
             33 "turnover" Turnover since V3: activation::Turnover(license: LicenseId) in activations.turnover;
             34 "recreated" Recreated since V3: activation::Recreated(license: LicenseId, no: ActivationNo) in activations.recreated;
+            35 "plan_units" PlanUnits since V3: sharing::PlanUnits(plan: PlanId) in sharing.plans;
+            36 "license_units" LicenseUnits since V3: sharing::LicenseUnits(license: LicenseId) in sharing.licenses;
+            37 "license_rules" LicenseRules since V3: sharing::LicenseRules(license: LicenseId) in sharing.rulebooks.rows;
+            38 "holdings" Holdings since V3: sharing::Holding(session: SessionNo) in sharing.holdings.rows;
+            39 "tickets" Tickets since V3: sharing::Ticket(no: TicketNo) in sharing.queues.rows;
+            40 "provider_scopes" ProviderScopes since V3: identity::ProviderScope(provider: ProviderId) in identities.scopes;
         }
     };
 }

@@ -23,6 +23,7 @@ mod records;
 mod rows;
 mod session_index;
 mod sessions;
+mod sharing;
 mod temporary;
 mod texts;
 
@@ -41,4 +42,5 @@ pub(crate) use people::People;
 pub(crate) use rows::{Record, Rows};
 pub use sessions::SessionState;
 pub(crate) use sessions::Sessions;
+pub(crate) use sharing::{Bucket, Limit, Rulebook, Sharing, Tallies};
 pub(crate) use texts::Texts;

@@ -108,6 +108,8 @@ impl History {
             AuditEvent::Refused { holder: None, .. }
             | AuditEvent::Changed { .. }
             | AuditEvent::Identified { .. }
+            | AuditEvent::Charged { .. }
+            | AuditEvent::LeftQueue { .. }
             | AuditEvent::Dropped { .. }
             | AuditEvent::Activated { .. }
             | AuditEvent::Deactivated { .. }
@@ -213,6 +215,14 @@ impl Limits {
             | Command::RenewLicense { .. }
             | Command::MoveLicense { .. }
             | Command::InstallGrantWith(_)
+            | Command::SetPlanUnits(_)
+            | Command::ChangeUnits(_)
+            | Command::SetRules { .. }
+            | Command::KeepTicket { .. }
+            | Command::LeaveQueue { .. }
+            | Command::RestartTurns
+            | Command::BorrowWith(_)
+            | Command::InstallGrantWithUnits(_)
             | administration!() => {}
         }
         self.limit()

@@ -117,7 +117,11 @@ fn begun(table: &impl ReadableTable<u64, &'static [u8]>, no: SessionNo) -> Resul
         let leaf = decode(&record)?;
         match leaf.content().event {
             _ if leaf.content().seq != command => break,
-            AuditEvent::Granted { no: own, .. } | AuditEvent::Identified { no: own, .. } if own == no => {
+            AuditEvent::Granted { no: own, .. }
+            | AuditEvent::Identified { no: own, .. }
+            | AuditEvent::Charged { no: own, .. }
+                if own == no =>
+            {
                 found.push(record);
             }
             _ => {}

@@ -121,7 +121,9 @@ fn drop_orphans(tx: &WriteTransaction, sweep: &mut Sweep, live: &[SessionNo]) ->
         };
         match leaf.content().event {
             // The starts of sessions that ended before the snapshot were deleted with their ends.
-            AuditEvent::Granted { no, .. } | AuditEvent::Identified { no, .. } if live.binary_search(&no).is_err() => {
+            AuditEvent::Granted { no, .. } | AuditEvent::Identified { no, .. } | AuditEvent::Charged { no, .. }
+                if live.binary_search(&no).is_err() =>
+            {
                 orphans.push(record);
             }
             _ => {}

@@ -50,9 +50,10 @@ pub(crate) fn kept(all: &History, from: KeptFrom) -> History {
     let is_kept = |record: &&AuditRecord| {
         let leaf = content(record);
         match &leaf.event {
-            AuditEvent::Granted { no, .. } | AuditEvent::Ended { no, .. } | AuditEvent::Identified { no, .. } => {
-                !over.contains(no)
-            }
+            AuditEvent::Granted { no, .. }
+            | AuditEvent::Ended { no, .. }
+            | AuditEvent::Identified { no, .. }
+            | AuditEvent::Charged { no, .. } => !over.contains(no),
             AuditEvent::Refused { license, .. } => license.is_none() || !is_old(&leaf),
             AuditEvent::Changed { command } => !is_old(&leaf) || !is_sign_in(command),
             AuditEvent::Activated { .. } | AuditEvent::Deactivated { .. } => !is_old(&leaf),

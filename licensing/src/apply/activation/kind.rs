@@ -60,6 +60,9 @@ pub(crate) fn validate_terms(activation: &ActivationTerms, terms: &PlanTerms) ->
 impl Ledger {
     pub(crate) fn set_plan(&mut self, actor: Actor, set: &SetPlan) -> Result<Outcome, Rejection> {
         let (id, activation) = (set.id(), set.activation);
+        if activation.is_some() && self.unit_terms(id).is_some() {
+            return Err(Self::units_with_activations());
+        }
         let check = |terms| validate::optional(activation.as_ref(), |activation| validate_terms(activation, terms));
         let (outcome, command) = match &set.plan {
             Write::Create(create) => {
@@ -102,6 +105,12 @@ impl Ledger {
         if license.plan != to && (is_trial(license.plan) || is_trial(to)) {
             return Err(not_allowed(
                 "the key of a trial is public, so no license moves from or to its plan",
+            ));
+        }
+        if !self.is_same_kind(license.plan, to) && self.rules(license.id).is_some_and(|row| !row.rules.rules.is_empty())
+        {
+            return Err(not_allowed(
+                "rules apply only to floating seats; remove the license's rules first",
             ));
         }
         if !self.is_same_kind(license.plan, to) && self.loan_count(license.id) > 0 {

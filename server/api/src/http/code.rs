@@ -68,6 +68,18 @@ codes! {
     GhostLimitReached = "GHOST_LIMIT_REACHED", CONFLICT, "Too many clients are offline";
     /// The holder has reached the plan's limit of sessions.
     HolderLimitReached = "HOLDER_LIMIT_REACHED", CONFLICT, "Too many sessions for one holder";
+    /// Not enough of `unit` is free. Try again later, wait in the queue, or use fewer.
+    UnitLimitReached = "UNIT_LIMIT_REACHED", CONFLICT, "Not enough units are free";
+    /// The maximum in `rule` of the license's rules is reached. Try again later, or ask the license administrator.
+    RuleLimitReached = "RULE_LIMIT_REACHED", CONFLICT, "A maximum is reached";
+    /// The request would wait, but its holder or its license has the maximum number of tickets. Try again later.
+    QueueFull = "QUEUE_FULL", CONFLICT, "The queue is full";
+    /// The `rule` of the license's rules denies the request. Ask the license administrator.
+    DeniedByRule = "DENIED_BY_RULE", FORBIDDEN, "A rule denies the request";
+    /// The request does not fit even if nobody else uses the license. Use at most `limit` of `unit`.
+    UseTooLarge = "USE_TOO_LARGE", FORBIDDEN, "The request can never fit";
+    /// The plan has units and no default use, so the request needs `use`.
+    UseRequired = "USE_REQUIRED", FORBIDDEN, "The request must name its units";
     /// The license's seats are assigned by name, and this user has none. Ask the license administrator to assign one.
     SeatNotAssigned = "SEAT_NOT_ASSIGNED", FORBIDDEN, "No seat is assigned to you";
     /// All seats of the license are assigned. Unassign one first, or add seats to the license.

@@ -21,6 +21,7 @@ pub mod resource;
 pub mod return_to;
 pub mod sealed;
 pub mod seat_text;
+pub mod sharing_refusals;
 pub mod sorted_page;
 pub mod text;
 pub mod time;

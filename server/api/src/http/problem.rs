@@ -8,6 +8,7 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_TYPE, HeaderName, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::response::{IntoResponse, Response};
 use licensing::outcome::Kind;
+use licensing::sharing::Counter;
 use licensing::time::{At, Span};
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -44,6 +45,15 @@ pub struct Problem {
     /// How much of the limit is in use.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub in_use: Option<u32>,
+    /// The unit that the refusal is about, or `seats`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unit: Option<String>,
+    /// How much of it the request needs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub wanted: Option<u32>,
+    /// The position of the rule that refused the request, from 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rule: Option<u32>,
     /// The page where the license can be renewed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub renewal_url: Option<String>,
@@ -83,7 +93,11 @@ struct Content {
     status: StatusCode,
     detail: String,
     retry_after: Option<u64>,
-    usage: Option<(u32, u32)>,
+    limit: Option<u32>,
+    in_use: Option<u32>,
+    unit: Option<String>,
+    wanted: Option<u32>,
+    rule: Option<u32>,
     renewal_url: Option<String>,
     explanation_url: Option<String>,
     updates_until: Option<At>,
@@ -102,7 +116,11 @@ impl ApiError {
             status: code.status(),
             detail: detail.into(),
             retry_after: None,
-            usage: None,
+            limit: None,
+            in_use: None,
+            unit: None,
+            wanted: None,
+            rule: None,
             renewal_url: None,
             explanation_url: None,
             updates_until: None,
@@ -149,7 +167,31 @@ impl ApiError {
     /// Sets the limit, and how much of it is in use.
     #[must_use]
     pub fn usage(self, limit: u32, in_use: u32) -> Self {
-        self.with(|content| content.usage = Some((limit, in_use)))
+        self.limit(limit).with(|content| content.in_use = Some(in_use))
+    }
+
+    /// Sets only the limit.
+    #[must_use]
+    pub fn limit(self, limit: u32) -> Self {
+        self.with(|content| content.limit = Some(limit))
+    }
+
+    /// Sets the counter that a refusal is about, and how much of it the request needs.
+    #[must_use]
+    pub fn wanted(self, counter: &Counter, wanted: Option<u32>) -> Self {
+        self.with(|content| (content.unit, content.wanted) = (Some(counter.to_string()), wanted))
+    }
+
+    /// Sets the position of the rule that refused.
+    #[must_use]
+    pub fn rule(self, position: Option<u32>) -> Self {
+        self.with(|content| content.rule = position)
+    }
+
+    /// Replaces the code and the status.
+    #[must_use]
+    pub fn with_code(self, code: Code) -> Self {
+        self.with(|content| (content.code, content.status) = (code, code.status()))
     }
 
     /// Sets the page where the license can be renewed, if the product has one.
@@ -192,6 +234,11 @@ impl ApiError {
         self.0.code
     }
 
+    /// What happened and what to do next.
+    pub fn detail(&self) -> &str {
+        &self.0.detail
+    }
+
     /// The cause, for the log.
     pub fn cause(&self) -> Option<&str> {
         self.0.cause.as_deref()
@@ -208,8 +255,11 @@ impl ApiError {
             detail: content.detail.clone(),
             request_id: request_id.to_owned(),
             retry_after: content.retry_after,
-            limit: content.usage.map(|(limit, _)| limit),
-            in_use: content.usage.map(|(_, in_use)| in_use),
+            limit: content.limit,
+            in_use: content.in_use,
+            unit: content.unit.clone(),
+            wanted: content.wanted,
+            rule: content.rule,
             renewal_url: content.renewal_url.clone(),
             explanation_url: content.explanation_url.clone(),
             updates_until: content.updates_until.map(Timestamp),

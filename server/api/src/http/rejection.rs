@@ -13,6 +13,7 @@ use usher_node::documents::CommitError;
 use super::activation_refusals as wording;
 use super::code::Code;
 use super::problem::ApiError;
+use super::sharing_refusals as sharing;
 use super::time::Timestamp;
 use crate::time_zone::day;
 
@@ -102,6 +103,29 @@ impl From<Rejection> for ApiError {
                 retry_after,
             } => wording::moves_used_up(limit, period, retry_after),
             Rejection::ActivationEnded => wording::activation_ended(),
+            Rejection::UnitLimitReached {
+                counter,
+                wanted,
+                limit,
+                in_use,
+                kept,
+            } => sharing::unit_limit(&counter, wanted, (limit, in_use), kept),
+            Rejection::RuleLimitReached {
+                rule,
+                counter,
+                wanted,
+                limit,
+                in_use,
+            } => sharing::rule_limit(rule, &counter, wanted, (limit, in_use)),
+            Rejection::DeniedByRule { rule, counter } => sharing::denied(rule, &counter),
+            Rejection::UseTooLarge {
+                counter,
+                wanted,
+                most,
+                rule,
+            } => sharing::too_large(&counter, wanted, most, rule),
+            Rejection::UseRequired => sharing::use_required(),
+            Rejection::QueueFull { limit, is_of_holder } => sharing::queue_full(limit, is_of_holder),
             Rejection::SessionNotFound => no_such_session(),
             Rejection::SessionExpired => Self::new(
                 Code::SessionExpired,
@@ -249,6 +273,7 @@ pub fn not_found(kind: Kind) -> ApiError {
             Code::NotFound,
             "The cluster has no node with this number. Run `usher status` to list the nodes.",
         ),
+        Kind::Ticket => ApiError::new(Code::NotFound, "The ticket is not in a queue. Repeat the acquire."),
         Kind::Product
         | Kind::Plan
         | Kind::Customer
@@ -260,6 +285,7 @@ pub fn not_found(kind: Kind) -> ApiError {
         | Kind::IdentityProvider
         | Kind::Assignment
         | Kind::Activation
+        | Kind::Rules
         | Kind::Retention => ApiError::new(
             Code::NotFound,
             format!("No such {kind}. Check the id, or list the existing ones."),

@@ -279,6 +279,8 @@ fn asked_for(record: &AuditRecord, query: &AuditQuery) -> Result<Option<Record>,
         AuditEvent::Linked { .. } => (EventKind::Linked, None),
         AuditEvent::Activated { .. } => (EventKind::Activated, None),
         AuditEvent::Deactivated { .. } => (EventKind::Deactivated, None),
+        AuditEvent::Charged { .. } => (EventKind::Charged, None),
+        AuditEvent::LeftQueue { .. } => (EventKind::LeftQueue, None),
     };
     let wanted = query.command.as_deref();
     if query.event.is_some_and(|wanted| wanted != event) || wanted.is_some_and(|wanted| command != Some(wanted)) {

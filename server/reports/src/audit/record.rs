@@ -113,6 +113,10 @@ pub(crate) enum EventKind {
     Activated,
     /// An activation ended; `reason` says why.
     Deactivated,
+    /// What the session that was just granted holds of a license with units, rules or a queue.
+    Charged,
+    /// A ticket left the queue without a session; `reason` says why.
+    LeftQueue,
 }
 
 impl Record {
@@ -261,6 +265,18 @@ impl Record {
                 reason: Some(cause.name().to_owned()),
                 ..self.of_activation(EventKind::Deactivated, license, activation, in_use)
             },
+            AuditEvent::Charged { license, session, .. } => Self {
+                event: EventKind::Charged,
+                subject: Some(session.to_string()),
+                license: Some(license.to_string()),
+                ..self
+            },
+            AuditEvent::LeftQueue { license, holder, .. } => Self {
+                event: EventKind::LeftQueue,
+                license: Some(license.to_string()),
+                holder: Some(holder.to_string()),
+                ..self
+            },
             AuditEvent::Dropped { history, before } => Self {
                 event: EventKind::Dropped,
                 history: Some(history.name()),
@@ -300,6 +316,7 @@ pub(super) fn subject(command: &Command) -> Option<String> {
         | Command::ExtendLicense { license, .. }
         | Command::RenewLicense { license, .. }
         | Command::MoveLicense { license, .. }
+        | Command::SetRules { license, .. }
         | Command::ExtendTrial { license, .. }
         | Command::AssignSeat { license, .. }
         | Command::UnassignSeat { license, .. } => license.to_string(),
@@ -331,10 +348,18 @@ pub(super) fn subject(command: &Command) -> Option<String> {
         Command::Borrow(borrow) => borrow.license.to_string(),
         Command::SetPlan(set) => set.id().to_string(),
         Command::SetLicense(set) => set.id().to_string(),
+        Command::SetPlanUnits(set) => set.id().to_string(),
+        Command::SetProvider(set) => set.id().to_string(),
+        Command::ChangeUnits(change) => change.license.to_string(),
         Command::Tick
         | Command::CheckPermit(_)
         | Command::EndActivation(_)
         | Command::InstallGrantWith(_)
+        | Command::KeepTicket { .. }
+        | Command::LeaveQueue { .. }
+        | Command::RestartTurns
+        | Command::BorrowWith(_)
+        | Command::InstallGrantWithUnits(_)
         | Command::EndLoan { .. }
         | Command::Acquire(_)
         | Command::AcquireByUser(_)

@@ -1,0 +1,105 @@
+//! Counted units, such as cores or credits: what a plan defines, and what a license has of them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::id::{AdditionNo, LicenseId, PlanId};
+use crate::sharing::{Counter, Counts};
+use crate::time::At;
+
+/// The maximum number of units of a plan, and of names in a request.
+pub const UNITS_MAX: usize = 16;
+/// The maximum number of counted features of a plan.
+pub const FEATURES_MAX: usize = 64;
+/// The maximum number of current additions of a license.
+pub const ADDITIONS_MAX: usize = 64;
+/// The largest amount, cost and count.
+pub const COUNT_MAX: u32 = 1_000_000_000;
+/// The maximum length of the name of a unit or a counted feature.
+pub const NAME_CHARS_MAX: usize = 32;
+
+/// Whether a unit or a counted feature can have this name.
+pub fn is_name(name: &str) -> bool {
+    let is_name_byte = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'_' | b'-');
+    name.starts_with(|first: char| first.is_ascii_lowercase())
+        && name.len() <= NAME_CHARS_MAX
+        && name.bytes().all(is_name_byte)
+        && name != Counter::SEATS
+}
+
+/// How the sessions of one holder combine.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Counting {
+    /// Their uses add up.
+    #[default]
+    Sum,
+    /// Only the largest use counts.
+    Largest,
+}
+
+/// A unit of a plan.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Unit {
+    /// The amount of a license that does not set its own.
+    pub amount: u32,
+    pub counting: Counting,
+}
+
+/// A counted feature: a name for so many of a unit.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Feature {
+    pub unit: Arc<str>,
+    pub cost: u32,
+}
+
+/// The units of a plan. The default is none.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnitTerms {
+    pub units: BTreeMap<Arc<str>, Unit>,
+    pub features: BTreeMap<Arc<str>, Feature>,
+    /// What a request is charged if it names nothing; `None` if it is refused.
+    pub default_use: Option<Counts>,
+}
+
+impl UnitTerms {
+    /// The cost of units and counted features by unit, or the first name that the plan does not have.
+    pub fn cost<'a>(&self, named: &'a Counts) -> Result<Counts, &'a str> {
+        let mut cost = Counts::new();
+        for (name, count) in named {
+            let (unit, each) = self.features.get(name).map_or((name, 1), |it| (&it.unit, it.cost));
+            let (unit, _) = self.units.get_key_value(unit).ok_or(&**name)?;
+            let total = cost.entry(Arc::clone(unit)).or_default();
+            *total = total.saturating_add(count.saturating_mul(each));
+        }
+        Ok(cost)
+    }
+}
+
+/// The row of a plan with units.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PlanUnits {
+    pub plan: PlanId,
+    pub terms: UnitTerms,
+}
+
+/// More of a unit until a date.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Addition {
+    pub no: AdditionNo,
+    pub unit: Arc<str>,
+    pub count: u32,
+    /// From this time on it does not count. The next change of the row removes it.
+    pub until: At,
+}
+
+/// The row of a license whose amounts differ from those of its plan.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LicenseUnits {
+    pub license: LicenseId,
+    /// Amounts instead of the plan's. Those of units that the plan does not have are ignored.
+    pub own: Counts,
+    /// The oldest first.
+    pub additions: Vec<Addition>,
+}
