@@ -108,14 +108,29 @@ impl Leadership {
     pub(crate) async fn tick(self: Arc<Self>) {
         let mut ticks = tokio::time::interval(TICK_EVERY);
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut restarted_in = None;
         loop {
             ticks.tick().await;
+            let term = self.term_led();
+            if term != restarted_in && self.restart_turns().await {
+                restarted_in = term;
+            }
             // Sessions that expire at the same time are ended in several ticks, so that other requests are served in
             // between.
             while let Some(pause) = self.tick_once().await {
                 sleep(pause).await;
             }
         }
+    }
+
+    /// Gives the tickets whose share is set aside a whole turn, if this node leads. Returns whether nothing remains to do.
+    async fn restart_turns(&self) -> bool {
+        let is_needed = self.term_led().is_some() && self.machine.ledger(Ledger::has_turns);
+        !is_needed
+            || self
+                .propose(vec![Proposal::by_system(Command::RestartTurns)])
+                .await
+                .is_ok()
     }
 
     /// Adds a tick, if this node leads. Returns the pause before the next one, if more sessions have expired.

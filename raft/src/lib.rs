@@ -50,6 +50,7 @@ mod stored;
 mod suite;
 mod supported_version;
 mod tls;
+mod turns;
 mod types;
 mod wire;
 

@@ -27,6 +27,7 @@ use tokio::sync::{broadcast, watch};
 use crate::digests::Digests;
 use crate::feed::{Feed, SessionUpdate};
 use crate::stored::{damaged, decode, encode};
+use crate::turns::Turns;
 use crate::types::{Answers, LogId, Membership, Payload, SnapshotMeta, TypeConfig};
 
 /// openraft with this state machine.
@@ -56,6 +57,8 @@ struct Shared {
     applied: watch::Sender<u64>,
     /// Notifies the subscribers of sessions.
     feed: Feed,
+    /// Wakes those who wait for a ticket. It is locked only while `state` is.
+    turns: Turns,
     /// The error that stopped the checkpoints, if one did.
     failed: watch::Sender<Option<String>>,
     /// When the last snapshot was built, and how long that took.
@@ -158,6 +161,7 @@ impl Machine {
                 writing: tokio::sync::Mutex::default(),
                 applied: watch::Sender::new(index),
                 feed: Feed::default(),
+                turns: Turns::default(),
                 failed: watch::Sender::new(None),
                 built: watch::Sender::new(None),
             }),
@@ -238,6 +242,13 @@ impl Machine {
         while self.ledger(Ledger::seq) < seq {
             // The sender is in `self`, so the wait cannot fail.
             let _ = applied.changed().await;
+        }
+    }
+
+    /// Waits until a ticket is ready or has ended.
+    pub(crate) async fn wait_for_turn(&self, ticket: licensing::id::TicketNo) {
+        if let Some(mut turn) = self.ledger(|ledger| self.shared.turns.watch(ledger, ticket)) {
+            let _closed = turn.changed().await;
         }
     }
 
@@ -387,7 +398,11 @@ impl RaftStateMachine<TypeConfig> for Machine {
             let (answers, is_raised) = {
                 let mut state = self.state();
                 let before = state.ledger.cluster_version();
+                let called = state.ledger.tickets_called();
                 let answers = state.apply(id, entry.payload);
+                if state.ledger.tickets_called() != called {
+                    self.shared.turns.call(&state.ledger);
+                }
                 (answers, state.ledger.cluster_version() > before)
             };
             if is_raised {
@@ -424,6 +439,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
         *self.state() = state;
         self.shared.applied.send_replace(index);
         self.shared.feed.send_reload();
+        self.ledger(|ledger| self.shared.turns.call(ledger));
         Ok(())
     }
 

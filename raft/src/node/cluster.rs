@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use licensing::command::Proposal;
-use licensing::id::{NodeId, Seq};
+use licensing::id::{NodeId, Seq, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Applied;
 use licensing::time::At;
@@ -99,6 +99,11 @@ impl Cluster {
     pub async fn wait_for_command(&self, seq: Seq) -> Result<(), ProposeError> {
         let applied = timeout(READ_WITHIN, self.machine.wait_for_command(seq)).await;
         applied.map_err(|_| ProposeError::OutcomeUnknown)
+    }
+
+    /// Waits until this node's ledger shows that a ticket is ready or has ended.
+    pub async fn wait_for_turn(&self, ticket: TicketNo) {
+        self.machine.wait_for_turn(ticket).await;
     }
 
     /// Whether a majority confirms the leader now. A leader that is cut off still considers itself the leader.
