@@ -6,7 +6,7 @@ use licensing::machine::{Mark, SessionMachine};
 use licensing::row::Row;
 
 use super::activations::FOR_PERMIT;
-use super::{ADDRESS, AT, HOLDER, INSTANCE, LICENSE, SESSION, acquire, by_user};
+use super::{ADDRESS, AT, HOLDER, INSTANCE, LICENSE, SESSION, acquire, by_user, sharing};
 
 const MARK: HolderKey = HolderKey::from_bytes([0x31; 16]);
 
@@ -23,7 +23,7 @@ pub(crate) fn acquirers() -> Vec<Acquirer> {
 }
 
 pub(crate) fn details() -> Vec<Detail> {
-    vec![
+    let details = [
         Detail::Mark(Mark {
             by_machine: MARK,
             by_instance: Some(HolderKey::from_bytes([0x32; 16])),
@@ -31,7 +31,8 @@ pub(crate) fn details() -> Vec<Detail> {
         }),
         Detail::Permit(FOR_PERMIT),
         Detail::Released(AT),
-    ]
+    ];
+    details.into_iter().chain(sharing::details()).collect()
 }
 
 pub(super) fn command() -> Command {

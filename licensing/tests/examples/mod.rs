@@ -4,6 +4,7 @@ pub(crate) mod activations;
 pub(crate) mod documents;
 mod loans;
 pub(crate) mod machines;
+pub(crate) mod sharing;
 mod site;
 
 use std::sync::Arc;
@@ -170,6 +171,7 @@ pub(crate) fn commands() -> Vec<(&'static str, Command)> {
                 customer: CUSTOMER,
             },
         ])
+        .chain(sharing::commands())
         .map(|command| (command.name(), command))
         .collect()
 }
@@ -622,6 +624,7 @@ pub(crate) fn outcomes() -> Vec<(&'static str, Outcome)> {
         ("admitted", Outcome::Admitted { node: NODE }),
         ("rejected", Outcome::Rejected(Rejection::SessionReleased)),
         ("permitted", activations::outcome()),
+        ("queued", sharing::QUEUED),
     ]
 }
 
@@ -711,6 +714,7 @@ pub(crate) fn rejections() -> Vec<(String, Rejection)> {
     rejections
         .into_iter()
         .chain(activations::rejections())
+        .chain(sharing::rejections())
         .map(|rejection| (variant_name(&rejection), rejection))
         .collect()
 }
@@ -736,6 +740,8 @@ pub(crate) fn kinds() -> Vec<Kind> {
         Assignment,
         Retention,
         Kind::Activation,
+        Kind::Ticket,
+        Kind::Rules,
     ]
 }
 
@@ -795,6 +801,9 @@ pub(crate) fn refusals() -> Vec<Refusal> {
         LicenseRevoked,
         Other,
         NotAssigned,
+        Refusal::UnitLimit,
+        Refusal::RuleLimit,
+        Refusal::DeniedByRule,
     ]
 }
 
@@ -861,6 +870,8 @@ pub(crate) fn audit_events() -> Vec<(&'static str, AuditEvent)> {
         ),
         ("activated", activations::ACTIVATED),
         ("deactivated", activations::DEACTIVATED),
+        ("charged", sharing::charged()),
+        ("left_queue", sharing::left_queue()),
     ]
 }
 
@@ -935,6 +946,7 @@ pub(crate) fn rows() -> Vec<Row> {
     rows.push(site::row());
     rows.push(loans::row());
     rows.push(machines::row());
+    rows.extend(sharing::rows());
     rows
 }
 

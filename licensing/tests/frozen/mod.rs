@@ -69,6 +69,15 @@ fn the_bytes_of_the_small_enums_are_frozen() {
     check_small("old_keys", examples::old_keys());
     check_small("license_changes", examples::documents::license_changes());
     check_small("license_actions", examples::documents::license_actions());
+    check_small("counters", examples::sharing::counters());
+    check_small("countings", examples::sharing::countings());
+    check_small("tenures", examples::sharing::tenures());
+    check_small("turns", examples::sharing::turns());
+    check_small("departures", examples::sharing::departures());
+    check_small("unit_changes", examples::sharing::unit_changes());
+    check_small("effects", examples::sharing::effects());
+    check_small("pers", examples::sharing::pers());
+    check_small("subjects", examples::sharing::subjects());
 }
 
 #[test]

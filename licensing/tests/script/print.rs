@@ -134,6 +134,14 @@ pub(crate) fn leaf(leaf: &AuditLeaf, start: At) -> String {
         AuditEvent::Dropped { history, before } => format!("{} before {} are dropped", history.name(), before.ms()),
         AuditEvent::Activated { in_use, .. } => format!("activated, {in_use} in use"),
         AuditEvent::Deactivated { cause, in_use, .. } => format!("deactivated ({}), {in_use} in use", cause.name()),
+        AuditEvent::Charged { units, waited, .. } => {
+            let units = units
+                .iter()
+                .map(|it| format!(", {} {} ({}/{})", it.count, it.unit, it.in_use, it.amount));
+            let waited = waited.map(|waited| format!(", after {}", length(waited)));
+            format!("charged a seat{}", units.chain(waited).collect::<String>())
+        }
+        AuditEvent::LeftQueue { waited, cause, .. } => format!("left the queue after {}: {cause:?}", length(*waited)),
         AuditEvent::Linked { person, customer, .. } => match customer {
             Some(customer) => format!("{person} of {customer} was made, and their account is known"),
             None => format!("an account is known to be {person}'s"),

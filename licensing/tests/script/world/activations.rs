@@ -123,7 +123,7 @@ impl World {
         Vec::new()
     }
 
-    fn latest(&self) -> LicenseId {
+    pub(super) fn latest(&self) -> LicenseId {
         LicenseId::from_bytes(bytes(&self.license))
     }
 

@@ -1,6 +1,7 @@
 //! A ledger with names: what the commands of scripts do to it.
 
 mod activations;
+mod sharing;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -51,6 +52,7 @@ pub(crate) struct World {
     leaves: Vec<AuditLeaf>,
     hours: Vec<UsageHour>,
     kept: activations::Kept,
+    waiting: sharing::Waiting,
 }
 
 impl World {
@@ -67,6 +69,7 @@ impl World {
             leaves: Vec::new(),
             hours: Vec::new(),
             kept: activations::Kept::default(),
+            waiting: sharing::Waiting::new(),
         };
         // A script that founds a cluster does so first, so nothing is done for it here.
         world.ledger.apply(&Entry::at(START, Vec::new()));
@@ -83,6 +86,10 @@ impl World {
             "deactivate" => self.deactivate(words),
             "grant" => self.grant(words),
             "back-up" | "restore" => self.copy(words),
+            "take" => self.take(words),
+            "keep" | "leave" | "restart-turns" => self.about_ticket(words),
+            "queue" => self.queue(),
+            "level" => self.level(words),
             "heartbeat" => self.heartbeat(words),
             "tick" => self.tick(span(words.plain(1))),
             "jump" => self.jump(words.plain(1)),
@@ -205,6 +212,8 @@ impl World {
             Outcome::Admitted { node } => format!("node {node}"),
             Outcome::Rejected(rejection) => print::rejection(rejection),
             Outcome::Permitted(permit) => print::permit(permit, self.now),
+            Outcome::Queued(place) if place.is_ready => format!("position {}, ready", place.position),
+            Outcome::Queued(place) => format!("position {}", place.position),
         }]
     }
 
@@ -252,12 +261,16 @@ impl World {
             client,
         };
         let command = match words.value("borrow") {
-            Some(until) => borrow(ask, date(until, self.now).unwrap(), words),
-            None => by(ask, words).with(mark(words).into_iter().collect()),
+            Some(until) => sharing::with_use(borrow(ask, date(until, self.now).unwrap(), words), words),
+            None => by(ask, words).with(mark(words).into_iter().chain(sharing::details(words)).collect()),
         };
         let outcome = self.propose(Actor::Client, words, command);
         if let (Some(name), Outcome::Granted(allowance)) = (words.after("as"), &outcome) {
             self.sessions.insert(name.to_owned(), allowance.session);
+        }
+        if let (Some(name), Outcome::Queued(place)) = (words.after("as"), &outcome) {
+            self.waiting
+                .insert(name.to_owned(), (place.ticket, self.last.clone().unwrap()));
         }
         let mut printed = self.outcome(&outcome);
         if let (true, Outcome::Granted(allowance)) = (words.has("details"), &outcome) {
@@ -426,6 +439,7 @@ impl World {
         let is_creation = matches!(
             command,
             Command::SetPlan(_)
+                | Command::SetPlanUnits(_)
                 | Command::SetLicense(_)
                 | Command::CreatePlan(_)
                 | Command::CreateLicense(_)
@@ -484,7 +498,9 @@ impl World {
                 email: optional(words.value("email")),
                 reference: optional(words.value("reference")),
             }),
-            "plan" => activations::with_kind(self.plan(words), words),
+            "plan" => sharing::with_units(activations::with_kind(self.plan(words), words), words),
+            "add-units" => self.add_units(words),
+            "rule" | "patience" => self.set_rules(words),
             "license" => activations::with_dates(self.create_license(words), words),
             "update-license" => update_license(words),
             "suspend" => Command::SuspendLicense {

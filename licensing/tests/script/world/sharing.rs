@@ -1,0 +1,191 @@
+//! The commands of scripts about units, rules and the queue. A ticket has the name that its session will get.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use licensing::command::{Actor, BorrowWith, ChangeUnits, Command, Detail, Proposal, SetPlanUnits, UnitChange, Write};
+use licensing::id::TicketNo;
+use licensing::outcome::Outcome;
+use licensing::sharing::facts::{Facts, Subject};
+use licensing::sharing::queue::Turn;
+use licensing::sharing::rules::{Effect, Per, Rule};
+use licensing::sharing::units::{Counting, Feature, Unit, UnitTerms};
+use licensing::sharing::{Counter, Counts, Level};
+
+use super::World;
+use crate::script::words::{Words, date, span};
+
+/// The acquires that got a ticket, by its name.
+pub(super) type Waiting = BTreeMap<String, (TicketNo, Proposal)>;
+
+impl World {
+    /// `take TICKET`: repeats its acquire.
+    pub(super) fn take(&mut self, words: &Words) -> Vec<String> {
+        let name = words.plain(1);
+        let outcome = self.apply(self.waiting[name].1.clone()).outcome;
+        if let Outcome::Granted(allowance) = &outcome {
+            self.sessions.insert(name.to_owned(), allowance.session);
+        }
+        self.outcome(&outcome)
+    }
+
+    /// `keep TICKET`, `leave TICKET` and `restart-turns`
+    pub(super) fn about_ticket(&mut self, words: &Words) -> Vec<String> {
+        let ticket = || self.waiting[words.plain(1)].0;
+        let command = match words.command() {
+            "keep" => Command::KeepTicket { ticket: ticket() },
+            "leave" => Command::LeaveQueue { ticket: ticket() },
+            _ => Command::RestartTurns,
+        };
+        let outcome = self.propose(Actor::Client, words, command);
+        self.outcome(&outcome)
+    }
+
+    /// `queue`
+    pub(super) fn queue(&self) -> Vec<String> {
+        let tickets = self.ledger.tickets_of(self.latest()).map(|ticket| {
+            let (name, _) = self.waiting.iter().find(|(_, (no, _))| *no == ticket.no).unwrap();
+            let turn = match ticket.turn {
+                Turn::Waiting => "waiting",
+                Turn::Saving => "saving",
+                Turn::Ready { .. } => "ready",
+                Turn::Missed => "missed",
+            };
+            format!("{name} {turn}")
+        });
+        let tickets: Vec<_> = tickets.collect();
+        vec![if tickets.is_empty() {
+            "empty".to_owned()
+        } else {
+            tickets.join(", ")
+        }]
+    }
+
+    /// `level COUNTER`
+    pub(super) fn level(&self, words: &Words) -> Vec<String> {
+        let mut levels = self.ledger.levels(self.latest()).into_iter();
+        let (_, level) = levels.find(|(counter, _)| counter.name() == words.plain(1)).unwrap();
+        let Level {
+            amount,
+            in_use,
+            reserved,
+            set_aside,
+            free,
+        } = level;
+        vec![format!(
+            "of {amount}: {in_use} in use, {reserved} reserved, {set_aside} set aside, {free} free"
+        )]
+    }
+
+    /// `add-units UNIT count=N until=DATE`
+    pub(super) fn add_units(&self, words: &Words) -> Command {
+        Command::ChangeUnits(Box::new(ChangeUnits {
+            license: self.latest(),
+            if_version: None,
+            change: UnitChange::Add {
+                unit: words.plain(1).into(),
+                count: words.number("count").unwrap(),
+                until: date(words.value("until").unwrap(), self.now).unwrap(),
+            },
+        }))
+    }
+
+    /// `patience LENGTH`, and `rule EFFECT COUNTER [count=N] [project=NAME]`, which adds to the license's rules.
+    pub(super) fn set_rules(&self, words: &Words) -> Command {
+        let license = self.latest();
+        let row = self.ledger.rules(license);
+        let mut rules = row.map(|row| (*row.rules).clone()).unwrap_or_default();
+        match words.command() {
+            "patience" => rules.patience = span(words.plain(1)),
+            _ => rules.rules.push(rule(words)),
+        }
+        Command::SetRules {
+            license,
+            if_version: None,
+            rules: Arc::new(rules),
+        }
+    }
+}
+
+fn rule(words: &Words) -> Rule {
+    let count = || words.number("count").unwrap();
+    let effect = match words.plain(1) {
+        "allow" => Effect::Allow,
+        "deny" => Effect::Deny,
+        "reserve" => Effect::Reserve(count()),
+        "maximum" => Effect::Maximum(count()),
+        "maximum-each-project" => Effect::MaximumEach(count(), Per::Project),
+        "priority" => Effect::Priority(count().try_into().unwrap()),
+        "borrow" => Effect::Borrow(count()),
+        other => panic!("no effect {other}"),
+    };
+    Rule {
+        effect,
+        counter: Counter::named(words.plain(2)),
+        subjects: words.value("project").map(|name| vec![Subject::Project(name.into())]),
+    }
+}
+
+/// Counts such as `cores:16,solver:1`.
+fn counts(text: Option<&str>) -> Counts {
+    let pairs = text.into_iter().flat_map(|text| text.split(','));
+    let pairs = pairs.map(|pair| pair.split_once(':').unwrap());
+    pairs
+        .map(|(name, count)| (name.into(), count.parse().unwrap()))
+        .collect()
+}
+
+fn facts(words: &Words) -> Option<Facts> {
+    Some(Facts {
+        project: Some(words.value("project")?.into()),
+        ..Facts::default()
+    })
+}
+
+/// The details of an acquire, from `use=`, `project=` and `wait`.
+pub(super) fn details(words: &Words) -> impl Iterator<Item = Detail> + use<> {
+    let details = [
+        words.value("use").map(|text| Detail::Use(counts(Some(text)))),
+        facts(words).map(|facts| Detail::Facts(facts.into())),
+        words.has("wait").then_some(Detail::MayWait),
+    ];
+    details.into_iter().flatten()
+}
+
+/// A loan with the units in `use=`.
+pub(super) fn with_use(command: Command, words: &Words) -> Command {
+    match (command, words.value("use")) {
+        (Command::Borrow(borrow), named @ Some(_)) => Command::BorrowWith(Box::new(BorrowWith {
+            borrow: *borrow,
+            named: counts(named),
+            facts: facts(words).unwrap_or_default(),
+        })),
+        (command, _) => command,
+    }
+}
+
+/// A plan with the units in `units=` and `largest=`, the costs of `features=` in its first unit, and `default=`.
+pub(super) fn with_units(command: Command, words: &Words) -> Command {
+    let of = |word, counting| {
+        let amounts = counts(words.value(word)).into_iter();
+        amounts.map(move |(name, amount)| (name, Unit { amount, counting }))
+    };
+    let units: BTreeMap<_, _> = of("units", Counting::Sum)
+        .chain(of("largest", Counting::Largest))
+        .collect();
+    let (plan, unit) = match (command, units.keys().next()) {
+        (Command::CreatePlan(create), Some(unit)) => (Write::Create(create), unit.clone()),
+        (Command::UpdatePlan(update), Some(unit)) => (Write::Update(update), unit.clone()),
+        (command, _) => return command,
+    };
+    let feature = |(name, cost)| {
+        let unit = unit.clone();
+        (name, Feature { unit, cost })
+    };
+    let units = UnitTerms {
+        units,
+        features: counts(words.value("features")).into_iter().map(feature).collect(),
+        default_use: words.value("default").map(|text| counts(Some(text))),
+    };
+    Command::SetPlanUnits(Box::new(SetPlanUnits { plan, units }))
+}
