@@ -90,6 +90,7 @@ impl<'a> Joined<'a> {
         none.with(usher_seats::routes(), |all| &all.seats)
             .with(usher_licenses::catalogue::routes(), |all| &all.api)
             .with(usher_licenses::licenses::routes(), |all| &all.api)
+            .with(usher_licenses::sharing::routes(), |all| &all.api)
             .with(usher_seats::loans::routes(), |all| &all.api)
             .with(usher_seats::activations::routes(), |all| &all.api)
             .with(usher_billing::api::routes(), |all| &all.billing)

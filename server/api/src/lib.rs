@@ -33,6 +33,7 @@ use usher_node::backups::Backups;
 use usher_node::endless::{Endless, Installed};
 use usher_node::keyed_hash::LookupKey;
 use usher_node::limits::ApiLimits;
+use usher_node::limits::long_polls::LongPolls;
 use usher_node::listener::TrustedProxies;
 use usher_node::metrics::Metrics;
 use usher_node::outbox::Worker;
@@ -86,6 +87,8 @@ pub struct ApiConfig {
     pub finish_upgrade_after: Option<Span>,
     /// Limits for callers.
     pub limits: ApiLimits,
+    /// The places for clients that wait in a queue.
+    pub long_polls: LongPolls,
     /// Becomes true when the node shuts down, which ends open streams.
     pub stopping: watch::Receiver<bool>,
     /// The reverse proxies whose headers show the clients' addresses.

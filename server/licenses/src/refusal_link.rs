@@ -47,7 +47,7 @@ pub fn beginning(holder: HolderKey) -> [u8; 8] {
 }
 
 /// The address of the explanation for the refused user. `None` for refusals that have other causes than the license's
-/// seats.
+/// seats, units and rules.
 pub fn explanation_url(
     api: &Api,
     license: LicenseId,
@@ -74,6 +74,10 @@ pub fn explanation_url(
         } => (limit, in_use + ghosts, retry_after),
         // Waiting does not help if no seat is assigned.
         Rejection::SeatNotAssigned { seats, assigned, .. } => (seats, assigned, Span::default()),
+        Rejection::UnitLimitReached { limit, in_use, .. } | Rejection::RuleLimitReached { limit, in_use, .. } => {
+            (limit, in_use, Span::default())
+        }
+        Rejection::DeniedByRule { .. } => (0, 0, Span::default()),
         _ => return None,
     };
     let facts = LinkFacts {
@@ -92,6 +96,15 @@ pub fn explanation_url(
 }
 
 impl LinkFacts {
+    /// Whether `retry_after` applies. It does not if seats were free, but kept for others.
+    pub const fn has_end(&self) -> bool {
+        match self.reason {
+            Reason::SeatLimit => self.in_use >= self.limit,
+            Reason::GhostLimit | Reason::HolderLimit => true,
+            _ => false,
+        }
+    }
+
     /// The link's secret.
     pub fn write(&self, key: &LookupKey) -> String {
         let said = self.to_bytes();
@@ -146,11 +159,14 @@ impl LinkFacts {
 }
 
 /// The reasons for which links are created.
-const REASONS: [Reason; 4] = [
+const REASONS: [Reason; 7] = [
     Reason::SeatLimit,
     Reason::GhostLimit,
     Reason::HolderLimit,
     Reason::NotAssigned,
+    Reason::UnitLimit,
+    Reason::RuleLimit,
+    Reason::DeniedByRule,
 ];
 
 fn number(reason: Reason) -> u8 {

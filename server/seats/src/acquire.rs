@@ -1,101 +1,45 @@
 //! Acquires a seat.
 
-use std::sync::Arc;
-
 use axum::extract::State;
-use axum::http::HeaderMap;
-use axum::response::Response;
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{IntoResponse, Response};
 use licensing::activation::Mover;
-use licensing::command::{
-    Acquire, AcquireByAddress, AcquireByUser, Acquirer, Actor, Command, Detail, EndActivation, Proposal,
-};
+use licensing::command::{Actor, Command, EndActivation, Proposal};
 use licensing::id::{ActivationNo, LicenseId, SecretHash, Seq, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
-use licensing::session::ClientInfo;
 use licensing::version::ClusterVersion;
 use pasted::{Fault, LicenseKey};
 use raft::ProposeError;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
+use usher_api::http::activation_refusals::client_too_old;
 use usher_api::http::code::Code;
-use usher_api::http::extract::{Json, maybe_object};
+use usher_api::http::extract::Json;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
-use usher_api::http::seat_text::{ClientText, KeyText, SessionSecret, UserToken};
-use usher_api::http::text::{HardwareId, Instance, RequestName};
+use usher_api::http::seat_text::UserToken;
+use usher_api::http::sharing_refusals::for_released_client;
 use usher_licenses::refusal_link::explanation_url;
-use usher_node::keyed_hash::{SessionId, fingerprint_hash};
 use utoipa::ToSchema;
 
 use crate::activations::hardware::Parts;
 use crate::activations::permit::{Permit, permit};
 use crate::admission::{Admission, admit};
 use crate::after_recovery::{if_empty, soften};
+use crate::call::Call;
 use crate::headers::{ClientHeaders, Protocol};
 use crate::heartbeat::renew;
 use crate::measured::{CallKind, measured};
 use crate::refusal::{lists_machines, refused};
+use crate::request::AcquireRequest;
 use crate::response::respond;
 use crate::state::SeatsApi;
-use crate::user::{Authenticated, user_of};
-use crate::{Seat, check_certificate, find_session, seat};
-use usher_api::http::activation_refusals::client_too_old;
-
-/// A request for a seat.
-#[derive(Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct AcquireRequest {
-    /// The license key.
-    license_key: KeyText,
-    /// The machine's fingerprint.
-    hardware_id: HardwareId,
-    /// The user's token: a user token of this server, or a token of an identity provider that is accepted for acquiring
-    /// seats. An empty string means none. If no provider is accepted, providers' tokens are ignored.
-    jwt_token: Option<UserToken>,
-    /// Identifies the request. Repeating it with the same `request_id`, license and hardware returns the same session.
-    /// Without it, every call is a new request.
-    request_id: Option<RequestName>,
-    /// The `session_id` of a session of the same holder. The new session replaces it.
-    replaces: Option<SessionSecret>,
-    /// Information about the client.
-    #[serde(default, deserialize_with = "maybe_object")]
-    client: Option<ClientBody>,
-}
-
-/// Information about the client, shown to operators. It is not verified. With some plans, `instance` also distinguishes
-/// holders.
-#[derive(Default, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct ClientBody {
-    /// Identifies this instance if several run on the machine.
-    instance: Option<Instance>,
-    /// The host name.
-    hostname: Option<ClientText>,
-    /// The application's name.
-    app: Option<ClientText>,
-    /// The application's version.
-    version: Option<ClientText>,
-    /// The operating system.
-    os: Option<ClientText>,
-    /// The SDK and its version.
-    sdk: Option<ClientText>,
-}
-
-impl From<ClientBody> for ClientInfo {
-    fn from(client: ClientBody) -> Self {
-        let said = |text: Option<ClientText>| text.filter(|text| !text.is_empty()).map(Arc::from);
-        Self {
-            instance: client.instance.filter(|text| !text.is_empty()).map(Arc::from),
-            hostname: said(client.hostname),
-            app: said(client.app),
-            version: said(client.version),
-            os: said(client.os),
-            sdk: said(client.sdk),
-        }
-    }
-}
+use crate::user::user_of;
+use crate::wait::Queued;
+use crate::wants::Address;
+use crate::{Seat, check_certificate, seat};
 
 /// A session, or a permit for a client that takes permits.
 #[derive(Debug, Serialize, ToSchema)]
@@ -103,6 +47,25 @@ impl From<ClientBody> for ClientInfo {
 pub(crate) enum Acquired {
     Seat(Seat),
     Permit(Permit),
+}
+
+/// The result of an acquire that is not refused.
+#[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
+enum Answered {
+    Acquired(Acquired),
+    Queued(Queued),
+}
+
+impl From<Seat> for Answered {
+    fn from(seat: Seat) -> Self {
+        Self::Acquired(Acquired::Seat(seat))
+    }
+}
+
+impl From<Permit> for Answered {
+    fn from(permit: Permit) -> Self {
+        Self::Acquired(Acquired::Permit(permit))
+    }
 }
 
 /// Acquire a seat. If the license's seats are activations, this activates the machine.
@@ -126,49 +89,78 @@ pub(crate) enum Acquired {
     ), (
         "Usher-Replace" = Option<String>, Header, nullable = false, pattern = "^act_[0-9a-f]{16}$",
         description = "The activation to end if no seat is free. It costs a move.",
+    ), (
+        "Usher-Wait" = Option<String>, Header, nullable = false, pattern = "^(true|false)$",
+        description = "`true` if the request gets a ticket when it does not fit.",
+    ), (
+        "Usher-User" = Option<String>, Header, nullable = false,
+        description = "The user's name in the operating system, percent-encoded. It is for rules and is not verified.",
+    ), (
+        "Usher-Project" = Option<String>, Header, nullable = false,
+        description = "The project, percent-encoded. It is for rules and chargeback, and is not verified.",
     )),
     request_body = AcquireRequest,
-    responses((status = 200, description = "The session with its seat, or the permit.", body = Acquired)),
+    responses(
+        (status = 200, description = "The session with its seat, or the permit.", body = Acquired),
+        (status = 202, description = "The request waits. Repeat it when its ticket is ready.", body = Queued),
+    ),
     extensions(("x-errors" = json!([
         "TOKEN_INVALID", "USER_REQUIRED", "LICENSE_NOT_FOUND", "SEAT_LIMIT_REACHED", "GHOST_LIMIT_REACHED",
         "HOLDER_LIMIT_REACHED", "SEAT_NOT_ASSIGNED", "LICENSE_EXPIRED", "LICENSE_NOT_STARTED", "LICENSE_SUSPENDED",
         "LICENSE_REVOKED", "SESSION_EXPIRED", "SESSION_REVOKED", "SESSION_RELEASED", "REQUEST_ID_REUSED",
         "REQUEST_TOO_LATE", "RATE_LIMITED", "PROVIDER_UNAVAILABLE", "CERTIFICATE_EXPIRED", "RECENTLY_RESTORED",
         "NO_LICENSES_YET", "UPDATES_ENDED", "FINGERPRINT_NOT_ALLOWED", "MOVES_USED_UP", "FORBIDDEN",
+        "UNIT_LIMIT_REACHED", "RULE_LIMIT_REACHED", "QUEUE_FULL", "DENIED_BY_RULE", "USE_TOO_LARGE", "USE_REQUIRED",
     ]))),
 )]
 pub(crate) async fn acquire_seat(
     State(api): State<SeatsApi>,
     source: Source,
+    address: Address,
     headers: HeaderMap,
     request: Json<AcquireRequest>,
 ) -> Result<Response, ApiError> {
-    let result = measured(&api, CallKind::Acquire, acquire(&api, source, &headers, request.value)).await;
-    let result = result.map_err(|error| soften(&api, error));
+    let result = measured(
+        &api,
+        CallKind::Acquire,
+        acquire(&api, (source, address), &headers, request.value),
+    )
+    .await;
+    let result = result.map_err(|error| match Protocol::read(&headers) {
+        Ok(Protocol::Second) => soften(&api, error),
+        Ok(Protocol::First) | Err(_) => soften(&api, for_released_client(error)),
+    });
     api.metrics().acquire(match &result {
-        Ok(_) => "granted",
+        Ok(Answered::Acquired(_)) => "granted",
+        Ok(Answered::Queued(_)) => "queued",
         Err(error) => error.code().name(),
     });
-    result.map(|seat| respond(&api, &seat))
+    result.map(|answered| match answered {
+        Answered::Acquired(seat) => respond(&api, &seat),
+        Answered::Queued(ticket) => (StatusCode::ACCEPTED, respond(&api, &ticket)).into_response(),
+    })
 }
 
 async fn acquire(
     api: &SeatsApi,
-    source: Source,
+    (source, address): (Source, Address),
     headers: &HeaderMap,
     request: AcquireRequest,
-) -> Result<Acquired, ApiError> {
+) -> Result<Answered, ApiError> {
     let key = api.lookup().license_key(request.license_key.0.reveal());
     let license = license_by_hash(api, source, &request.license_key.0, &key).await?;
     let headers = ClientHeaders::of_acquire(api, headers)?;
     check_certificate(api)?;
+    if request.named.as_ref().is_some_and(|named| !named.is_empty()) {
+        api.require_version(ClusterVersion::V3, "use")?;
+    }
     let user = match request.jwt_token.as_ref().and_then(UserToken::reveal) {
         Some(token) => user_of(api, license, token).await?,
         None => None,
     };
     let protocol = headers.protocol;
     let parts = parts_for_permit(api, license, &headers, &request.hardware_id)?;
-    let call = Call::new(api, license, user, headers, request);
+    let call = Call::new(api, license, user, (address, headers), request);
     let proposal = call.proposal(api, call.replaced(api).await?, parts.as_ref());
     if let Some(parts) = &parts
         && api.cluster().ledger(|ledger| ledger.is_activated(&proposal.command))
@@ -180,23 +172,24 @@ async fn acquire(
             Some((ledger.permitted_without_change(&proposal)?, ledger.seq(), ledger.at()))
         };
         if let Some((permitted, seq, at)) = api.cluster().ledger(read) {
-            return permit(api, &permitted, parts, seq, at).map(Acquired::Permit);
+            return permit(api, &permitted, parts, seq, at).map(Answered::from);
         }
     }
     if let Admission::Heartbeat(session) = admit(api, source, license, &proposal).await? {
-        return renew(api, protocol, &call.session, session).await.map(Acquired::Seat);
+        return renew(api, protocol, &call.session, session).await.map(Answered::from);
     }
     let command = proposal.command.clone();
     let applied = api.propose(proposal).await?;
     match (&applied.outcome, parts) {
         (Outcome::Granted(allowance), _) => {
             confirm_key(api, &key, license, Some(allowance.session), applied.seq).await?;
-            seat(api, protocol, &call.session, allowance, (applied.seq, applied.at)).map(Acquired::Seat)
+            seat(api, protocol, &call.session, allowance, (applied.seq, applied.at)).map(Answered::from)
         }
         (Outcome::Permitted(permitted), Some(parts)) => {
             confirm_key(api, &key, license, None, applied.seq).await?;
-            permit(api, permitted, &parts, applied.seq, applied.at).map(Acquired::Permit)
+            permit(api, permitted, &parts, applied.seq, applied.at).map(Answered::from)
         }
+        (Outcome::Queued(place), _) => Ok(Answered::Queued(Queued::of(&call.session, *place))),
         (Outcome::Rejected(rejection), _) => {
             // The explanation is made of sessions. A refused activation lists the machines instead.
             let holder = api.cluster().ledger(|ledger| {
@@ -329,114 +322,4 @@ fn unknown(api: &Api, key: &str) -> ApiError {
     }
     let detail = "No license has this key. Copy it again, with its upper and lower case, spaces and dashes.";
     ApiError::new(Code::LicenseNotFound, detail)
-}
-
-/// An acquire with its license resolved and a request id.
-struct Call {
-    license: LicenseId,
-    user: Option<Authenticated>,
-    name: String,
-    hardware: HardwareId,
-    headers: ClientHeaders,
-    client: ClientInfo,
-    replaces: Option<SessionSecret>,
-    session: SessionId,
-}
-
-impl Call {
-    fn new(
-        api: &Api,
-        license: LicenseId,
-        user: Option<Authenticated>,
-        headers: ClientHeaders,
-        request: AcquireRequest,
-    ) -> Self {
-        let name = request
-            .request_id
-            .map_or_else(|| api.draw_name(), |name| name.to_string());
-        let (hardware, client) = (
-            request.hardware_id,
-            ClientInfo::from(request.client.unwrap_or_default()),
-        );
-        let instance = client.instance.as_deref().unwrap_or_default();
-        let session = api.lookup().session(license, &hardware, instance, &name);
-        Self {
-            license,
-            user,
-            name,
-            hardware,
-            headers,
-            client,
-            replaces: request.replaces,
-            session,
-        }
-    }
-
-    /// The session to replace. `None` if it is unknown: then it has already ended or never existed.
-    async fn replaced(&self, api: &Api) -> Result<Option<SessionNo>, ApiError> {
-        match &self.replaces {
-            Some(SessionSecret(secret)) => find_session(api, secret).await,
-            None => Ok(None),
-        }
-    }
-
-    fn proposal(&self, api: &Api, replaces: Option<SessionNo>, parts: Option<&Parts>) -> Proposal {
-        let (license, hardware) = (self.license, &self.hardware);
-        let instance = self.client.instance.as_deref();
-        let holder = |instance| api.lookup().holder(license, hardware, instance);
-        let ask = Acquire {
-            license,
-            session: self.session.hash(),
-            by_fingerprint: holder(None),
-            by_instance: instance.map(|instance| holder(Some(instance))),
-            fingerprint: fingerprint_hash(hardware),
-            replaces,
-            client: Some(Arc::new(self.client.clone())),
-        };
-        // The session's hash already includes license, hardware, instance and request id, so it is the complete scope.
-        let scope = self.session.hash();
-        let asked = self.replaces.as_ref().map(|SessionSecret(secret)| secret.hash());
-        let mut content = asked.map_or([0; 32], |hash| *hash.as_bytes()).to_vec();
-        let mut user_holder = None;
-        let who = match &self.user {
-            None => Acquirer::Machine(ask),
-            Some(Authenticated { user, has_address }) => {
-                let holder = |with| api.lookup().user_holder(license, &user.issuer, &user.account, with);
-                let alone = *user_holder.insert(holder(None));
-                // The same request id for a different user is a different request.
-                content.extend_from_slice(alone.as_bytes());
-                let by_user = AcquireByUser {
-                    ask,
-                    by_user: alone,
-                    by_user_and_fingerprint: holder(Some(hardware)),
-                    user: Arc::new(user.clone()),
-                };
-                match user.email.as_deref().filter(|_| *has_address) {
-                    None => Acquirer::User(by_user),
-                    Some(email) => Acquirer::Address(AcquireByAddress {
-                        by_user,
-                        by_address: api.lookup().address_holder(license, email),
-                    }),
-                }
-            }
-        };
-        // The mark is no part of the content: a repetition can reach a node that still ignores it.
-        let mark = self
-            .headers
-            .mark
-            .map(|mark| api.lookup().mark(license, &mark, instance, user_holder));
-        let permit = parts.map(|parts| parts.for_permit(api, license, self.headers.replace, None));
-        let details = [
-            mark.map(Detail::Mark),
-            permit.map(Detail::Permit),
-            self.headers.released.map(Detail::Released),
-        ];
-        let command = who.with(details.into_iter().flatten().collect());
-        Proposal {
-            actor: Actor::Client,
-            request: Some(api.lookup().request(scope.as_bytes(), &self.name, &content)),
-            not_after: Some(api.valid_until()),
-            command,
-        }
-    }
 }

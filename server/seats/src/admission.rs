@@ -66,6 +66,7 @@ pub(crate) async fn admit(
 }
 
 /// An acquire as this node's ledger sees it.
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about one request")]
 struct Case {
     license: LicenseId,
     holder: HolderKey,
@@ -75,6 +76,8 @@ struct Case {
     is_trial: bool,
     is_activated: bool,
     takes_permit: bool,
+    /// Whether a share is set aside for it.
+    has_turn: bool,
 }
 
 impl Case {
@@ -89,6 +92,7 @@ impl Case {
                 room: Room::of_license(ledger, license, max),
                 is_trial: ledger.is_trial(license),
                 is_activated: ledger.activation_terms_of(license).is_some() && ledger.is_activated(&proposal.command),
+                has_turn: ledger.has_turn(&proposal.command),
                 takes_permit: matches!(&proposal.command, Command::AcquireWith(with) if with.details.iter().any(|detail| matches!(detail, Detail::Permit(_)))),
             })
         };
@@ -111,6 +115,8 @@ impl Case {
             }
             // An activation's row is renewed about once a day, and a new trial was charged to its address.
             Preview::Undecided if self.takes_permit && (self.is_activated || self.is_trial) => return Ok(()),
+            // It was charged when it got its ticket.
+            Preview::Undecided if self.has_turn => return Ok(()),
             Preview::Refusal(_) => (&shares.refusals, limits.refusals(self.seats), self.room.for_refusals()),
             Preview::Heartbeat(_) | Preview::Undecided => (&shares.sessions, limits.sessions(self.seats), self.room),
         };

@@ -21,7 +21,7 @@ use crate::after_recovery::soften;
 use crate::headers::Protocol;
 use crate::measured::{CallKind, measured};
 use crate::state::SeatsApi;
-use crate::{check_certificate, sign};
+use crate::{Extras, check_certificate, sign};
 
 /// The maximum body size of this call.
 const BODY_BYTES_MAX: usize = 1024 * 1024;
@@ -147,7 +147,7 @@ async fn find_all(api: &Api, secrets: &[SessionSecret]) -> Result<Vec<Option<Ses
 /// The result for a renewed session. `token` is the number of the renewing command if a token was requested.
 fn kept(api: &Api, allowance: &Allowance, token: Option<Seq>, at: At) -> Result<Beat, ApiError> {
     let signed = token
-        .map(|seq| sign(api, Protocol::First, allowance, seq, at))
+        .map(|seq| sign(api, Protocol::First, allowance, &Extras::default(), (seq, at)))
         .transpose()?;
     api.metrics().heartbeat("renewed");
     let expires_at = signed

@@ -1,16 +1,20 @@
 //! The headers in which clients say what released servers would refuse in a body.
 
+use std::sync::Arc;
+
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName};
 use licensing::id::ActivationNo;
 use licensing::time::At;
 use licensing::version::ClusterVersion;
+use percent_encoding::percent_decode;
 use usher_api::Api;
 use usher_api::http::extract::only;
 use usher_api::http::machine::ActivationId;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::day_begins;
+use usher_licenses::sharing::facts::fact;
 
 use crate::activations::hardware::Reported;
 
@@ -19,6 +23,9 @@ const PROTOCOL: HeaderName = HeaderName::from_static("usher-protocol");
 const HARDWARE: HeaderName = HeaderName::from_static("usher-hardware");
 const RELEASED: HeaderName = HeaderName::from_static("usher-released");
 const REPLACE: HeaderName = HeaderName::from_static("usher-replace");
+const WAIT: HeaderName = HeaderName::from_static("usher-wait");
+const USER: HeaderName = HeaderName::from_static("usher-user");
+const PROJECT: HeaderName = HeaderName::from_static("usher-project");
 
 /// The tokens that a client accepts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -36,7 +43,7 @@ impl Protocol {
         if number >= Some(2) { Self::Second } else { Self::First }
     }
 
-    fn read(headers: &HeaderMap) -> Result<Self, ApiError> {
+    pub(crate) fn read(headers: &HeaderMap) -> Result<Self, ApiError> {
         let number = |text: &str| {
             let is_number = text.len() <= 9 && text.bytes().all(|digit| digit.is_ascii_digit());
             text.parse().ok().filter(|_| is_number)
@@ -65,6 +72,11 @@ pub(crate) struct ClientHeaders {
     pub(crate) released: Option<At>,
     /// The activation to end if no seat is free.
     pub(crate) replace: Option<ActivationNo>,
+    /// Whether the request gets a ticket if it does not fit.
+    pub(crate) may_wait: bool,
+    /// The user's name in the operating system.
+    pub(crate) system_user: Option<Arc<str>>,
+    pub(crate) project: Option<Arc<str>>,
 }
 
 impl ClientHeaders {
@@ -72,7 +84,7 @@ impl ClientHeaders {
     /// nodes of earlier releases ignore them, and all nodes must give the same answer.
     pub(crate) fn of_acquire(api: &Api, headers: &HeaderMap) -> Result<Self, ApiError> {
         let is_known = || api.cluster().ledger(|ledger| ledger.has_reached(ClusterVersion::V3));
-        let has_any = [MACHINE, PROTOCOL, HARDWARE, RELEASED, REPLACE]
+        let has_any = [MACHINE, PROTOCOL, HARDWARE, RELEASED, REPLACE, WAIT, USER, PROJECT]
             .iter()
             .any(|name| headers.contains_key(name));
         if has_any && is_known() {
@@ -106,6 +118,11 @@ impl ClientHeaders {
                 ("Usher-Replace", ActivationId::EXPECTED),
                 ActivationNo::from_name,
             )?,
+            may_wait: header(headers, &WAIT, ("Usher-Wait", "expected true or false"), |text| {
+                text.parse().ok()
+            })? == Some(true),
+            system_user: claimed(headers, &USER)?,
+            project: claimed(headers, &PROJECT)?,
         })
     }
 }
@@ -120,6 +137,11 @@ fn header<T>(
     parsed
         .map(|value| value.ok_or_else(|| ApiError::field(field, expected)))
         .transpose()
+}
+
+/// A percent-encoded name that the client claims.
+fn claimed(headers: &HeaderMap, name: &HeaderName) -> Result<Option<Arc<str>>, ApiError> {
+    Ok(only(headers, name)?.and_then(|value| fact(&percent_decode(value.as_bytes()).decode_utf8_lossy())))
 }
 
 fn is_hex(text: &str) -> bool {

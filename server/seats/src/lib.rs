@@ -6,6 +6,7 @@ pub mod activations;
 mod admission;
 mod after_recovery;
 mod batch;
+mod call;
 mod check;
 mod codes;
 pub mod direct;
@@ -15,9 +16,12 @@ pub mod loans;
 mod measured;
 mod refusal;
 mod release;
+mod request;
 mod response;
 pub mod state;
 mod user;
+mod wait;
+mod wants;
 
 use std::sync::Arc;
 
@@ -26,12 +30,14 @@ use licensing::dates::Dates;
 use licensing::id::{Seq, SessionNo};
 use licensing::ledger::{Ledger, SessionState};
 use licensing::outcome::Allowance;
+use licensing::sharing::Counts;
 use licensing::time::{At, Span};
 use serde::Serialize;
-use trust::SignError;
+use trust::{SessionUse, SignError};
 use usher_api::Api;
 use usher_api::http::activation_refusals::client_too_old;
 use usher_api::http::code::Code;
+use usher_api::http::counts::CountsBody;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
@@ -56,6 +62,7 @@ pub fn routes() -> OpenApiRouter<SeatsApi> {
         .routes(routes!(acquire::acquire_seat))
         .routes(routes!(check::check_license_key))
         .routes(routes!(heartbeat::keep_seat))
+        .routes(routes!(wait::wait_for_turn))
         .routes(routes!(release::release_seat, release::release_seat_by_post))
         .routes(routes!(batch::keep_seats))
 }
@@ -82,6 +89,9 @@ pub(crate) struct Seat {
     pub offline: Offline,
     /// The license's seats.
     pub seats: SeatsInUse,
+    /// The units that the session holds. Missing if there are none.
+    #[serde(skip_serializing_if = "CountsBody::is_empty")]
+    pub units: CountsBody,
     /// The license's entitlements, including those of the plan.
     pub entitlements: EntitlementsBody,
     /// The plan.
@@ -141,7 +151,8 @@ fn seat(
     allowance: &Allowance,
     (seq, at): (Seq, At),
 ) -> Result<Seat, ApiError> {
-    let signed = sign(api, protocol, allowance, seq, at)?;
+    let extras = Extras::of(api, allowance);
+    let signed = sign(api, protocol, allowance, &extras, (seq, at))?;
     // The key of a trial is public, so its answers count only the caller. Every trial has an end.
     let is_trial =
         allowance.license_until.is_some() && api.cluster().ledger(|ledger| ledger.is_trial(allowance.license));
@@ -168,6 +179,7 @@ fn seat(
             until: Timestamp(signed.grace_until),
         },
         seats: SeatsInUse { limit, in_use },
+        units: CountsBody(extras.units),
         entitlements: EntitlementsBody(Arc::clone(&allowance.entitlements)),
         plan: PlanName {
             code: allowance.plan.to_string(),
@@ -181,19 +193,65 @@ fn seat(
     })
 }
 
-/// Signs the small token unless the license needs the larger one, so that a client can share it with older programs.
-fn sign(api: &Api, protocol: Protocol, allowance: &Allowance, seq: Seq, at: At) -> Result<Signed, ApiError> {
-    let dates = (protocol == Protocol::Second).then(|| api.cluster().ledger(|ledger| ledger.dates(allowance.license)));
-    let large = |dates: Dates| {
+/// What a token can state beyond its allowance.
+#[derive(Default)]
+struct Extras {
+    dates: Dates,
+    /// What the session costs.
+    units: Counts,
+    usage: SessionUse,
+}
+
+impl Extras {
+    /// Reads them from this node's ledger, which must have applied the session's grant.
+    fn of(api: &Api, allowance: &Allowance) -> Self {
+        api.cluster().ledger(|ledger| {
+            let dates = ledger.dates(allowance.license);
+            let Some(demand) = ledger.holding(allowance.session).map(|holding| &holding.demand) else {
+                return Self {
+                    dates,
+                    ..Self::default()
+                };
+            };
+            let named = demand.named.iter().map(|(name, count)| (name.to_string(), *count));
+            let usage = SessionUse {
+                named: named.collect(),
+                adds_up: demand.adds_up(),
+            };
+            Self {
+                dates,
+                units: demand.units(),
+                usage,
+            }
+        })
+    }
+
+    fn need_large_token(&self) -> bool {
+        self.dates.updates_until.is_some() || self.dates.late > Span::default() || !self.units.is_empty()
+    }
+}
+
+/// Signs the small token unless the session needs the larger one, so that a client can share it with older programs.
+fn sign(
+    api: &Api,
+    protocol: Protocol,
+    allowance: &Allowance,
+    extras: &Extras,
+    (seq, at): (Seq, At),
+) -> Result<Signed, ApiError> {
+    let takes_large = protocol == Protocol::Second;
+    let large = || {
         api.signer()
-            .sign_2(allowance, dates.updates_until, &trust::SessionUse::default(), seq, at)
+            .sign_2(allowance, extras.dates.updates_until, &extras.usage, seq, at)
     };
-    let signed = match dates {
-        Some(dates) if dates.updates_until.is_some() || dates.late > Span::default() => large(dates),
-        _ => match api.signer().sign(allowance, seq, at) {
-            Err(SignerError::Sign(SignError::SessionTooLong(_))) => large(dates.ok_or_else(client_too_old)?),
+    let signed = if takes_large && extras.need_large_token() {
+        large()
+    } else {
+        match api.signer().sign(allowance, seq, at) {
+            Err(SignerError::Sign(SignError::SessionTooLong(_))) if takes_large => large(),
+            Err(SignerError::Sign(SignError::SessionTooLong(_))) => return Err(client_too_old()),
             small => small,
-        },
+        }
     };
     signed.map_err(|error| unsigned(api, at, &error))
 }
@@ -239,7 +297,7 @@ async fn find_session(api: &Api, secret: &SessionId) -> Result<Option<SessionNo>
         .await
 }
 
-/// Like [`find_session`], for heartbeat and release. Counts unknown sessions in the metrics.
+/// Like [`find_session`], for heartbeats. Counts unknown sessions in the metrics.
 async fn find_own_session(api: &Api, secret: &SessionId) -> Result<Option<SessionNo>, ApiError> {
     let found = find_session(api, secret).await?;
     if found.is_none() {

@@ -3,6 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::command::{Actor, Command, Proposal};
+use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use serde::Serialize;
 use usher_api::Api;
@@ -13,7 +14,6 @@ use usher_api::http::seat_text::SessionSecret;
 use usher_node::keyed_hash::SessionId;
 use utoipa::ToSchema;
 
-use crate::find_own_session;
 use crate::heartbeat::SessionRequest;
 use crate::measured::{CallKind, measured};
 use crate::state::SeatsApi;
@@ -27,7 +27,7 @@ pub(crate) struct Released {
     released: bool,
 }
 
-/// Release a seat. Repeating the call changes nothing and is not an error.
+/// Release a seat, or give up a ticket. Repeating the call changes nothing and is not an error.
 #[utoipa::path(
     delete,
     path = "/licenses/release",
@@ -71,16 +71,41 @@ async fn release(api: &Api, request: SessionRequest) -> Result<Answer<Released>,
     }))
 }
 
-/// Ends the session if it exists. Returns whether this call ended it.
+/// Ends the session or the ticket if it exists. Returns whether this call ended it.
 async fn end(api: &Api, secret: &SessionId) -> Result<bool, ApiError> {
-    let Some(session) = find_own_session(api, secret).await? else {
+    let hash = secret.hash();
+    let release = |ledger: &Ledger| {
+        Some(Command::Release {
+            session: ledger.session_by_hash(&hash)?.no(),
+        })
+    };
+    let leave = |ledger: &Ledger| {
+        Some(Command::LeaveQueue {
+            ticket: ledger.ticket_by_hash(&hash)?.no,
+        })
+    };
+    let Some(command) = api.find(|ledger| release(ledger).or_else(|| leave(ledger))).await? else {
+        api.metrics().unknown_session();
         return Ok(false);
     };
+    let is_ticket = matches!(command, Command::LeaveQueue { .. });
+    let has_ended = ended_by(api, command).await?;
+    if has_ended || !is_ticket {
+        return Ok(has_ended);
+    }
+    // The ticket may have become a session a moment ago.
+    match api.find(release).await? {
+        Some(command) => ended_by(api, command).await,
+        None => Ok(false),
+    }
+}
+
+async fn ended_by(api: &Api, command: Command) -> Result<bool, ApiError> {
     let proposal = Proposal {
         actor: Actor::Client,
         request: None,
         not_after: Some(api.valid_until()),
-        command: Command::Release { session },
+        command,
     };
     match api.propose(proposal).await?.outcome {
         Outcome::Released { by_this } => Ok(by_this),

@@ -34,9 +34,19 @@ pub(crate) struct Authenticated {
     pub(crate) user: User,
     /// Whether the user's e-mail address is verified. It is then in lower case.
     pub(crate) has_address: bool,
+    /// The groups in the token; `None` if it does not say.
+    pub(crate) groups: Option<Vec<String>>,
 }
 
-/// The user of a token. If no provider is accepted for acquiring seats, providers' tokens are ignored, so that clients
+/// A provider whose tokens are accepted for a license.
+struct Accepted {
+    provider: IdentityProvider,
+    /// Whether it serves only the license's customer.
+    is_customers: bool,
+    groups_claim: Option<String>,
+}
+
+/// The user of a token. If no provider is accepted for the license, providers' tokens are ignored, so that clients
 /// can already send them before an operator enables a provider.
 pub(crate) async fn user_of(
     api: &SeatsApi,
@@ -49,18 +59,14 @@ pub(crate) async fn user_of(
     }
     // This node may not know yet that a provider was removed or a person disabled.
     api.cluster().barrier().await?;
-    let accepted: Vec<IdentityProvider> = api.cluster().ledger(|ledger| {
-        let accepted = ledger
-            .identity_providers(None)
-            .filter(|provider| provider.acquire_audience().is_some());
-        accepted.cloned().collect()
-    });
+    let accepted = api.cluster().ledger(|ledger| accepted_providers(ledger, license));
     if accepted.is_empty() {
         return Ok(None);
     }
     let token = Unverified::parse(token).map_err(|refused| refusal(&refused.into()))?;
     let mut failed = NotVerified::Refused(Refused::Issuer);
-    for provider in accepted.iter().filter(|provider| is_issuer(provider, token.issuer())) {
+    for accepted in accepted.iter().filter(|it| is_issuer(&it.provider, token.issuer())) {
+        let provider = &accepted.provider;
         let expected = Expected {
             provider,
             audience: provider
@@ -71,11 +77,31 @@ pub(crate) async fn user_of(
             unix_ms: api.unix_ms(),
         };
         match api.providers.verify(provider, &token, &expected).await {
-            Ok(claims) => return user(api, license, provider, claims).map(Some),
+            Ok(claims) => {
+                let groups = accepted.groups_claim.as_deref().and_then(|claim| token.groups(claim));
+                return user(api, license, accepted, claims, groups).map(Some);
+            }
             Err(error) => failed = error,
         }
     }
     Err(refusal(&failed))
+}
+
+/// The providers of the license's customer, and then those for everybody.
+fn accepted_providers(ledger: &Ledger, license: LicenseId) -> Vec<Accepted> {
+    let own = ledger
+        .license(license)
+        .into_iter()
+        .flat_map(|license| ledger.providers_of(license.customer));
+    let accepted = own
+        .chain(ledger.providers_for_everybody())
+        .filter(|provider| provider.acquire_audience().is_some());
+    let with_scope = |provider: &IdentityProvider| Accepted {
+        provider: provider.clone(),
+        is_customers: ledger.provider_customer(provider.id).is_some(),
+        groups_claim: ledger.groups_claim(provider.id).map(str::to_owned),
+    };
+    accepted.map(with_scope).collect()
 }
 
 /// The current data of the person of a user token.
@@ -109,6 +135,7 @@ async fn person_of(api: &Api, license: LicenseId, token: &str) -> Result<Authent
             person: Some(person.id),
         },
         has_address: true,
+        groups: None,
     })
 }
 
@@ -128,7 +155,19 @@ fn may_use(ledger: &Ledger, person: &Person, license: LicenseId) -> bool {
 /// signed up with it. For unknown accounts, the address only counts if the provider has verified it.
 ///
 /// People of other customers are ignored, because that customer's administrators can give them any address.
-fn user(api: &Api, license: LicenseId, provider: &IdentityProvider, claims: Claims) -> Result<Authenticated, ApiError> {
+///
+/// A customer controls the keys of its own provider, whatever issuer that names. Its accounts are therefore never people,
+/// and the provider's id takes the place of the issuer, so that they share no holder with the accounts of others.
+fn user(
+    api: &Api,
+    license: LicenseId,
+    accepted: &Accepted,
+    claims: Claims,
+    groups: Option<Vec<String>>,
+) -> Result<Authenticated, ApiError> {
+    let Accepted {
+        provider, is_customers, ..
+    } = accepted;
     let subject = api.lookup().subject(provider.id, &claims.sub);
     let verified = verified_email(provider, &claims.profile);
     let (person, is_disabled) = api.cluster().ledger(|ledger| {
@@ -136,6 +175,7 @@ fn user(api: &Api, license: LicenseId, provider: &IdentityProvider, claims: Clai
         let by_account = known(
             ledger
                 .identity(subject)
+                .filter(|_| !is_customers)
                 .and_then(|identity| ledger.person(identity.person)),
         );
         let by_address = known(verified.as_deref().and_then(|email| ledger.person_by_email(email)));
@@ -156,8 +196,13 @@ fn user(api: &Api, license: LicenseId, provider: &IdentityProvider, claims: Clai
     let named = claims.profile.email.filter(is_printable).map(Into::into);
     Ok(Authenticated {
         has_address: address.is_some(),
+        groups,
         user: User {
-            issuer: provider.issuer.clone(),
+            issuer: if *is_customers {
+                provider.id.to_string().into()
+            } else {
+                provider.issuer.clone()
+            },
             account: claims.sub.into(),
             email: address.or(named),
             person: person.map(|person| person.id),

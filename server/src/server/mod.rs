@@ -222,6 +222,7 @@ impl Parts<'_> {
             backups: self.backups.clone(),
             finish_upgrade_after: config.finish_upgrade_after,
             limits: config.api_limits,
+            long_polls: usher_node::limits::long_polls::LongPolls::new(&config.serve_limits),
             proxies: config.proxies.clone(),
             stopping: self.stopped.clone(),
             tls: self.api_tls.is_some(),

@@ -200,7 +200,8 @@ pub async fn read_body(body: Body, bytes_max: usize, api: &Api) -> Result<Bytes,
 
 /// A value that must be a JSON object. Serde's derived implementations also accept an array of values in field order,
 /// which no client intends.
-struct Object<T>(T);
+#[derive(Debug)]
+pub struct Object<T>(pub T);
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for Object<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {

@@ -27,6 +27,10 @@ use super::trace::Trace;
 use super::{base_path, time};
 use crate::{Api, BASE};
 
+/// The trusted proxy whose connection carries a request.
+#[derive(Debug, Clone, Copy)]
+pub struct Proxy(pub std::net::IpAddr);
+
 /// Why a forming cluster answers no calls.
 pub const FORMING: &str = "The cluster is forming. It answers when a majority of bootstrap.peers has joined.";
 
@@ -97,6 +101,9 @@ pub async fn observed<F: Future<Output = Response>>(
     if let Some(Peer(peer)) = request.extensions().get::<Peer>().copied() {
         let client = api.0.config.proxies.client(peer.ip(), request.headers());
         request.extensions_mut().insert(Peer((client, peer.port()).into()));
+        if client != peer.ip() {
+            request.extensions_mut().insert(Proxy(peer.ip()));
+        }
     }
     // A forming cluster may be created again, so nobody must rely on it. It shows only its status.
     let (response, trace) =

@@ -6,6 +6,7 @@ pub mod activation_refusals;
 pub mod base_path;
 pub mod code;
 pub mod cookie;
+pub mod counts;
 pub mod document;
 pub mod email_text;
 pub mod extract;

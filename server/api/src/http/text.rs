@@ -291,6 +291,10 @@ text!(
     EntitlementName: 1..=64, exact, compact, "^[A-Za-z0-9_.-]*$", "1 to 64 of A-Z a-z 0-9 _ . -"
 );
 text!(
+    /// The name of a unit or of a counted feature, such as `cores`.
+    UnitName: 1..=32, name, plain, r"^\s*[A-Za-z0-9_-]+\s*$", "1 to 32 of a-z 0-9 _ and -"
+);
+text!(
     /// A PKCE code challenge: the SHA-256 hash of the verifier in base64url (RFC 7636).
     Challenge: 43..=43, exact, plain, "^[A-Za-z0-9_-]*$", "a SHA-256 in base64url: 43 of A-Z a-z 0-9 _ -"
 );

@@ -6,6 +6,7 @@ pub(crate) mod entitlement_edits;
 pub mod entitlements;
 pub mod license_status;
 pub mod plan_terms;
+pub mod plan_units;
 pub mod plans;
 pub(crate) mod products;
 pub mod seat_kind;

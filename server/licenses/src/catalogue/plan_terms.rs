@@ -168,9 +168,30 @@ macro_rules! request_with_terms {
             holder: Option<Holder>,
             /// The entitlements of licenses with this plan. Replaces all existing ones.
             entitlements: Option<EntitlementsBody>,
+            /// Counted units by name, at most 16. Replaces all existing ones. With units, a new plan is `strict` by
+            /// default.
+            #[schema(value_type = Option<BTreeMap<String, PlanUnit>>)]
+            units: Option<ByName<PlanUnit>>,
+            /// Counted features by name, at most 64: each costs so many of a unit. Replaces all existing ones.
+            #[schema(value_type = Option<BTreeMap<String, NewCountedFeature>>)]
+            counted_features: Option<ByName<NewCountedFeature>>,
+            /// For a plan with units: what a request is charged if it names nothing. `{}` is only a seat. With `null`,
+            /// the default, such a request is refused.
+            #[serde(default)]
+            #[schema(value_type = Option<CountsBody>)]
+            default_use: Edit<CountsBody>,
         }
 
         impl $name {
+            /// The units in the request.
+            fn units(&self) -> UnitsChange<'_> {
+                UnitsChange {
+                    units: self.units.as_ref(),
+                    counted_features: self.counted_features.as_ref(),
+                    default_use: &self.default_use,
+                }
+            }
+
             /// The terms in the request.
             fn terms(&self) -> TermsChange {
                 TermsChange {

@@ -3,18 +3,20 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::activation::ActivationTerms;
-use licensing::catalogue::{Entitlements, Plan as Row};
-use licensing::command::{Command, CreatePlan, SetPlan, UpdatePlan, Write};
+use licensing::catalogue::{Entitlements, OfflineMode, Plan as Row};
+use licensing::command::{Command, CreatePlan, SetPlan, SetPlanUnits, UpdatePlan, Write};
 use licensing::id::{PlanId, ProductId};
 use licensing::ledger::Ledger;
 use licensing::loan::{DAYS_MAX, days_max};
 use licensing::outcome::Kind;
+use licensing::sharing::units::UnitTerms;
 use licensing::token_room::TokenRoom;
 use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
+use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::{InPath, Json, Query};
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::{Limit, Page, contains, list};
@@ -28,6 +30,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::entitlement_edits::{Edits, check_confirmed, merged, with_borrow_days};
 use super::entitlements::{EntitlementsBody, check_field};
 use super::plan_terms::{Holder, OfflineModeName, Terms, TermsChange};
+use super::plan_units::{ByName, NewCountedFeature, PlanUnit, PlanUnits, UnitsChange};
 use super::products::product_id;
 use super::seat_kind::{ActivationSettings, SeatKind, SeatKindChange, TRIAL_MACHINES};
 use crate::{request_with_seat_kind, request_with_terms};
@@ -49,6 +52,8 @@ pub(crate) struct Plan {
     name: String,
     #[serde(flatten)]
     terms: Terms,
+    #[serde(flatten)]
+    units: PlanUnits,
     /// The kind of its seats.
     seat: SeatKind,
     /// The settings of activations; `null` for floating seats.
@@ -72,6 +77,7 @@ impl Plan {
             code: plan.code.to_string(),
             name: plan.name.to_string(),
             terms: Terms::of(&plan.terms),
+            units: ledger.unit_terms(plan.id).map(PlanUnits::of).unwrap_or_default(),
             seat: SeatKind::of(ledger, plan.id),
             activation: ledger.activation_terms(plan.id).map(ActivationSettings::of),
             borrow_days: days_max(&plan.terms.entitlements),
@@ -322,6 +328,11 @@ pub(crate) async fn create_plan(
         terms.seats = request.value.seats.unwrap_or(TRIAL_MACHINES);
     }
     terms.entitlements = with_borrow_days(terms.entitlements, checked_days(request.value.borrow_days, activation)?);
+    let units = request.value.units().apply(&UnitTerms::default());
+    check_units(&api, &units, activation)?;
+    if !units.units.is_empty() && request.value.offline.is_none() {
+        terms.offline = OfflineMode::Strict;
+    }
     let new = request.value;
     api.cluster().barrier().await?;
     let product = api.cluster().ledger(|ledger| product_id(ledger, &new.product));
@@ -335,7 +346,11 @@ pub(crate) async fn create_plan(
         terms,
     };
     let command = match activation {
-        None => Command::CreatePlan(create),
+        None if units.units.is_empty() => Command::CreatePlan(create),
+        None => Command::SetPlanUnits(Box::new(SetPlanUnits {
+            plan: Write::Create(create),
+            units,
+        })),
         Some(_) => Command::SetPlan(Box::new(SetPlan {
             plan: Write::Create(create),
             activation,
@@ -401,6 +416,12 @@ fn update_of(api: &Api, id: PlanId, request: &PlanChange, if_version: Option<u32
     let (change, kind) = (request.terms(), request.seat_kind());
     let activation = kind.apply(before)?;
     check_activation(api, plan.product, before, activation)?;
+    let units_before = api
+        .cluster()
+        .ledger(|ledger| ledger.unit_terms(id).cloned())
+        .unwrap_or_default();
+    let units = request.units().apply(&units_before);
+    check_units(api, &units, activation)?;
     let edits = Edits {
         all: change.entitlements.as_ref(),
         set: request.set_entitlements.as_ref(),
@@ -416,11 +437,23 @@ fn update_of(api: &Api, id: PlanId, request: &PlanChange, if_version: Option<u32
     let changes_terms = change != TermsChange::default() || terms != plan.terms;
     let update = UpdatePlan {
         id,
-        if_version: if_version.or((changes_terms || activation != before).then_some(plan.version)),
+        if_version: if_version
+            .or((changes_terms || activation != before || units != units_before).then_some(plan.version)),
         name: request.name.clone().map(Into::into),
         terms: changes_terms.then_some(terms),
     };
-    Ok(if activation == before {
+    Ok(if units != units_before {
+        if activation != before {
+            return Err(ApiError::field(
+                "seat",
+                "change the kind of seat and the units one after the other",
+            ));
+        }
+        Command::SetPlanUnits(Box::new(SetPlanUnits {
+            plan: Write::Update(update),
+            units,
+        }))
+    } else if activation == before {
         Command::UpdatePlan(update)
     } else {
         Command::SetPlan(Box::new(SetPlan {
@@ -465,6 +498,16 @@ fn checked_days(days: Option<u64>, activation: Option<ActivationTerms>) -> Resul
             format!("give 0 to {DAYS_MAX}, not {days}"),
         )),
         days => Ok(days),
+    }
+}
+
+/// Rejects invalid units, units with activations, and units before the upgrade is finished.
+fn check_units(api: &Api, units: &UnitTerms, activation: Option<ActivationTerms>) -> Result<(), ApiError> {
+    units.validate()?;
+    match activation {
+        _ if units.units.is_empty() => Ok(()),
+        Some(_) => Err(Ledger::units_with_activations().into()),
+        None => api.require_version(ClusterVersion::V3, "units"),
     }
 }
 

@@ -4,10 +4,12 @@ use licensing::catalogue::{Customer, LicenseStatus, Plan, Product};
 use licensing::id::LicenseId;
 use licensing::ledger::{Ledger, Seats};
 use licensing::outcome::Kind;
+use licensing::sharing::Counter;
 use pasted::{LicenseKey, name};
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::http::counts::CountsBody;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
@@ -55,6 +57,15 @@ pub struct License {
     #[serde(skip_serializing_if = "Option::is_none")]
     billing: Option<BillingSummary>,
     seats: SeatCount,
+    /// The amounts of its units, with their additions. Missing if it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    units: Option<CountsBody>,
+    /// The number of tickets in its queue. Missing if there are none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waiting: Option<u32>,
+    /// The number of its rules. Missing if it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rules: Option<usize>,
     /// The license's own entitlements. They override those of the plan.
     entitlements: EntitlementsBody,
     /// The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
@@ -217,6 +228,21 @@ impl License {
                 assigned: ledger.assigned(license.id),
                 loans: Some(ledger.loan_count(license.id)).filter(|count| *count > 0),
             },
+            units: ledger.unit_terms(plan.id).map(|terms| {
+                let amount = |name| ledger.amount(license.id, &Counter::Unit(name));
+                CountsBody(
+                    terms
+                        .units
+                        .keys()
+                        .map(|name| (name.clone(), amount(name.clone())))
+                        .collect(),
+                )
+            }),
+            waiting: Some(ledger.waiting(license.id)).filter(|count| *count > 0),
+            rules: ledger
+                .rules(license.id)
+                .map(|row| row.rules.rules.len())
+                .filter(|count| *count > 0),
             entitlements: EntitlementsBody(license.entitlements.clone().into()),
             borrow_days: Some(ledger.borrow_days(license.id)).filter(|days| *days > 0),
             created_at: Timestamp(license.created_at),

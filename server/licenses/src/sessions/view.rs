@@ -11,6 +11,7 @@ use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, OwnCall};
 use usher_api::http::code::Code;
+use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::{InPath, Json};
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
@@ -55,6 +56,15 @@ pub struct Session {
     /// The user, from the token that was sent with acquire.
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<SessionUser>,
+    /// The units that it holds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    units: Option<CountsBody>,
+    /// The project that the client named. It is not verified.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    project: Option<String>,
+    /// The user's name in the operating system, on a license with units or rules. It is not verified.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    system_user: Option<String>,
     /// When it was granted.
     #[serde(skip_serializing_if = "Option::is_none")]
     granted_at: Option<Timestamp>,
@@ -167,6 +177,9 @@ impl Session {
             status: SessionStatus::Live,
             client: None,
             user: None,
+            units: None,
+            project: None,
+            system_user: None,
             granted_at: None,
             beat_at: None,
             expires_in_seconds: None,
@@ -182,7 +195,15 @@ impl Session {
     }
 
     fn live(self, ledger: &Ledger, session: &LiveSession) -> Self {
+        let demand = ledger.holding(session.no).map(|holding| &holding.demand);
         Self {
+            units: demand
+                .map(|demand| CountsBody(demand.units()))
+                .filter(|units| !units.is_empty()),
+            project: demand.and_then(|it| it.requester.project.as_deref()).map(str::to_owned),
+            system_user: demand
+                .and_then(|it| it.requester.system_user.as_deref())
+                .map(str::to_owned),
             client: session.client.as_deref().map(Client::of),
             user: ledger.user_of(session.no).map(SessionUser::of),
             granted_at: Some(Timestamp(session.granted_at)),

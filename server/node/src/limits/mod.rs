@@ -1,10 +1,12 @@
 //! Limits that keep one customer from harming another, as docs/operate/limits.md describes them.
 //!
 //! Each node decides for itself what it proposes, so the ledger's rules do not depend on them. `budget` limits rates,
-//! `room` the sessions in memory, `streams` and `turns` what runs at the same time, and `tally` counts who was limited.
+//! `room` the sessions in memory, `streams`, `long_polls` and `turns` what runs at the same time, and `tally` counts who
+//! was limited.
 
 pub mod budget;
 mod callers;
+pub mod long_polls;
 pub mod memory;
 pub mod room;
 pub mod streams;

@@ -3,7 +3,7 @@
 //! It uses the [`Listener`] of the seams, so that the simulation runs the same code.
 
 mod activity;
-mod connection_limits;
+pub(crate) mod connection_limits;
 pub mod descriptors;
 mod proxies;
 

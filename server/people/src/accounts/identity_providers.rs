@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::{Command, CreateIdentityProvider, UpdateIdentityProvider};
+use licensing::command::{Command, CreateIdentityProvider, SetProvider, UpdateIdentityProvider, Write};
 use licensing::id::ProviderId;
 use licensing::identity::{IdentityProvider as Row, ProviderKind, ProviderTerms};
 use licensing::ledger::Ledger;
@@ -23,13 +23,14 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::{Edit, Resource, SeenVersion, given};
-use usher_api::http::text::{Audience, ClientId, IssuerUrl, Name, ScopeName};
+use usher_api::http::text::{Audience, ClientId, Handle, IssuerUrl, Name, ScopeName};
 use usher_api::http::time::Timestamp;
 use usher_node::cipher::Cipher;
 use usher_node::http_client::Address;
 use usher_node::keyed_hash::LookupKey;
 use utoipa::{IntoParams, ToSchema};
 
+use super::person::customer;
 use super::secret_text::{ClientSecretText, KeySetText};
 use super::sign_in::callback_url;
 use crate::identity::github::GITHUB;
@@ -96,6 +97,15 @@ pub(crate) struct IdentityProvider {
     /// The provider's public keys, if they are configured here instead of fetched.
     #[schema(value_type = Option<Object>)]
     keys: Option<Value>,
+    /// The only customer on whose licenses its tokens are accepted. Missing if it serves everybody.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    customer: Option<id::CustomerId>,
+    /// That customer's name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    customer_name: Option<String>,
+    /// The claim of its tokens that lists the user's groups. Missing if it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    groups_claim: Option<String>,
     /// The redirect URI to register at the provider.
     redirect_uri: String,
     created_at: Timestamp,
@@ -104,7 +114,8 @@ pub(crate) struct IdentityProvider {
 }
 
 impl IdentityProvider {
-    fn of(provider: &Row, redirect_uri: String) -> Self {
+    fn of(ledger: &Ledger, provider: &Row, redirect_uri: String) -> Self {
+        let customer = ledger.provider_customer(provider.id);
         let terms = &provider.terms;
         let text = |text: &Option<Arc<str>>| text.as_deref().map(str::to_owned);
         Self {
@@ -120,6 +131,9 @@ impl IdentityProvider {
             audience: text(&terms.audience),
             trust_email: provider.kind == ProviderKind::OidcWithTrustedEmail,
             keys: terms.keys.as_deref().and_then(|keys| serde_json::from_str(keys).ok()),
+            customer: customer.map(Id),
+            customer_name: customer.and_then(|id| Some(ledger.customer(id)?.name.to_string())),
+            groups_claim: ledger.groups_claim(provider.id).map(str::to_owned),
             redirect_uri,
             created_at: Timestamp(provider.created_at),
             version: provider.version,
@@ -157,6 +171,11 @@ pub(crate) struct NewIdentityProvider {
     /// only if its users cannot choose their own address.
     #[serde(default)]
     trust_email: bool,
+    /// The id or reference of the only customer on whose licenses its tokens are accepted. Such a provider has no
+    /// `client_id` and signs nobody in. It cannot be changed. Needs cluster version 3.
+    customer: Option<Handle>,
+    /// The claim of its tokens that lists the user's groups, for the rules of licenses. Needs cluster version 3.
+    groups_claim: Option<Name>,
 }
 
 /// Changes to an identity provider. Missing members are not changed.
@@ -199,6 +218,10 @@ pub(crate) struct IdentityProviderChange {
     #[serde(default, deserialize_with = "given")]
     #[schema(value_type = bool, required = false)]
     trust_email: Option<bool>,
+    /// The claim of its tokens that lists the user's groups. `null` removes it. Needs cluster version 3.
+    #[serde(default)]
+    #[schema(value_type = Option<Name>)]
+    groups_claim: Edit<Name>,
 }
 
 impl IdentityProviderChange {
@@ -265,13 +288,17 @@ pub(super) async fn named(api: &Api, text: &str) -> Result<Row, ApiError> {
 }
 
 fn shown(api: &Api, id: ProviderId) -> Result<Resource<IdentityProvider>, ApiError> {
-    let provider = api.cluster().ledger(|ledger| ledger.identity_provider(id).cloned());
-    let provider = provider.ok_or_else(|| not_found(Kind::IdentityProvider))?;
     let redirect_uri = callback_url(&api.own_url());
-    Ok(Resource::at_version(
-        IdentityProvider::of(&provider, redirect_uri),
-        provider.version,
-    ))
+    let show = |ledger: &Ledger| {
+        let provider = ledger.identity_provider(id)?;
+        Some(Resource::at_version(
+            IdentityProvider::of(ledger, provider, redirect_uri),
+            provider.version,
+        ))
+    };
+    api.cluster()
+        .ledger(show)
+        .ok_or_else(|| not_found(Kind::IdentityProvider))
 }
 
 /// The issuer of a new provider. Google and GitHub have a default.
@@ -343,7 +370,7 @@ pub(crate) async fn list_identity_providers(
         |id| id.to_string(),
         |ledger, after, filling| {
             let _ = ledger.identity_providers(after).try_for_each(|provider| {
-                let item = IdentityProvider::of(provider, redirect_uri.clone());
+                let item = IdentityProvider::of(ledger, provider, redirect_uri.clone());
                 filling.look_at(provider.id, Some(item))
             });
         },
@@ -366,7 +393,7 @@ pub(crate) async fn create_identity_provider(
     let id = ProviderId::from_bytes(caller.derive(&api, "id"));
     let new = request.value;
     let kind = protocol(&api, &new)?;
-    let command = Command::CreateIdentityProvider(CreateIdentityProvider {
+    let create = CreateIdentityProvider {
         id,
         name: new.name.into(),
         kind,
@@ -380,7 +407,24 @@ pub(crate) async fn create_identity_provider(
             keys: new.keys.map(Into::into),
         },
         client_secret: new.client_secret.map(|secret| encrypt_secret(&api, id, &secret)),
-    });
+    };
+    let command = if new.customer.is_none() && new.groups_claim.is_none() {
+        Command::CreateIdentityProvider(create)
+    } else {
+        let field = if new.customer.is_some() {
+            "customer"
+        } else {
+            "groups_claim"
+        };
+        api.require_version(ClusterVersion::V3, field)?;
+        api.cluster().barrier().await?;
+        Command::SetProvider(Box::new(SetProvider {
+            provider: Write::Create(create),
+            trust_email: None,
+            customer: customer(&api, &caller, new.customer.as_ref())?,
+            groups_claim: new.groups_claim.map(Into::into),
+        }))
+    };
     caller.change(&api, &request.bytes, command).await?;
     Ok(shown(&api, id)?.created(&format!("/identity-providers/{id}")))
 }
@@ -432,7 +476,20 @@ pub(crate) async fn change_identity_provider(
         terms: Some(change.apply(provider.terms)),
     };
     let is_trusted = provider.kind == ProviderKind::OidcWithTrustedEmail;
+    let claim = api
+        .cluster()
+        .ledger(|ledger| ledger.groups_claim(provider.id).map(Arc::from));
+    let groups_claim = edited(&mut change.groups_claim, claim.clone());
     let command = match change.trust_email.filter(|wanted| *wanted != is_trusted) {
+        trust_email if groups_claim != claim => {
+            api.require_version(ClusterVersion::V3, "groups_claim")?;
+            Command::SetProvider(Box::new(SetProvider {
+                provider: Write::Update(update),
+                trust_email,
+                customer: None,
+                groups_claim,
+            }))
+        }
         Some(trust_email) => Command::UpdateProviderTrust { update, trust_email },
         None => Command::UpdateIdentityProvider(update),
     };

@@ -120,7 +120,7 @@ pub(crate) async fn list_sign_in_providers(
     _: NoQuery,
 ) -> Result<Answer<SignInProviders>, ApiError> {
     let look = |ledger: &Ledger| {
-        let offered = ledger.identity_providers(None).filter(|provider| provider.signs_in());
+        let offered = ledger.providers_for_everybody().filter(|provider| provider.signs_in());
         Some(offered.map(SignInProvider::of).collect::<Vec<_>>())
     };
     let mut items = api.find(look).await?.unwrap_or_default();

@@ -11,6 +11,7 @@ use licensing::identity::IdentityProvider;
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
+use super::groups::groups;
 use super::issuer::is_issuer;
 use super::key_set::KeySet;
 
@@ -139,6 +140,12 @@ impl<'t> Unverified<'t> {
     /// The claimed issuer.
     pub fn issuer(&self) -> &str {
         &self.claims.iss
+    }
+
+    /// The groups in a claim, if the token lists them. They count only after [`Self::verify`] has succeeded.
+    pub fn groups(&self, claim: &str) -> Option<Vec<String>> {
+        let (_, claims) = self.signed.split_once('.')?;
+        groups(&decode(claims).ok()?, claim)
     }
 
     /// Verifies everything, starting with the signature.

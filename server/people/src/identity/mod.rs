@@ -10,6 +10,7 @@
 
 mod cached;
 pub(crate) mod github;
+mod groups;
 pub mod issuer;
 pub mod jwt;
 pub(crate) mod key_set;

@@ -25,11 +25,12 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::hardware::Parts;
 use super::permit::{Permit, permit, recognise};
-use crate::acquire::{ClientBody, license_of};
+use crate::acquire::license_of;
 use crate::after_recovery::soften;
 use crate::headers::ClientHeaders;
 use crate::measured::{CallKind, measured};
 use crate::refusal::{machines, refused};
+use crate::request::ClientBody;
 use crate::{SeatsInUse, check_certificate};
 
 /// The header that calls with a permit need, for the OpenAPI document.

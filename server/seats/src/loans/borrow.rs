@@ -2,11 +2,12 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::Command;
+use licensing::command::{BorrowWith, Command};
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
 use licensing::outcome::{Allowance, Outcome, Rejection};
+use licensing::sharing::facts::Facts;
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -14,20 +15,23 @@ use trust::CLOCK_TOLERANCE;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
+use usher_api::http::counts::CountsBody;
 use usher_api::http::email_text::Email;
 use usher_api::http::extract::{InPath, Json};
 use usher_api::http::problem::ApiError;
+use usher_api::http::seat_text::ClientText;
 use usher_api::http::text::LoanText;
 use usher_api::http::time::{Timestamp, until};
 use usher_licenses::licenses::assignments::Target;
 use usher_licenses::licenses::view::named;
+use usher_licenses::sharing::facts::fact;
 use usher_node::keyed_hash::fingerprint_hash;
 use utoipa::ToSchema;
 
 use super::list::Loan;
 use crate::codes::MachineRequest;
 use crate::headers::Protocol;
-use crate::{check_certificate, sign};
+use crate::{Extras, check_certificate, sign};
 use usher_api::http::activation_refusals::client_too_old;
 
 /// A request to borrow a seat.
@@ -39,8 +43,15 @@ pub(crate) struct BorrowRequest {
     /// When the loan ends: within the license's `borrow_days`, and not after its end.
     #[serde(deserialize_with = "until")]
     until: Timestamp,
-    /// For a license with named seats: the address whose seat is borrowed.
+    /// For a license with named seats: the address whose seat is borrowed. Rules take it as the user.
     email: Option<Email>,
+    /// The units and counted features that the loan covers. Default: the plan's default use.
+    #[serde(rename = "use")]
+    named: Option<CountsBody>,
+    /// The project, for rules and chargeback.
+    project: Option<ClientText>,
+    /// The user's name in the operating system, for rules and chargeback.
+    system_user: Option<ClientText>,
 }
 
 /// A borrowed seat with its token.
@@ -61,7 +72,8 @@ pub(crate) struct Borrowed {
     responses((status = 200, description = "The loan and its token file.", body = Borrowed)),
     extensions(("x-errors" = json!([
         "LICENSE_NOT_FOUND", "SEAT_LIMIT_REACHED", "GHOST_LIMIT_REACHED", "HOLDER_LIMIT_REACHED", "LICENSE_EXPIRED",
-        "LICENSE_NOT_STARTED", "LICENSE_SUSPENDED", "LICENSE_REVOKED", "CERTIFICATE_EXPIRED",
+        "LICENSE_NOT_STARTED", "LICENSE_SUSPENDED", "LICENSE_REVOKED", "CERTIFICATE_EXPIRED", "UNIT_LIMIT_REACHED",
+        "RULE_LIMIT_REACHED", "DENIED_BY_RULE", "USE_TOO_LARGE",
     ]))),
 )]
 pub(super) async fn borrow_seat(
@@ -76,6 +88,10 @@ pub(super) async fn borrow_seat(
     if protocol == Protocol::First && !api.cluster().ledger(|ledger| ledger.fits_small_token(license)) {
         return Err(client_too_old());
     }
+    if protocol == Protocol::First && request.value.named.as_ref().is_some_and(|named| !named.is_empty()) {
+        let problem = "the machine's SDK is older than 0.3.0 and knows no units; update it, or leave this out";
+        return Err(ApiError::field("use", problem));
+    }
     let borrow = Borrow {
         license,
         session: machine.session(),
@@ -83,7 +99,8 @@ pub(super) async fn borrow_seat(
         by_address: request
             .value
             .email
-            .map(|email| Target::new(&api, license, &email).holder),
+            .as_ref()
+            .map(|email| Target::new(&api, license, email).holder),
         fingerprint: fingerprint_hash(&machine.hardware_id),
         client: Some(machine.client()),
         until: api
@@ -92,7 +109,7 @@ pub(super) async fn borrow_seat(
     };
     check_possible(&api, &borrow)?;
     let outcome = caller
-        .decide(&api, &request.bytes, Command::Borrow(Box::new(borrow)))
+        .decide(&api, &request.bytes, command(&api, borrow, &request.value))
         .await?;
     let Outcome::Granted(allowance) = outcome.map_err(refusal)? else {
         return Err(ApiError::internal("a loan was neither granted nor rejected"));
@@ -104,6 +121,26 @@ pub(super) async fn borrow_seat(
         loan: loan.ok_or_else(has_ended)?,
         file: file(&api, protocol, &allowance)?,
     }))
+}
+
+/// The command for a loan. That of a plain seat is one that cluster version 2 knows.
+fn command(api: &Api, borrow: Borrow, request: &BorrowRequest) -> Command {
+    let (license, named) = (borrow.license, request.named.clone().unwrap_or_default().0);
+    let is_shared = |ledger: &Ledger| ledger.rules(license).is_some() || ledger.unit_terms_of(license).is_some();
+    if named.is_empty() && request.project.is_none() && !api.cluster().ledger(is_shared) {
+        return Command::Borrow(Box::new(borrow));
+    }
+    let facts = Facts {
+        user: request.email.as_deref().and_then(fact),
+        system_user: request.system_user.as_deref().and_then(fact),
+        host: borrow
+            .client
+            .as_ref()
+            .and_then(|client| fact(client.hostname.as_deref()?)),
+        project: request.project.as_deref().and_then(fact),
+        ..Facts::default()
+    };
+    Command::BorrowWith(Box::new(BorrowWith { borrow, named, facts }))
 }
 
 /// The end of a loan in whole seconds, as in its token. A caller whose clock is slightly ahead gets the longest loan.
@@ -174,7 +211,13 @@ fn too_long(ledger: &Ledger, license: LicenseId, signs_until: At) -> String {
 /// The file has the members of an acquire's response that clients and `usher verify` read.
 fn file(api: &Api, protocol: Protocol, allowance: &Allowance) -> Result<String, ApiError> {
     let (seq, at) = api.cluster().ledger(|ledger| (ledger.seq(), ledger.at()));
-    let signed = sign(api, protocol, allowance, seq, at.min(allowance.token_until))?;
+    let signed = sign(
+        api,
+        protocol,
+        allowance,
+        &Extras::of(api, allowance),
+        (seq, at.min(allowance.token_until)),
+    )?;
     let file = json!({
         "signed_token": signed.token,
         "chain": api.signer().chain(),
@@ -188,9 +231,13 @@ fn file(api: &Api, protocol: Protocol, allowance: &Allowance) -> Result<String, 
 fn refusal(rejection: Rejection) -> ApiError {
     match rejection {
         Rejection::SessionExpired | Rejection::SessionReleased | Rejection::SessionRevoked { .. } => has_ended(),
+        Rejection::UseRequired => {
+            ApiError::field("use", "missing; the plan has no default use, so name the loan's units")
+        }
         Rejection::RequestIdReused => ApiError::new(
             Code::RequestIdReused,
-            "The machine's request has a loan of another license, or the Idempotency-Key was used for another call.",
+            "The machine's request has a loan of another license or with other units, or the Idempotency-Key was used \
+             for another call.",
         ),
         other => other.into(),
     }

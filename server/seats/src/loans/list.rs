@@ -7,6 +7,7 @@ use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, actor_text};
+use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::{InPath, Query};
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::{Limit, Page, fill, read_cursor};
@@ -26,6 +27,9 @@ pub(crate) struct Loan {
     host: Option<String>,
     /// The address to which the seat is assigned, if it is a named seat.
     email: Option<String>,
+    /// The units that it holds. Missing if there are none.
+    #[serde(skip_serializing_if = "CountsBody::is_empty")]
+    units: CountsBody,
     /// When it was borrowed.
     borrowed_at: Timestamp,
     /// The id of the person or API token that borrowed it.
@@ -46,6 +50,12 @@ impl Loan {
             email: ledger
                 .assignment(loan.license, session.holder)
                 .map(|seat| seat.email.to_string()),
+            units: CountsBody(
+                ledger
+                    .holding(no)
+                    .map(|holding| holding.demand.units())
+                    .unwrap_or_default(),
+            ),
             borrowed_at: Timestamp(session.granted_at),
             borrowed_by: actor_text(loan.by),
             borrowed_by_name: actor_name(ledger, caller, loan.by),

@@ -96,7 +96,7 @@ pub(super) fn require_password_sign_up(ledger: &Ledger) -> Result<(), ApiError> 
 pub(super) async fn get_sign_up(State(api): State<PeopleApi>, _: NoQuery) -> Answer<SignUpOptions> {
     Answer(api.cluster().ledger(|ledger| {
         let is_open = is_open(ledger);
-        let mut providers: Vec<_> = ledger.identity_providers(None).collect();
+        let mut providers: Vec<_> = ledger.providers_for_everybody().collect();
         providers.retain(|provider| is_open && provider.signs_in() && provider.terms.self_registration);
         providers.sort_by_key(|provider| &provider.name);
         SignUpOptions {

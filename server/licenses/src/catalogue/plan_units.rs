@@ -1,0 +1,165 @@
+//! The units of a plan, in requests and responses.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use licensing::sharing::units::{self, UnitTerms};
+use serde::{Deserialize, Deserializer, Serialize};
+use usher_api::http::counts::{CountsBody, by_name};
+use usher_api::http::extract::Object;
+use usher_api::http::resource::Edit;
+use usher_api::http::text::UnitName;
+use utoipa::ToSchema;
+
+/// How the sessions of one holder combine: `sum` adds them up, and with `largest` only the largest use counts.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Counting {
+    #[default]
+    Sum,
+    Largest,
+}
+
+impl From<units::Counting> for Counting {
+    fn from(counting: units::Counting) -> Self {
+        match counting {
+            units::Counting::Sum => Self::Sum,
+            units::Counting::Largest => Self::Largest,
+        }
+    }
+}
+
+/// A unit of a plan, such as cores.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PlanUnit {
+    /// The amount of a license that does not set its own.
+    #[schema(maximum = 1_000_000_000)]
+    amount: u32,
+    #[serde(default)]
+    counting: Counting,
+}
+
+/// A counted feature in a request.
+#[derive(Clone, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewCountedFeature {
+    unit: UnitName,
+    /// How much of the unit one use costs.
+    #[schema(minimum = 1, maximum = 1_000_000_000)]
+    cost: u32,
+}
+
+/// A counted feature: a name for so many of a unit.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct CountedFeature {
+    unit: String,
+    /// How much of the unit one use costs.
+    cost: u32,
+}
+
+/// The counted features of a plan by name.
+pub fn counted_features(terms: &UnitTerms) -> BTreeMap<String, CountedFeature> {
+    let shown = |(name, feature): (&Arc<str>, &units::Feature)| {
+        (
+            name.to_string(),
+            CountedFeature {
+                unit: feature.unit.to_string(),
+                cost: feature.cost,
+            },
+        )
+    };
+    terms.features.iter().map(shown).collect()
+}
+
+/// The units of a plan. All members are missing if it has none.
+#[derive(Debug, Default, Serialize, ToSchema)]
+pub struct PlanUnits {
+    /// Its units by name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    units: BTreeMap<String, PlanUnit>,
+    /// Its counted features by name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    counted_features: BTreeMap<String, CountedFeature>,
+    /// What a request is charged if it names nothing. Missing if such a request is refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    default_use: Option<CountsBody>,
+}
+
+impl PlanUnits {
+    pub fn of(terms: &UnitTerms) -> Self {
+        let shown = |(name, unit): (&Arc<str>, &units::Unit)| {
+            (
+                name.to_string(),
+                PlanUnit {
+                    amount: unit.amount,
+                    counting: unit.counting.into(),
+                },
+            )
+        };
+        Self {
+            units: terms.units.iter().map(shown).collect(),
+            counted_features: counted_features(terms),
+            default_use: terms.default_use.clone().map(CountsBody),
+        }
+    }
+}
+
+/// A member of a request with objects by name.
+pub struct ByName<T>(BTreeMap<Arc<str>, Object<T>>);
+
+impl<'de, T: Deserialize<'de>> Deserialize<'de> for ByName<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        by_name(deserializer).map(Self)
+    }
+}
+
+impl<T> ByName<T> {
+    fn map<U>(&self, convert: impl Fn(&T) -> U) -> BTreeMap<Arc<str>, U> {
+        self.0
+            .iter()
+            .map(|(name, Object(value))| (Arc::clone(name), convert(value)))
+            .collect()
+    }
+}
+
+/// The units in a request. Missing members keep their value.
+pub struct UnitsChange<'a> {
+    pub units: Option<&'a ByName<PlanUnit>>,
+    pub counted_features: Option<&'a ByName<NewCountedFeature>>,
+    pub default_use: &'a Edit<CountsBody>,
+}
+
+impl UnitsChange<'_> {
+    /// The units after the change. Without units, features and a default use do not stay.
+    pub fn apply(&self, before: &UnitTerms) -> UnitTerms {
+        let unit = |unit: &PlanUnit| units::Unit {
+            amount: unit.amount,
+            counting: match unit.counting {
+                Counting::Sum => units::Counting::Sum,
+                Counting::Largest => units::Counting::Largest,
+            },
+        };
+        let feature = |it: &NewCountedFeature| units::Feature {
+            unit: it.unit.clone().into(),
+            cost: it.cost,
+        };
+        let units = self.units.map_or_else(|| before.units.clone(), |units| units.map(unit));
+        let kept = if units.is_empty() {
+            UnitTerms::default()
+        } else {
+            before.clone()
+        };
+        UnitTerms {
+            units,
+            features: self
+                .counted_features
+                .map_or(kept.features, |features| features.map(feature)),
+            default_use: self
+                .default_use
+                .clone()
+                .apply(kept.default_use.map(CountsBody))
+                .map(|named| named.0),
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! Tells a job scheduler how much of a unit is free.
+//!
+//! Its token is derived from the license and its current key. It is stored nowhere, works for no other call, and ends
+//! when the key is replaced.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::catalogue::{License, LicenseStatus};
+use licensing::id::{LicenseId, decode_base32, prefixed_base32};
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::auth::lookup_limit::Source;
+use usher_api::http::code::Code;
+use usher_api::http::extract::{InPath, Json, MaybeJson};
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::text::{Handle, UnitName};
+use utoipa::ToSchema;
+
+use crate::licenses::view::named;
+
+const PREFIX: &str = "free_";
+
+/// The license's id, then a MAC.
+fn token_of(api: &Api, license: &License) -> String {
+    let mac = api
+        .lookup()
+        .derive("free token", license.key.as_bytes(), &license.id.to_string());
+    let mut bytes = [0; 32];
+    bytes[..16].copy_from_slice(license.id.as_bytes());
+    bytes[16..].copy_from_slice(&mac[..16]);
+    prefixed_base32(PREFIX, &bytes)
+}
+
+fn license_of<'a>(api: &Api, ledger: &'a Ledger, token: &str) -> Option<&'a License> {
+    let bytes: [u8; 32] = decode_base32(token.strip_prefix(PREFIX)?)?;
+    let license = ledger.license(LicenseId::from_bytes(*bytes.first_chunk()?))?;
+    // Comparing keyed hashes reveals nothing by its duration.
+    let hash = |token: &str| api.lookup().api_token(token);
+    (hash(token) == hash(&token_of(api, license))).then_some(license)
+}
+
+/// A token that can only count what is free of one license.
+#[derive(Serialize, ToSchema)]
+pub(super) struct FreeToken {
+    /// It works until the license's key is replaced.
+    token: String,
+}
+
+/// Get the token with which a job scheduler counts what is free of a license.
+#[utoipa::path(
+    post, path = "/licenses/{id}/free-token", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The token.", body = FreeToken)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn get_free_token(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    _: MaybeJson<Nothing>,
+) -> Result<Answer<FreeToken>, ApiError> {
+    let id = named(&api, &caller, &text).await?;
+    let token = api.cluster().ledger(|ledger| Some(token_of(&api, ledger.license(id)?)));
+    token
+        .map(|token| Answer(FreeToken { token }))
+        .ok_or_else(|| not_found(Kind::License))
+}
+
+/// What to count.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct FreeRequest {
+    /// The license's token, `free_…`.
+    token: Handle,
+    /// A unit, a counted feature, or `seats`.
+    unit: UnitName,
+}
+
+/// How much is free.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct Free {
+    unit: String,
+    /// What a request without a reservation can get now; 0 while the license cannot be used.
+    free: u32,
+}
+
+/// Count what is free of a unit, for a job scheduler.
+#[utoipa::path(
+    post, path = "/licenses/free", tag = "seats", request_body = FreeRequest,
+    responses((status = 200, description = "The free count.", body = Free)),
+    extensions(("x-errors" = json!(["TOKEN_INVALID", "RATE_LIMITED"]))),
+)]
+pub(super) async fn count_free(
+    State(api): State<Api>,
+    source: Source,
+    request: Json<FreeRequest>,
+) -> Result<Answer<Free>, ApiError> {
+    let (token, unit) = (pasted::name(&request.value.token), &*request.value.unit);
+    let found = source.find_standing(&api, |ledger| license_of(&api, ledger, token).map(|license| license.id));
+    let detail = "This is not the token of a license, or the license's key was replaced. Get it again with `usher \
+                  license free-token`.";
+    let license = found.await?.ok_or_else(|| ApiError::new(Code::TokenInvalid, detail))?;
+    let free = api.cluster().ledger(|ledger| free(ledger, license, unit))?;
+    Ok(Answer(Free {
+        unit: unit.to_owned(),
+        free,
+    }))
+}
+
+fn free(ledger: &Ledger, license: LicenseId, name: &str) -> Result<u32, ApiError> {
+    let feature = ledger.unit_terms_of(license).and_then(|terms| terms.features.get(name));
+    let (unit, cost) = feature.map_or((name, 1), |feature| (&*feature.unit, feature.cost));
+    let levels = ledger.levels(license);
+    let Some((_, level)) = levels.iter().find(|(counter, _)| counter.name() == unit) else {
+        let known: Vec<_> = levels.iter().map(|(counter, _)| counter.name()).collect();
+        return Err(ApiError::field(
+            "unit",
+            format!("the license has no unit `{name}`; it has {}", known.join(", ")),
+        ));
+    };
+    let is_usable = ledger.license(license).is_some_and(|row| {
+        let end = row.expires_at.map(|end| end.after(ledger.dates(license).late));
+        row.status == LicenseStatus::Active && row.starts_at <= ledger.at() && end.is_none_or(|end| end > ledger.at())
+    });
+    Ok(if is_usable && !ledger.is_at_site(license) {
+        level.free / cost
+    } else {
+        0
+    })
+}

@@ -1,0 +1,26 @@
+//! How the users of a license share it: its units, its queue and its rules.
+
+pub mod facts;
+mod free;
+mod queue;
+mod rule_test;
+mod rules;
+mod rules_body;
+mod units;
+
+use usher_api::Api;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+/// The routes of this subject.
+pub fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::default()
+        .routes(routes!(units::get_units, units::set_own_units))
+        .routes(routes!(units::add_units))
+        .routes(routes!(units::end_addition))
+        .routes(routes!(queue::get_queue))
+        .routes(routes!(rules::get_rules, rules::set_rules))
+        .routes(routes!(rule_test::test_rules))
+        .routes(routes!(free::get_free_token))
+        .routes(routes!(free::count_free))
+}

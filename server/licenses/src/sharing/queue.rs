@@ -1,0 +1,265 @@
+//! Who waits for a license, for how long, and for whom.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::session::Session;
+use licensing::sharing::queue::{Obstacle, Ticket, Turn};
+use licensing::sharing::{Counter, Holding, Requester, Tenure};
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::counts::CountsBody;
+use usher_api::http::extract::{InPath, Query};
+use usher_api::http::id::{self, Id};
+use usher_api::http::page::Limit;
+use usher_api::http::problem::ApiError;
+use usher_api::http::time::Timestamp;
+use utoipa::{IntoParams, ToSchema};
+
+use crate::licenses::view::named;
+
+/// How many sessions are examined for the largest holders. The ledger is locked meanwhile.
+const EXAMINED_MAX: usize = 5_000;
+
+/// The queue of a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct Queue {
+    /// The number of tickets.
+    total: u32,
+    /// The first tickets, in the order in which they are served.
+    tickets: Vec<QueuedTicket>,
+    /// The sessions that hold what these tickets wait for, the largest first.
+    holders: Vec<QueueHolder>,
+}
+
+/// Who asks. `user` is proven; the others are what the client claims.
+#[derive(Debug, Default, Serialize, ToSchema)]
+pub(super) struct Asker {
+    user: Option<String>,
+    system_user: Option<String>,
+    hostname: Option<String>,
+    project: Option<String>,
+}
+
+impl Asker {
+    fn of(requester: &Requester) -> Self {
+        let text = |text: &Option<Arc<str>>| text.as_deref().map(str::to_owned);
+        Self {
+            user: text(&requester.user),
+            system_user: text(&requester.system_user),
+            hostname: text(&requester.host),
+            project: text(&requester.project),
+        }
+    }
+}
+
+/// The state of a ticket.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum TicketState {
+    /// It does not fit.
+    Waiting,
+    /// It does not fit, and what is freed is saved for it.
+    Saving,
+    /// Its share is set aside.
+    Ready,
+    /// It did not take its share, and is passed over until its client asks again.
+    Missed,
+}
+
+/// A request that waits.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct QueuedTicket {
+    /// Its position, from 1.
+    position: u32,
+    state: TicketState,
+    /// Higher ones are served first.
+    priority: i8,
+    /// The units and counted features that it named.
+    #[serde(rename = "use")]
+    named: CountsBody,
+    /// What it will cost.
+    units: CountsBody,
+    #[serde(flatten)]
+    asker: Asker,
+    /// When it arrived.
+    since: Timestamp,
+    /// What stops it; `null` if that is no unit and no rule.
+    waits_for: Option<WaitsFor>,
+}
+
+/// What stops a ticket.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct WaitsFor {
+    /// A unit, or `seats`.
+    unit: String,
+    /// The position of the rule whose maximum is reached; `null` if not enough is free.
+    rule: Option<u32>,
+}
+
+/// What holds seats or units.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum HolderKind {
+    Session,
+    Loan,
+    /// An expired session whose client may still be running.
+    Ghost,
+}
+
+/// A session that tickets wait for.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct QueueHolder {
+    /// Its public name; `null` for a ghost whose session is no longer stored.
+    session: Option<id::SessionName>,
+    kind: HolderKind,
+    units: CountsBody,
+    #[serde(flatten)]
+    asker: Asker,
+    /// When it was granted.
+    since: Timestamp,
+}
+
+impl QueuedTicket {
+    fn of(position: u32, ticket: &Ticket, obstacle: Option<Obstacle>) -> Self {
+        Self {
+            position,
+            state: match ticket.turn {
+                Turn::Waiting => TicketState::Waiting,
+                Turn::Saving => TicketState::Saving,
+                Turn::Ready { .. } => TicketState::Ready,
+                Turn::Missed => TicketState::Missed,
+            },
+            priority: ticket.demand.priority,
+            named: CountsBody(ticket.demand.named.clone()),
+            units: CountsBody(ticket.demand.units()),
+            asker: Asker::of(&ticket.demand.requester),
+            since: Timestamp(ticket.joined_at),
+            waits_for: obstacle.map(|Obstacle { counter, rule }| WaitsFor {
+                unit: counter.to_string(),
+                rule,
+            }),
+        }
+    }
+}
+
+impl QueueHolder {
+    fn of(ledger: &Ledger, holding: &Holding) -> Self {
+        let no = holding.session;
+        let hash = ledger
+            .session(no)
+            .map(|live| live.hash)
+            .or_else(|| Some(ledger.ended_session(no)?.hash));
+        Self {
+            session: hash.map(|hash| Id(hash.public())),
+            kind: match holding.tenure {
+                Tenure::Session => HolderKind::Session,
+                Tenure::Loan => HolderKind::Loan,
+                Tenure::Ghost { .. } => HolderKind::Ghost,
+            },
+            units: CountsBody(holding.demand.units()),
+            asker: Asker::of(&holding.demand.requester),
+            since: Timestamp(holding.since),
+        }
+    }
+
+    /// A session that holds only a plain seat.
+    fn of_plain(ledger: &Ledger, session: &Session) -> Self {
+        Self {
+            session: Some(Id(session.hash.public())),
+            kind: ledger
+                .loan(session.no)
+                .map_or(HolderKind::Session, |_| HolderKind::Loan),
+            units: CountsBody::default(),
+            asker: Asker {
+                user: ledger
+                    .user_of(session.no)
+                    .and_then(|user| user.email.as_deref())
+                    .map(str::to_owned),
+                hostname: session
+                    .client
+                    .as_ref()
+                    .and_then(|it| it.hostname.as_deref())
+                    .map(str::to_owned),
+                ..Asker::default()
+            },
+            since: Timestamp(session.granted_at),
+        }
+    }
+}
+
+fn queue(ledger: &Ledger, license: LicenseId, most: usize) -> Queue {
+    let tickets = ledger.obstacles(license, most);
+    let wanted: BTreeSet<_> = tickets
+        .iter()
+        .filter_map(|(_, it)| Some(it.as_ref()?.counter.clone()))
+        .collect();
+    let size = |holding: &Holding| {
+        wanted
+            .iter()
+            .filter_map(|counter| holding.demand.charge(counter))
+            .map(|it| it.count)
+            .max()
+    };
+    let mut holdings: Vec<_> = ledger
+        .holdings_of(license)
+        .take(EXAMINED_MAX)
+        .filter(|it| size(it).is_some())
+        .collect();
+    holdings.sort_by_cached_key(|holding| Reverse(size(holding)));
+    let sessions = ledger
+        .sessions_of(license, None)
+        .take(if wanted.contains(&Counter::Seats) {
+            EXAMINED_MAX
+        } else {
+            0
+        });
+    let plain = sessions.filter(|session| ledger.holding(session.no).is_none());
+    let holders = holdings.into_iter().map(|holding| QueueHolder::of(ledger, holding));
+    Queue {
+        total: ledger.waiting(license),
+        holders: holders
+            .chain(plain.map(|session| QueueHolder::of_plain(ledger, session)))
+            .take(most)
+            .collect(),
+        tickets: (1..)
+            .zip(tickets)
+            .map(|(position, (ticket, obstacle))| QueuedTicket::of(position, ticket, obstacle))
+            .collect(),
+    }
+}
+
+/// How much of a queue to show.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(super) struct QueueQuery {
+    /// The maximum number of tickets, and of holders.
+    #[serde(default)]
+    limit: Limit,
+}
+
+/// Get the first tickets of a license's queue, and the sessions that they wait for.
+#[utoipa::path(
+    get, path = "/licenses/{id}/queue", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id."), QueueQuery),
+    responses((status = 200, description = "The queue.", body = Queue)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn get_queue(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath<true>,
+    Query(query): Query<QueueQuery>,
+) -> Result<Answer<Queue>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    Ok(Answer(
+        api.cluster().ledger(|ledger| queue(ledger, license, query.limit.get())),
+    ))
+}

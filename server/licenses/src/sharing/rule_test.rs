@@ -1,0 +1,117 @@
+//! Shows which rules a request would meet.
+
+use std::sync::Arc;
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::sharing::facts::Facts;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::counts::CountsBody;
+use usher_api::http::extract::{InPath, Json, maybe_object};
+use usher_api::http::problem::ApiError;
+use utoipa::ToSchema;
+
+use super::facts;
+use super::rules::{BODY_BYTES_MAX, NewRules, stored};
+use crate::licenses::view::named;
+
+/// A request to try. What is left out is a missing fact.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct RuleTestRequest {
+    /// Its units and counted features. Default: the plan's default use.
+    #[serde(rename = "use")]
+    named: Option<CountsBody>,
+    /// The e-mail address in the user's token.
+    user: Option<String>,
+    /// The groups in the claim of the user's token.
+    #[schema(max_items = 1_000)]
+    groups: Option<Vec<String>>,
+    /// The client's IP address.
+    address: Option<String>,
+    system_user: Option<String>,
+    host: Option<String>,
+    project: Option<String>,
+    /// Rules to try instead of the license's. They are not saved.
+    #[serde(default, deserialize_with = "maybe_object")]
+    draft: Option<NewRules>,
+}
+
+/// What the rules say about a request.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct RuleTestResult {
+    /// Whether it would be granted if nobody else used the license.
+    allowed: bool,
+    /// Why not, as its user would read it.
+    problem: Option<String>,
+    /// Its priority in the queue.
+    priority: i8,
+    /// What it would cost.
+    units: CountsBody,
+    /// The rules that decide, in their order.
+    met: Vec<MetRule>,
+}
+
+/// A rule that decides for a request.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct MetRule {
+    /// Its position, from 1.
+    rule: u32,
+    /// Whether it matches only because a fact is missing.
+    by_missing_fact: bool,
+}
+
+/// Show which rules a request would meet. Nothing is changed.
+#[utoipa::path(
+    post, path = "/licenses/{id}/rules/test", tag = "licenses", request_body = RuleTestRequest,
+    security(("api_token" = [])), params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The rules that decide, and the result.", body = RuleTestResult)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn test_rules(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<RuleTestRequest, BODY_BYTES_MAX>,
+) -> Result<Answer<RuleTestResult>, ApiError> {
+    let (license, request) = (named(&api, &caller, &text).await?, request.value);
+    let rules = match &request.draft {
+        Some(draft) => Arc::new(draft.read(&api, license)?),
+        None => stored(&api, license).0,
+    };
+    let fact = |text: &Option<String>| text.as_deref().and_then(facts::fact);
+    let address = fact(&request.address)
+        .map(|text| text.parse().map(facts::address))
+        .transpose();
+    let facts = Facts {
+        user: fact(&request.user),
+        groups: request
+            .groups
+            .map(|names| facts::groups(Some(&rules), names.iter().map(String::as_str))),
+        address: address.map_err(|_| ApiError::field("address", "expected an IP address, such as 10.1.2.3"))?,
+        system_user: fact(&request.system_user),
+        host: fact(&request.host),
+        project: fact(&request.project),
+    };
+    let named = request.named.unwrap_or_default().0;
+    let outcome = api
+        .cluster()
+        .ledger(|ledger| ledger.test_rules(license, &rules, &named, &facts))?;
+    let met = outcome.met.iter().map(|met| MetRule {
+        rule: met.position,
+        by_missing_fact: met.is_by_missing_fact,
+    });
+    let demand = outcome.verdict.as_ref().ok();
+    Ok(Answer(RuleTestResult {
+        allowed: demand.is_some(),
+        priority: demand.map_or(0, |demand| demand.priority),
+        units: CountsBody(demand.map(licensing::sharing::Demand::units).unwrap_or_default()),
+        met: met.collect(),
+        problem: outcome
+            .verdict
+            .err()
+            .map(|rejection| ApiError::from(rejection).detail().to_owned()),
+    }))
+}

@@ -1,0 +1,314 @@
+//! Rules and groups in requests and responses.
+
+use std::net::{IpAddr, Ipv6Addr};
+use std::sync::Arc;
+
+use ipnet::IpNet;
+use licensing::sharing::Counter;
+use licensing::sharing::facts::{Network, Subject};
+use licensing::sharing::rules::{self, Effect};
+use serde::{Deserialize, Serialize};
+use usher_api::http::extract::{Object, maybe_object};
+use usher_api::http::problem::ApiError;
+use utoipa::ToSchema;
+
+use super::facts;
+
+/// The bits before an IPv4 address that is mapped to IPv6.
+const MAPPED_BITS: u8 = 96;
+
+/// Any of these. Case is ignored, and one `*` in a user, host or project stands for any characters.
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct RuleMatch {
+    /// Proven: the verified e-mail address in a user's token, or else its account.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    users: Vec<String>,
+    /// The names of groups.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    groups: Vec<String>,
+    /// Proven: addresses and networks, such as `10.1.0.0/16`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    networks: Vec<String>,
+    /// Claimed: the user's name in the operating system.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    system_users: Vec<String>,
+    /// Claimed: host names.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    hosts: Vec<String>,
+    /// Claimed: projects.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    projects: Vec<String>,
+}
+
+impl RuleMatch {
+    fn of(subjects: &[Subject]) -> Self {
+        let mut lists = Self::default();
+        for subject in subjects {
+            match subject {
+                Subject::User(text) => lists.users.push(text.to_string()),
+                Subject::Group(text) => lists.groups.push(text.to_string()),
+                Subject::Network(network) => lists.networks.push(network_text(*network)),
+                Subject::SystemUser(text) => lists.system_users.push(text.to_string()),
+                Subject::Host(text) => lists.hosts.push(text.to_string()),
+                Subject::Project(text) => lists.projects.push(text.to_string()),
+            }
+        }
+        lists
+    }
+
+    /// Sorted, so that a rule stays the same if only the order of its values changes.
+    fn subjects(&self, field: &str) -> Result<Vec<Subject>, ApiError> {
+        type List<'a> = (&'a str, &'a [String], fn(Arc<str>) -> Subject);
+        let lists: [List<'_>; 5] = [
+            ("users", &self.users, Subject::User),
+            ("groups", &self.groups, Subject::Group),
+            ("system_users", &self.system_users, Subject::SystemUser),
+            ("hosts", &self.hosts, Subject::Host),
+            ("projects", &self.projects, Subject::Project),
+        ];
+        let mut subjects = Vec::new();
+        for (list, texts, subject) in lists {
+            for (place, text) in texts.iter().enumerate() {
+                subjects.push(subject(
+                    value(text).map_err(|why| ApiError::field(format!("{field}.{list}[{place}]"), why))?,
+                ));
+            }
+        }
+        for (place, text) in self.networks.iter().enumerate() {
+            let problem = "expected an address or a network, such as 10.1.2.3 or 10.1.0.0/16";
+            let network =
+                network(text).ok_or_else(|| ApiError::field(format!("{field}.networks[{place}]"), problem))?;
+            subjects.push(Subject::Network(network));
+        }
+        subjects.sort_unstable();
+        subjects.dedup();
+        Ok(subjects)
+    }
+}
+
+/// A value of a rule. Unlike a fact, it is never changed to fit.
+fn value(text: &str) -> Result<Arc<str>, &'static str> {
+    let text = pasted::name(text);
+    let value = facts::fact(text).filter(|value| **value == text.to_lowercase());
+    value.ok_or("expected 1 to 255 characters without control characters")
+}
+
+fn network(text: &str) -> Option<Network> {
+    let text = pasted::name(text);
+    let network = text
+        .parse::<IpNet>()
+        .or_else(|_| text.parse::<IpAddr>().map(IpNet::from))
+        .ok()?;
+    Some(Network {
+        address: facts::address(network.network()),
+        prefix: network.prefix_len() + if network.addr().is_ipv4() { MAPPED_BITS } else { 0 },
+    })
+}
+
+fn network_text(Network { address, prefix }: Network) -> String {
+    let address = Ipv6Addr::from_bits(address);
+    match (address.to_ipv4_mapped(), prefix.checked_sub(MAPPED_BITS)) {
+        _ if prefix == 128 => address.to_canonical().to_string(),
+        (Some(address), Some(prefix)) => format!("{address}/{prefix}"),
+        _ => format!("{address}/{prefix}"),
+    }
+}
+
+/// A name for some users, hosts, networks or projects.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct RuleGroup {
+    name: String,
+    /// `null` if the claim of an identity provider says who belongs to it.
+    #[serde(default, deserialize_with = "maybe_object")]
+    members: Option<RuleMatch>,
+}
+
+impl RuleGroup {
+    pub(super) fn of(group: &rules::Group) -> Self {
+        Self {
+            name: group.name.to_string(),
+            members: group.members.as_deref().map(RuleMatch::of),
+        }
+    }
+
+    pub(super) fn read_all(groups: &[Object<Self>]) -> Result<Vec<rules::Group>, ApiError> {
+        let read = |(place, Object(group)): (usize, &Object<Self>)| {
+            let members = group
+                .members
+                .as_ref()
+                .map(|it| it.subjects(&format!("groups[{place}].members")));
+            Ok(rules::Group {
+                name: value(&group.name).map_err(|why| ApiError::field(format!("groups[{place}].name"), why))?,
+                members: members.transpose()?,
+            })
+        };
+        groups.iter().enumerate().map(read).collect()
+    }
+}
+
+/// What a rule does.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum RuleEffect {
+    /// Exempts from later rules that deny.
+    Allow,
+    /// Refuses the request.
+    Deny,
+    /// Keeps `count` from everybody else.
+    Reserve,
+    /// Limits all who match to `count` together.
+    Maximum,
+    /// Limits each of `per` to `count`.
+    MaximumEach,
+    /// Sets the `priority` in the queue.
+    Priority,
+    /// Limits loans to `days`.
+    Borrow,
+}
+
+/// What a maximum for each counts by.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum RulePer {
+    User,
+    SystemUser,
+    Host,
+    Project,
+}
+
+/// A rule. For each unit and kind of effect, the first matching rule decides.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Rule {
+    effect: RuleEffect,
+    /// The rule applies to requests that use this unit. Default: `seats`, which all requests use.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<String>,
+    /// For `reserve`, `maximum` and `maximum_each`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(minimum = 1, maximum = 1_000_000_000)]
+    count: Option<u32>,
+    /// For `maximum_each`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    per: Option<RulePer>,
+    /// For `priority`: higher ones are served first, and requests without a rule have 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(minimum = -100, maximum = 100)]
+    priority: Option<i8>,
+    /// For `borrow`: the longest loan; 0 allows none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(maximum = 365)]
+    days: Option<u32>,
+    /// Whom it matches; `null` is everyone.
+    #[serde(rename = "match", default, deserialize_with = "maybe_object")]
+    subjects: Option<RuleMatch>,
+}
+
+impl Rule {
+    pub(super) fn of(rule: &rules::Rule) -> Self {
+        let bare = |effect| Self {
+            effect,
+            unit: Some(rule.counter.to_string()),
+            count: rule.effect.count(),
+            per: None,
+            priority: None,
+            days: None,
+            subjects: rule.subjects.as_deref().map(RuleMatch::of),
+        };
+        match rule.effect {
+            Effect::Allow => bare(RuleEffect::Allow),
+            Effect::Deny => bare(RuleEffect::Deny),
+            Effect::Reserve(_) => bare(RuleEffect::Reserve),
+            Effect::Maximum(_) => bare(RuleEffect::Maximum),
+            Effect::MaximumEach(_, per) => Self {
+                per: Some(match per {
+                    rules::Per::User => RulePer::User,
+                    rules::Per::SystemUser => RulePer::SystemUser,
+                    rules::Per::Host => RulePer::Host,
+                    rules::Per::Project => RulePer::Project,
+                }),
+                ..bare(RuleEffect::MaximumEach)
+            },
+            Effect::Priority(priority) => Self {
+                priority: Some(priority),
+                ..bare(RuleEffect::Priority)
+            },
+            Effect::Borrow(days) => Self {
+                days: Some(days),
+                ..bare(RuleEffect::Borrow)
+            },
+        }
+    }
+
+    pub(super) fn read_all(rules: &[Object<Self>]) -> Result<Vec<rules::Rule>, ApiError> {
+        let read = |(place, Object(rule)): (usize, &Object<Self>)| {
+            let field = format!("rules[{place}]");
+            Ok(rules::Rule {
+                effect: rule.effect(&field)?,
+                counter: rule
+                    .unit
+                    .as_deref()
+                    .map_or(Counter::Seats, |unit| Counter::named(pasted::name(unit))),
+                subjects: rule
+                    .subjects
+                    .as_ref()
+                    .map(|it| it.subjects(&format!("{field}.match")))
+                    .transpose()?,
+            })
+        };
+        rules.iter().enumerate().map(read).collect()
+    }
+
+    fn effect(&self, field: &str) -> Result<Effect, ApiError> {
+        let refuse = |member: &str, problem: &str| ApiError::field(format!("{field}.{member}"), problem);
+        let missing = |member| refuse(member, "missing; this effect needs it");
+        let count = || self.count.ok_or_else(|| missing("count"));
+        let effect = match self.effect {
+            RuleEffect::Allow => Effect::Allow,
+            RuleEffect::Deny => Effect::Deny,
+            RuleEffect::Reserve => Effect::Reserve(count()?),
+            RuleEffect::Maximum => Effect::Maximum(count()?),
+            RuleEffect::MaximumEach => Effect::MaximumEach(
+                count()?,
+                match self.per.ok_or_else(|| missing("per"))? {
+                    RulePer::User => rules::Per::User,
+                    RulePer::SystemUser => rules::Per::SystemUser,
+                    RulePer::Host => rules::Per::Host,
+                    RulePer::Project => rules::Per::Project,
+                },
+            ),
+            RuleEffect::Priority => Effect::Priority(self.priority.ok_or_else(|| missing("priority"))?),
+            RuleEffect::Borrow => Effect::Borrow(self.days.ok_or_else(|| missing("days"))?),
+        };
+        let needless = [
+            ("count", self.count.is_some() && effect.count().is_none()),
+            ("per", self.per.is_some() && self.effect != RuleEffect::MaximumEach),
+            (
+                "priority",
+                self.priority.is_some() && self.effect != RuleEffect::Priority,
+            ),
+            ("days", self.days.is_some() && self.effect != RuleEffect::Borrow),
+        ];
+        match needless.into_iter().find(|(_, is_needless)| *is_needless) {
+            Some((member, _)) => Err(refuse(member, "this effect does not have it; leave it out")),
+            None => Ok(effect),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_network_is_shown_as_it_is_compared() {
+        let shown = |text| network(text).map(network_text);
+        for text in ["10.1.0.0/16", "10.1.2.3", "0.0.0.0/0", "2001:db8::/32", "::1", "::/0"] {
+            assert_eq!(shown(text).as_deref(), Some(text));
+        }
+        assert_eq!(shown(" 10.1.2.3/16 ").as_deref(), Some("10.1.0.0/16"));
+        assert_eq!(shown("10.1.*.*"), None);
+    }
+}

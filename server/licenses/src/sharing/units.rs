@@ -1,0 +1,248 @@
+//! The units of a license: how much it has and uses, its own amounts, and dated additions.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::extract::State;
+use licensing::command::{ChangeUnits, Command, UnitChange};
+use licensing::id::{AdditionNo, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use licensing::sharing::units::UnitTerms;
+use licensing::sharing::{Counter, Level};
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::counts::{CountsBody, by_name};
+use usher_api::http::extract::{InPath, Json};
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::resource::{Resource, SeenVersion};
+use usher_api::http::text::{Handle, UnitName, digits};
+use usher_api::http::time::Timestamp;
+use usher_api::time_zone::End;
+use utoipa::ToSchema;
+
+use crate::catalogue::plan_units::{CountedFeature, Counting, counted_features};
+use crate::licenses::view::named;
+
+/// The seats and units of a license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct LicenseUnits {
+    /// Its seats first, then its units by name.
+    units: Vec<UnitLevel>,
+    /// The plan's counted features by name.
+    counted_features: BTreeMap<String, CountedFeature>,
+    /// What a request is charged if it names nothing; `null` if the plan has no units or refuses such a request.
+    default_use: Option<CountsBody>,
+}
+
+/// The seats or a unit of a license, now.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct UnitLevel {
+    /// The unit's name, or `seats`.
+    unit: String,
+    counting: Counting,
+    /// All that the license has, with its additions.
+    amount: u32,
+    /// The license's own amount, or else its plan's.
+    regular: u32,
+    /// The license's own amount; `null` if the plan's applies.
+    own: Option<u32>,
+    /// What sessions and loans hold, and for units also ghosts.
+    in_use: u32,
+    /// The unused part of reservations.
+    reserved: u32,
+    /// What is set aside or saved for the queue.
+    set_aside: u32,
+    /// What a request without a reservation can get.
+    free: u32,
+    /// The additions that have not ended, the oldest first.
+    additions: Vec<Addition>,
+}
+
+/// More of a unit until a date.
+#[derive(Debug, Serialize, ToSchema)]
+pub(super) struct Addition {
+    id: String,
+    count: u32,
+    until: Timestamp,
+}
+
+fn view(ledger: &Ledger, id: LicenseId) -> Option<Resource<LicenseUnits>> {
+    let (license, none) = (ledger.license(id)?, UnitTerms::default());
+    let (terms, row) = (
+        ledger.unit_terms(license.plan).unwrap_or(&none),
+        ledger.current_units(id),
+    );
+    let seats = ledger.seat_limit(license)?.regular;
+    let shown = |(counter, level): (Counter, Level)| {
+        let name = counter.name();
+        let (counting, own, regular) = match terms.units.get(name) {
+            Some(unit) => (unit.counting.into(), row.own.get(name).copied(), unit.amount),
+            None => (Counting::Largest, license.seats, seats),
+        };
+        let additions = row.additions.iter().filter(|addition| *addition.unit == *name);
+        UnitLevel {
+            unit: name.to_owned(),
+            counting,
+            amount: level.amount,
+            regular: own.unwrap_or(regular),
+            own,
+            in_use: level.in_use,
+            reserved: level.reserved,
+            set_aside: level.set_aside,
+            free: level.free,
+            additions: additions
+                .map(|it| Addition {
+                    id: it.no.to_string(),
+                    count: it.count,
+                    until: Timestamp(it.until),
+                })
+                .collect(),
+        }
+    };
+    let units = LicenseUnits {
+        units: ledger.levels(id).into_iter().map(shown).collect(),
+        counted_features: counted_features(terms),
+        default_use: terms.default_use.clone().map(CountsBody),
+    };
+    Some(Resource::at_version(units, license.version))
+}
+
+fn shown(api: &Api, license: LicenseId) -> Result<Resource<LicenseUnits>, ApiError> {
+    let units = api.cluster().ledger(|ledger| view(ledger, license));
+    units.ok_or_else(|| not_found(Kind::License))
+}
+
+async fn change(
+    api: &Api,
+    caller: &Caller,
+    content: &[u8],
+    change: ChangeUnits,
+) -> Result<Resource<LicenseUnits>, ApiError> {
+    let license = change.license;
+    caller
+        .change(api, content, Command::ChangeUnits(Box::new(change)))
+        .await?;
+    shown(api, license)
+}
+
+/// Get how much of its seats and units a license has, and how much is used, reserved and free.
+#[utoipa::path(
+    get, path = "/licenses/{id}/units", tag = "licenses", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The seats and units.", body = LicenseUnits)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn get_units(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+) -> Result<Resource<LicenseUnits>, ApiError> {
+    shown(&api, named(&api, &caller, &text).await?)
+}
+
+/// A license's own amounts.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct OwnUnits {
+    /// The license's expected version. If the current version differs, the change fails with a conflict.
+    if_version: Option<u32>,
+    /// Amounts by unit; `null` returns to the plan's. Units that are not named stay as they are.
+    #[serde(deserialize_with = "by_name")]
+    #[schema(value_type = BTreeMap<String, Option<u32>>)]
+    own: BTreeMap<Arc<str>, Option<u32>>,
+}
+
+/// Give a license its own amounts of units. A smaller amount ends no session.
+#[utoipa::path(
+    patch, path = "/licenses/{id}/units", tag = "licenses", request_body = OwnUnits, security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The seats and units.", body = LicenseUnits)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn set_own_units(
+    State(api): State<Api>,
+    caller: Caller,
+    seen: SeenVersion,
+    InPath(text): InPath,
+    request: Json<OwnUnits>,
+) -> Result<Resource<LicenseUnits>, ApiError> {
+    let own = ChangeUnits {
+        license: named(&api, &caller, &text).await?,
+        if_version: seen.or(request.value.if_version),
+        change: UnitChange::Own(request.value.own),
+    };
+    change(&api, &caller, &request.bytes, own).await
+}
+
+/// More of a unit until a date.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NewAddition {
+    unit: UnitName,
+    #[schema(minimum = 1, maximum = 1_000_000_000)]
+    count: u32,
+    /// When it ends. A date without a time means its last moment in the vendor's time zone.
+    #[schema(value_type = Timestamp)]
+    until: End,
+}
+
+/// Add to a unit of a license until a date. Additions add up, and end by themselves.
+#[utoipa::path(
+    post, path = "/licenses/{id}/add-units", tag = "licenses", request_body = NewAddition,
+    security(("api_token" = [])), params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The seats and units.", body = LicenseUnits)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn add_units(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<NewAddition>,
+) -> Result<Resource<LicenseUnits>, ApiError> {
+    let NewAddition { unit, count, until } = request.value;
+    let addition = ChangeUnits {
+        license: named(&api, &caller, &text).await?,
+        if_version: None,
+        change: UnitChange::Add {
+            unit: unit.into(),
+            count,
+            until: until.at(&api.time_zone()),
+        },
+    };
+    change(&api, &caller, &request.bytes, addition).await
+}
+
+/// The addition to end.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct WhichAddition {
+    /// Its id.
+    id: Handle,
+}
+
+/// End an addition now. Live sessions continue.
+#[utoipa::path(
+    post, path = "/licenses/{id}/end-addition", tag = "licenses", request_body = WhichAddition,
+    security(("api_token" = [])), params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The seats and units.", body = LicenseUnits)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn end_addition(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<WhichAddition>,
+) -> Result<Resource<LicenseUnits>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let no = digits(&request.value.id)
+        .ok_or_else(|| ApiError::field("id", "expected the number that the license's units show"))?;
+    let end = ChangeUnits {
+        license,
+        if_version: None,
+        change: UnitChange::EndAddition(AdditionNo::new(no)),
+    };
+    change(&api, &caller, &request.bytes, end).await
+}

@@ -1,0 +1,145 @@
+//! Turns an acquire into its proposal.
+
+use std::sync::Arc;
+
+use licensing::command::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Actor, Detail, Proposal};
+use licensing::id::{LicenseId, SessionNo};
+use licensing::session::ClientInfo;
+use licensing::sharing::Counts;
+use usher_api::Api;
+use usher_api::http::problem::ApiError;
+use usher_api::http::seat_text::SessionSecret;
+use usher_api::http::text::HardwareId;
+use usher_node::keyed_hash::{SessionId, fingerprint_hash};
+
+use crate::activations::hardware::Parts;
+use crate::find_session;
+use crate::headers::ClientHeaders;
+use crate::request::AcquireRequest;
+use crate::user::Authenticated;
+use crate::wants::{Address, Wants};
+
+/// An acquire with its license resolved and a request id.
+pub(crate) struct Call {
+    license: LicenseId,
+    user: Option<Authenticated>,
+    name: String,
+    hardware: HardwareId,
+    headers: ClientHeaders,
+    client: ClientInfo,
+    replaces: Option<SessionSecret>,
+    pub(crate) session: SessionId,
+    named: Counts,
+    address: Address,
+}
+
+impl Call {
+    pub(crate) fn new(
+        api: &Api,
+        license: LicenseId,
+        user: Option<Authenticated>,
+        (address, headers): (Address, ClientHeaders),
+        request: AcquireRequest,
+    ) -> Self {
+        let name = request
+            .request_id
+            .map_or_else(|| api.draw_name(), |name| name.to_string());
+        let (hardware, client) = (
+            request.hardware_id,
+            ClientInfo::from(request.client.unwrap_or_default()),
+        );
+        let instance = client.instance.as_deref().unwrap_or_default();
+        let session = api.lookup().session(license, &hardware, instance, &name);
+        Self {
+            license,
+            user,
+            name,
+            hardware,
+            headers,
+            client,
+            replaces: request.replaces,
+            named: request.named.unwrap_or_default().0,
+            address,
+            session,
+        }
+    }
+
+    /// The session to replace. `None` if it is unknown: then it has already ended or never existed.
+    pub(crate) async fn replaced(&self, api: &Api) -> Result<Option<SessionNo>, ApiError> {
+        match &self.replaces {
+            Some(SessionSecret(secret)) => find_session(api, secret).await,
+            None => Ok(None),
+        }
+    }
+
+    pub(crate) fn proposal(&self, api: &Api, replaces: Option<SessionNo>, parts: Option<&Parts>) -> Proposal {
+        let (license, hardware) = (self.license, &self.hardware);
+        let instance = self.client.instance.as_deref();
+        let holder = |instance| api.lookup().holder(license, hardware, instance);
+        let ask = Acquire {
+            license,
+            session: self.session.hash(),
+            by_fingerprint: holder(None),
+            by_instance: instance.map(|instance| holder(Some(instance))),
+            fingerprint: fingerprint_hash(hardware),
+            replaces,
+            client: Some(Arc::new(self.client.clone())),
+        };
+        // The session's hash already includes license, hardware, instance and request id, so it is the complete scope.
+        let scope = self.session.hash();
+        let asked = self.replaces.as_ref().map(|SessionSecret(secret)| secret.hash());
+        let mut content = asked.map_or([0; 32], |hash| *hash.as_bytes()).to_vec();
+        let mut user_holder = None;
+        let who = match &self.user {
+            None => Acquirer::Machine(ask),
+            Some(Authenticated { user, has_address, .. }) => {
+                let holder = |with| api.lookup().user_holder(license, &user.issuer, &user.account, with);
+                let alone = *user_holder.insert(holder(None));
+                // The same request id for a different user is a different request.
+                content.extend_from_slice(alone.as_bytes());
+                let by_user = AcquireByUser {
+                    ask,
+                    by_user: alone,
+                    by_user_and_fingerprint: holder(Some(hardware)),
+                    user: Arc::new(user.clone()),
+                };
+                match user.email.as_deref().filter(|_| *has_address) {
+                    None => Acquirer::User(by_user),
+                    Some(email) => Acquirer::Address(AcquireByAddress {
+                        by_user,
+                        by_address: api.lookup().address_holder(license, email),
+                    }),
+                }
+            }
+        };
+        // The mark is no part of the content: a repetition can reach a node that still ignores it.
+        let mark = self
+            .headers
+            .mark
+            .map(|mark| api.lookup().mark(license, &mark, instance, user_holder));
+        let permit = parts.map(|parts| parts.for_permit(api, license, self.headers.replace, None));
+        let details = [
+            mark.map(Detail::Mark),
+            permit.map(Detail::Permit),
+            self.headers.released.map(Detail::Released),
+        ];
+        let wants = Wants {
+            named: &self.named,
+            headers: &self.headers,
+            address: self.address,
+            host: self.client.hostname.as_deref(),
+            user: self.user.as_ref(),
+        };
+        let wants = api.cluster().ledger(|ledger| wants.details(ledger, license));
+        for (name, count) in &self.named {
+            content.extend(name.bytes().chain(*b"=").chain(count.to_be_bytes()));
+        }
+        let command = who.with(details.into_iter().flatten().chain(wants).collect());
+        Proposal {
+            actor: Actor::Client,
+            request: Some(api.lookup().request(scope.as_bytes(), &self.name, &content)),
+            not_after: Some(api.valid_until()),
+            command,
+        }
+    }
+}

@@ -1,0 +1,210 @@
+//! Waits for the turn of a ticket in a long poll, and keeps the ticket alive.
+
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::{Extension, Json as Answer};
+use licensing::command::{Actor, Command, Proposal};
+use licensing::id::SessionHash;
+use licensing::ledger::Ledger;
+use licensing::outcome::{Kind, Outcome};
+use licensing::sharing::queue::{Place, Turn};
+use licensing::time::Span;
+use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, sleep_until};
+use usher_api::Api;
+use usher_api::auth::lookup_limit::Source;
+use usher_api::http::extract::Json;
+use usher_api::http::middleware::Proxy;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_api::http::seat_text::SessionSecret;
+use usher_node::keyed_hash::SessionId;
+use utoipa::ToSchema;
+
+use crate::state::SeatsApi;
+
+/// The default and the longest duration of a poll. Load balancers commonly end a call after 30 s.
+const SECONDS_DEFAULT: u64 = 20;
+const SECONDS_MAX: u64 = 25;
+
+/// The shortest wait for the ledger's time, which advances with its ticks.
+const HOLD_MIN: Duration = Duration::from_millis(250);
+
+/// A new position is reported after this time for each place ahead, so that a long queue causes few answers.
+const REPORT_PER_PLACE: Duration = Duration::from_millis(100);
+const REPORT_AFTER_MIN: Duration = Duration::from_secs(1);
+
+/// A request that waits.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Queued {
+    /// The ticket's secret, for waiting and for giving up. It becomes the `session_id`.
+    ticket: String,
+    #[serde(flatten)]
+    place: QueuePlace,
+}
+
+impl Queued {
+    pub(crate) fn of(secret: &SessionId, place: Place) -> Self {
+        Self {
+            ticket: secret.reveal(),
+            place: place.into(),
+        }
+    }
+}
+
+/// The place of a ticket.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct QueuePlace {
+    /// Its position, from 1.
+    position: u32,
+    /// Whether its share is set aside. Repeat the acquire within 10 seconds to take it.
+    ready: bool,
+    /// Seconds to pause before the next call, because this node holds no more calls open.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    retry_after: Option<u64>,
+}
+
+impl From<Place> for QueuePlace {
+    fn from(place: Place) -> Self {
+        Self {
+            position: place.position,
+            ready: place.is_ready,
+            retry_after: None,
+        }
+    }
+}
+
+/// A ticket to wait for.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct WaitRequest {
+    /// The `ticket` from the acquire response.
+    ticket: SessionSecret,
+    /// The last position that the client has seen. The call also ends soon after it changes.
+    position: Option<u32>,
+    /// The longest time to wait. Default: 20.
+    #[schema(maximum = 25)]
+    seconds: Option<u64>,
+}
+
+/// A ticket as this node's ledger shows it.
+struct Seen {
+    place: Place,
+    /// The time until the log must note that its client still waits: as often as for a heartbeat.
+    keep_in: Span,
+    /// The time from then until it lapses.
+    margin: Span,
+}
+
+impl Seen {
+    fn of(api: &Api, hash: &SessionHash) -> Result<Self, ApiError> {
+        let look = |ledger: &Ledger| {
+            let ticket = ledger.ticket_by_hash(hash)?;
+            let heartbeat = ledger.plan(ledger.license(ticket.license)?.plan)?.terms.heartbeat;
+            // The plan may have got a longer heartbeat since the ticket's deadline was set.
+            let life = ticket.deadline.since(ticket.asked_at);
+            let due = ticket.asked_at.after(heartbeat.min(Span::from_ms(life.ms() / 7 * 6)));
+            Some(Self {
+                place: ledger.place_in_queue(ticket),
+                keep_in: if ticket.turn == Turn::Missed {
+                    Span::default()
+                } else {
+                    due.since(ledger.session_time())
+                },
+                margin: ticket.deadline.since(due),
+            })
+        };
+        api.cluster().ledger(look).ok_or_else(|| not_found(Kind::Ticket))
+    }
+}
+
+/// Wait for the turn of a ticket. Call it again until `ready` is true: that also keeps the ticket alive.
+#[utoipa::path(
+    post, path = "/licenses/wait", tag = "seats", request_body = WaitRequest,
+    responses((status = 200, description = "The ticket's place.", body = QueuePlace)),
+    extensions(("x-errors" = json!(["NOT_FOUND", "REQUEST_TOO_LATE"]))),
+)]
+pub(crate) async fn wait_for_turn(
+    State(api): State<SeatsApi>,
+    source: Source,
+    proxy: Option<Extension<Proxy>>,
+    request: Json<WaitRequest>,
+) -> Result<Answer<QueuePlace>, ApiError> {
+    let WaitRequest {
+        ticket,
+        position,
+        seconds,
+    } = request.value;
+    let (hash, seconds) = (ticket.0.hash(), seconds.unwrap_or(SECONDS_DEFAULT));
+    if seconds > SECONDS_MAX {
+        return Err(ApiError::field(
+            "seconds",
+            format!("give 0 to {SECONDS_MAX}, not {seconds}"),
+        ));
+    }
+    let seen = keep(&api, &hash).await?;
+    if seen.place.is_ready || seconds == 0 {
+        return Ok(Answer(seen.place.into()));
+    }
+    let connection = proxy.map_or(source.0, |Extension(Proxy(address))| address);
+    let Some(_poll) = api.config().long_polls.open(connection) else {
+        let retry_after = Some(if seen.margin > Span::from_secs(4) { 2 } else { 1 });
+        return Ok(Answer(QueuePlace {
+            retry_after,
+            ..seen.place.into()
+        }));
+    };
+    let longest = Duration::from_secs(seconds).min(Duration::from_millis(seen.keep_in.ms()).max(HOLD_MIN));
+    hold(&api, &hash, seen.place, position, Instant::now() + longest)
+        .await
+        .map(|place| Answer(place.into()))
+}
+
+/// Finds a ticket, and writes to the log that its client still waits if that is due.
+async fn keep(api: &Api, hash: &SessionHash) -> Result<Seen, ApiError> {
+    // A node that is cut off must not keep a client waiting while its ticket lapses.
+    api.cluster().barrier().await?;
+    let seen = Seen::of(api, hash)?;
+    if seen.keep_in > Span::default() {
+        return Ok(seen);
+    }
+    let proposal = Proposal {
+        actor: Actor::Client,
+        request: None,
+        not_after: Some(api.valid_until()),
+        command: Command::KeepTicket {
+            ticket: seen.place.ticket,
+        },
+    };
+    let applied = api.propose(proposal).await?;
+    if let Outcome::Rejected(rejection) = applied.outcome {
+        return Err(rejection.into());
+    }
+    api.cluster().wait_for_command(applied.seq).await?;
+    Seen::of(api, hash)
+}
+
+/// Waits until the ticket is ready or has ended, its position differs from `known`, or the node stops.
+async fn hold(
+    api: &Api,
+    hash: &SessionHash,
+    mut place: Place,
+    known: Option<u32>,
+    end: Instant,
+) -> Result<Place, ApiError> {
+    let (known, mut stopping) = (known.unwrap_or(place.position), api.config().stopping.clone());
+    loop {
+        let look_at = end.min(Instant::now() + REPORT_AFTER_MIN.max(REPORT_PER_PLACE * place.position));
+        let is_over = tokio::select! {
+            biased;
+            () = api.cluster().wait_for_turn(place.ticket) => true,
+            _ = stopping.wait_for(|is_stopping| *is_stopping) => true,
+            () = sleep_until(look_at) => look_at == end,
+        };
+        place = Seen::of(api, hash)?.place;
+        if is_over || place.position != known {
+            return Ok(place);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+//! Resolves what an acquire says about units, the queue and rules, so that the ledger needs only the command.
+
+use std::net::IpAddr;
+
+use axum::extract::FromRequestParts;
+use axum::http::request::Parts;
+use licensing::command::Detail;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::sharing::Counts;
+use licensing::sharing::facts::Facts;
+use usher_licenses::sharing::facts;
+use usher_node::listener::Peer;
+
+use crate::headers::ClientHeaders;
+use crate::user::Authenticated;
+
+/// The client's address, also behind a trusted proxy.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Address(Option<IpAddr>);
+
+impl<S: Sync> FromRequestParts<S> for Address {
+    type Rejection = std::convert::Infallible;
+
+    fn from_request_parts(parts: &mut Parts, _: &S) -> impl Future<Output = Result<Self, Self::Rejection>> {
+        std::future::ready(Ok(Self(parts.extensions.get::<Peer>().map(|Peer(peer)| peer.ip()))))
+    }
+}
+
+/// The parts of an acquire that concern a shared license.
+pub(crate) struct Wants<'a> {
+    pub(crate) named: &'a Counts,
+    pub(crate) headers: &'a ClientHeaders,
+    pub(crate) address: Address,
+    pub(crate) host: Option<&'a str>,
+    pub(crate) user: Option<&'a Authenticated>,
+}
+
+impl Wants<'_> {
+    /// The details for the command. A plain seat has none, so its facts never enter the log.
+    pub(crate) fn details(&self, ledger: &Ledger, license: LicenseId) -> Vec<Detail> {
+        let (headers, rules) = (self.headers, ledger.rules(license).map(|row| &*row.rules));
+        let is_shared = rules.is_some() || ledger.unit_terms_of(license).is_some();
+        if !is_shared && !headers.may_wait && headers.project.is_none() && self.named.is_empty() {
+            return Vec::new();
+        }
+        let claimed = self.user.and_then(|user| user.groups.as_ref());
+        let facts = Facts {
+            user: self.user.and_then(|Authenticated { user, has_address, .. }| {
+                facts::fact(user.email.as_deref().filter(|_| *has_address).unwrap_or(&user.account))
+            }),
+            groups: claimed.map(|names| facts::groups(rules, names.iter().map(String::as_str))),
+            address: self.address.0.map(facts::address),
+            system_user: headers.system_user.clone(),
+            host: self.host.and_then(facts::fact),
+            project: headers.project.clone(),
+        };
+        let details = [
+            (!self.named.is_empty()).then(|| Detail::Use(self.named.clone())),
+            Some(Detail::Facts(Box::new(facts))),
+            headers.may_wait.then_some(Detail::MayWait),
+        ];
+        details.into_iter().flatten().collect()
+    }
+}
