@@ -56,6 +56,7 @@ mod setup;
 pub(crate) mod status;
 mod support_bundle;
 mod token;
+mod unit_flags;
 mod variables;
 mod verify;
 mod webhook;

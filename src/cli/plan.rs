@@ -11,6 +11,7 @@ use super::output::{Cell, Output};
 use super::parse;
 use super::resource::{Kind, Paging, cell, entitlements, minute, set, span};
 use super::seat_kind::{self, SeatKind, has_activations, seats_text, setting};
+use super::unit_flags::{self, UnitFlags};
 
 /// Manage plans: the tiers of a product, with seats, times and entitlements
 #[derive(Debug, Args)]
@@ -38,7 +39,9 @@ enum Verb {
 Examples:
   usher plan create coditect pro --seats 10 --entitlement gpu --entitlement projects=20
   usher plan create studio home --seats 3 --seat activation --offline-for forever
-  usher plan create studio trial --trial 14d")]
+  usher plan create studio trial --trial 14d
+  usher plan create studio hpc --seats unlimited --unit cores=64 --unit credits=500 \\
+      --counted-feature solver=25:credits --default-use cores=1")]
     Create {
         /// The product's id or code
         product: String,
@@ -52,6 +55,9 @@ Examples:
 
         #[command(flatten)]
         terms: Terms,
+
+        #[command(flatten)]
+        units: UnitFlags,
     },
     /// List plans
     #[command(after_help = "\
@@ -82,7 +88,8 @@ Example:
     #[command(after_help = "\
 Examples:
   usher plan update coditect:pro --seats 12
-  usher plan update coditect:pro --add-entitlement export --remove-entitlement beta")]
+  usher plan update coditect:pro --add-entitlement export --remove-entitlement beta
+  usher plan update studio:hpc --unit cores=128 --remove-unit solver")]
     Update {
         /// The plan
         plan: String,
@@ -96,6 +103,13 @@ Examples:
 
         #[command(flatten)]
         edits: EntitlementEdits,
+
+        #[command(flatten)]
+        units: UnitFlags,
+
+        /// Remove a unit or a counted feature; can be repeated. Those that you do not name stay as they are
+        #[arg(long, value_name = "NAME", help_heading = "Counted units")]
+        remove_unit: Vec<String>,
     },
 }
 
@@ -148,7 +162,7 @@ struct Terms {
     #[arg(long, value_name = "TIME", value_parser = parse::seconds)]
     heartbeat: Option<u64>,
 
-    /// What happens to a seat while its client is offline [default: lenient]
+    /// What happens to a seat while its client is offline [default: lenient, or strict with units]
     #[arg(long, value_enum)]
     offline: Option<Offline>,
 
@@ -244,6 +258,9 @@ const KIND: Kind = Kind {
         }),
         ("seats", |item| Cell::new(seats_text(item, "/seats"))),
         ("overage", |item| cell(item, "/overage_max")),
+        ("units", unit_flags::units),
+        ("counted features", unit_flags::features),
+        ("default use", unit_flags::default_use_of),
         ("trial", |item| setting(item, "trial_seconds", "")),
         ("offline for", |item| setting(item, "offline_for_seconds", "forever")),
         ("check every", |item| setting(item, "check_every_seconds", "")),
@@ -313,9 +330,11 @@ impl Noun {
                 code,
                 name,
                 terms,
+                units,
             } => {
                 let mut body = json!({"product": product, "code": code, "name": name.as_ref().unwrap_or(&code)});
                 terms.write(&mut body)?;
+                units.write(&mut body, &Value::Null, &[])?;
                 KIND.create(&client, &body).await?
             }
             Verb::Update {
@@ -323,11 +342,19 @@ impl Noun {
                 name,
                 terms,
                 edits,
+                units,
+                remove_unit,
             } => {
                 let mut body = json!({});
                 set(&mut body, "name", name);
                 terms.write(&mut body)?;
                 edits.write(&mut body)?;
+                let mut current = Value::Null;
+                if units.edits() || !remove_unit.is_empty() {
+                    current = KIND.get(&client, &plan).await?;
+                    body["if_version"] = current["version"].clone();
+                }
+                units.write(&mut body, &current, &remove_unit)?;
                 KIND.update(&client, &plan, &body).await?
             }
         };

@@ -17,6 +17,8 @@ pub(crate) struct Call<'a> {
     pub(super) license_key: Option<&'a LicenseKey>,
     /// Each node is asked only once, without waiting for a leader.
     pub(super) once: bool,
+    /// It changes nothing, although its method could.
+    is_read: bool,
     /// The timeout, if it differs from the client's.
     pub(super) within: Option<Duration>,
     /// How long a working node can take, if that is longer than for other calls.
@@ -32,6 +34,7 @@ impl<'a> Call<'a> {
             body: None,
             license_key: None,
             once: false,
+            is_read: false,
             within: None,
             takes: None,
         }
@@ -80,6 +83,11 @@ impl<'a> Call<'a> {
         Self { once: true, ..self }
     }
 
+    /// Marks a call with a body that changes nothing, so that its outcome is never unknown.
+    pub(crate) fn reading(self) -> Self {
+        Self { is_read: true, ..self }
+    }
+
     /// Sets the timeout.
     pub(crate) fn within(self, within: Duration) -> Self {
         Self {
@@ -98,7 +106,7 @@ impl<'a> Call<'a> {
 
     /// Whether it can change something.
     pub(super) fn changes(&self) -> bool {
-        self.method != Method::GET
+        self.method != Method::GET && !self.is_read
     }
 }
 

@@ -173,6 +173,11 @@ impl Client {
         }
     }
 
+    /// The token that it sends.
+    pub(crate) fn token(&self) -> Option<&str> {
+        self.token.as_deref().map(String::as_str)
+    }
+
     /// A client for each node, in the order of the URLs.
     pub(crate) fn each(&self) -> impl Iterator<Item = Self> {
         self.urls.iter().map(|url| self.at(url))

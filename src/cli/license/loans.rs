@@ -10,7 +10,8 @@ use usher_node::private_files::Reserved;
 
 use super::Which;
 use crate::cli::output::{Cell, Output};
-use crate::cli::resource::{Kind, Listing, Paging, cell, minute, text};
+use crate::cli::resource::{Kind, Listing, Paging, cell, minute, set, text};
+use crate::cli::unit_flags::{self, by_name, counts};
 use crate::cli::{Answered, parse};
 use crate::client::{Call, Client, segment};
 
@@ -29,6 +30,7 @@ const KIND: Kind = Kind {
         ("session", |item| cell(item, "/session")),
         ("host", |item| cell(item, "/host")),
         ("email", |item| cell(item, "/email")),
+        ("units", |item| counts(&item["units"])),
         ("until", |item| minute(item, "/until")),
     ],
     order: |item| text(item, "/until"),
@@ -103,6 +105,18 @@ pub(super) struct Borrow {
     #[arg(long)]
     email: Option<String>,
 
+    /// A unit or a counted feature that the loan covers; can be repeated [default: the plan's default use]
+    #[arg(long = "use", value_name = "NAME=N", value_parser = unit_flags::count)]
+    named: Vec<(String, Value)>,
+
+    /// The project, for rules and chargeback
+    #[arg(long, value_name = "NAME")]
+    project: Option<String>,
+
+    /// The user's name in the operating system, for rules and chargeback
+    #[arg(long, value_name = "NAME")]
+    system_user: Option<String>,
+
     /// The token file to write; it must not exist
     #[arg(long, value_name = "FILE", value_parser = parse::new_path())]
     out: PathBuf,
@@ -168,7 +182,14 @@ impl Borrow {
         let cannot_write = || format!("--out: {} cannot be created", self.out.display());
         // A wrong path must not cost a seat.
         let file = Reserved::new(&self.out).with_context(cannot_write)?;
-        let body = json!({"request": *request, "until": self.until.to_string(), "email": self.email});
+        let mut body = json!({"request": *request, "until": self.until.to_string(), "email": self.email});
+        set(
+            &mut body,
+            "use",
+            Some(by_name("--use", self.named)?).filter(|named| !named.is_empty()),
+        );
+        set(&mut body, "project", self.project);
+        set(&mut body, "system_user", self.system_user);
         let loan = client.call(Call::post(&self.which.path("borrow"), &body)).await?;
         file.fill(loan["file"].as_str().unwrap_or_default().as_bytes())
             .with_context(cannot_write)?;

@@ -4,11 +4,16 @@ mod activations;
 mod assignments;
 mod billing;
 mod change;
+mod chargeback;
 mod extend;
 mod loans;
+mod rules;
+mod rules_view;
 mod temporary;
 pub(super) mod time_zone;
+mod units;
 mod usage;
+mod usage_of_units;
 mod view;
 
 use anyhow::anyhow;
@@ -170,6 +175,12 @@ Examples:
 -o json includes all figures and the peak of each hour. The forecast uses the last
 91 days, or --days if that is longer.")]
     Usage(usage::Usage),
+    /// Write the sessions, seat-hours and unit-hours of each project, group or user as CSV
+    #[command(after_help = "\
+Examples:
+  usher license chargeback lic_… --from 2026-11-01 --to 2026-11-30 --out november.csv
+  usher license chargeback lic_… --by user")]
+    Chargeback(chargeback::Chargeback),
     /// Unassign a seat; it is free immediately, and applications that are using it are notified
     #[command(after_help = "\
 Example:
@@ -179,6 +190,9 @@ Example:
     Loan(loans::Verb),
     #[command(flatten)]
     Activation(activations::Verb),
+    #[command(flatten)]
+    Unit(units::Verb),
+    Rules(rules::Rules),
 }
 
 #[derive(Debug, Args)]
@@ -292,6 +306,8 @@ impl Verb {
         Some(match self {
             Self::Create(_) | Self::List(_) | Self::TimeZone { .. } => return None,
             Self::Loan(verb) => return verb.which(),
+            Self::Unit(verb) => return verb.which(),
+            Self::Rules(rules) => rules.which(),
             Self::Activation(verb) => verb.which(),
             Self::Show(which)
             | Self::Reinstate(which)
@@ -306,6 +322,7 @@ impl Verb {
             Self::Assignments(list) => &mut list.which,
             Self::Assign(verb) | Self::Unassign(verb) => &mut verb.which,
             Self::Usage(usage) => &mut usage.which,
+            Self::Chargeback(chargeback) => &mut chargeback.which,
         })
     }
 }
@@ -342,8 +359,11 @@ impl Noun {
             }
             Verb::Assignments(list) => return list.run(&client, output).await,
             Verb::Loan(verb) => return verb.run(&client, output).await,
+            Verb::Unit(verb) => return verb.run(&client, output).await,
+            Verb::Rules(rules) => return rules.run(&client, output).await,
             Verb::Activation(verb) => return verb.run(&client, output).await,
             Verb::Usage(usage) => return usage.run(&client, output).await,
+            Verb::Chargeback(chargeback) => return chargeback.run(&client, output).await,
             Verb::Assign(address) => return address.assign(&client, output).await,
             Verb::Unassign(address) => return address.unassign(&client, output).await,
             Verb::Create(create) => return show_key(&client, output, create.mail_key, create.send(&client)).await,

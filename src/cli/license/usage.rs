@@ -4,7 +4,7 @@ use clap::Args;
 use raft::seams::{Clock, SystemClock};
 use serde_json::{Value, json};
 
-use super::Which;
+use super::{Which, usage_of_units};
 use crate::cli::Answered;
 use crate::cli::failure::Failure;
 use crate::cli::output::{Cell, Output};
@@ -26,7 +26,7 @@ pub(super) struct Usage {
     #[arg(long, value_name = "N", default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=365))]
     days: u64,
 
-    /// Show the effect of up to this many additional seats
+    /// Show the effect of up to this many additional seats, and of as many steps of each unit
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u64).range(1..=50))]
     seats: u64,
 }
@@ -45,16 +45,33 @@ impl Usage {
             let call = Call::get(&path).with("from", Some(from(days))).with("seats", seats);
             client.call(call).await
         };
-        if has_activations(&super::KIND.get(client, &self.which.license).await?) {
+        let license = super::KIND.get(client, &self.which.license).await?;
+        if has_activations(&license) {
             let answer = figure("activations", self.days, None).await.map_err(fewer_days)?;
             return Ok(output.answer(&answer, |page| page.details(&activation_lines(&answer)))?);
         }
-        let answer = json!({
+        let mut answer = json!({
             "idle": figure("idle", self.days, None).await.map_err(fewer_days)?,
             "peaks": figure("peaks", self.days, None).await.map_err(fewer_days)?,
             "what_if": or_problem(figure("what-if", self.days, Some(self.seats)).await)?,
             "forecast": or_problem(figure("forecast", self.days.max(FORECAST_DAYS), None).await)?,
         });
+        if license["units"].is_object() {
+            answer["units"] = figure("units", self.days, None).await.map_err(fewer_days)?;
+            for item in answer["units"]["items"].as_array_mut().into_iter().flatten() {
+                let path = self.which.path("analytics/what-if");
+                let call = Call::get(&path)
+                    .with("from", Some(from(self.days)))
+                    .with("seats", Some(self.seats));
+                item["what_if"] = or_problem(client.call(call.with("unit", item["unit"].as_str())).await)?;
+            }
+        }
+        match figure("waiting", self.days, None).await {
+            Ok(waiting) if waiting["waits"] != 0 => answer["waiting"] = waiting,
+            // Earlier releases have no queue.
+            Err(error) if error.code() != Some("NOT_FOUND") => return Err(fewer_days(error)),
+            _ => {}
+        }
         let lines = lines(&answer);
         Ok(output.answer(&answer, |page| {
             let lines: Vec<(&str, Cell)> = lines
@@ -118,23 +135,10 @@ fn lines(answer: &Value) -> Vec<(String, String)> {
         let reason = "too many records; use a smaller --seats or --days";
         lines.push(line("with more seats", reason.to_owned()));
     }
-    let refused = answer["what_if"]["refusals"].as_u64().unwrap_or(0);
-    for row in answer["what_if"]["items"].as_array().into_iter().flatten() {
-        let [seats, avoided, left] = ["seats", "avoided", "left"].map(|member| row[member].as_u64().unwrap_or(0));
-        if refused > 0 {
-            let name = if seats == 1 {
-                "with 1 more seat".to_owned()
-            } else {
-                format!("with {seats} more seats")
-            };
-            lines.push((name, format!("{avoided} fewer, {left} left")));
-        }
-        // Even more seats have no additional effect.
-        if left == 0 {
-            break;
-        }
-    }
+    let with_seats = |seats| format!("with {seats} more {}", if seats == 1 { "seat" } else { "seats" });
+    lines.extend(usage_of_units::with_more(&answer["what_if"], with_seats));
     lines.push(line("forecast", forecast(&answer["forecast"])));
+    lines.extend(usage_of_units::lines(answer));
     lines
 }
 

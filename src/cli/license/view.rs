@@ -6,6 +6,7 @@ use super::{billing, temporary};
 use crate::cli::output::{Cell, Style};
 use crate::cli::resource::{Kind, cell, end, entitlements, minute, span, state, text};
 use crate::cli::seat_kind::{has_activations, seats_text};
+use crate::cli::unit_flags::counts;
 
 pub(super) const KIND: Kind = Kind {
     path: "/licenses",
@@ -37,6 +38,9 @@ pub(super) const KIND: Kind = Kind {
         ("extra seats", |item| cell(item, "/seats/extra/seats")),
         ("extra seats end", |item| minute(item, "/seats/extra/until")),
         ("seats assigned", assigned),
+        ("units", |item| counts(&item["units"])),
+        ("waiting", |item| cell(item, "/waiting")),
+        ("rules", |item| cell(item, "/rules")),
         ("sessions", |item| cell(item, "/seats/sessions")),
         ("offline apps", |item| cell(item, "/seats/ghosts")),
         ("starts", |item| minute(item, "/starts_at")),

@@ -61,7 +61,7 @@ impl Server {
         let config = self.settings.resolve()?.config;
         telemetry::start(config.log.level, config.log.format)
             .with_context(|| format!("{} is not a valid log filter", telemetry::FILTER_VARIABLE))?;
-        run(&config).await
+        Box::pin(run(&config)).await
     }
 }
 

@@ -1,0 +1,131 @@
+//! How rules, and the result of trying a request against them, are shown.
+
+use serde_json::Value;
+
+use super::units::items;
+use crate::cli::output::{Cell, Page, Style};
+use crate::cli::resource::{cell, joined, span, text};
+use crate::cli::unit_flags::counts;
+
+/// The lists of a match, with the flag for each.
+const LISTS: [(&str, &str); 6] = [
+    ("users", "user"),
+    ("groups", "group"),
+    ("networks", "network"),
+    ("system_users", "system-user"),
+    ("hosts", "host"),
+    ("projects", "project"),
+];
+
+fn matched(lists: &Value, all: &str) -> Cell {
+    let given = LISTS.iter().filter(|(member, _)| lists[member].is_array());
+    let parts: Vec<_> = given
+        .map(|(member, flag)| format!("{flag} {}", joined(&lists[member], "", "").as_text()))
+        .collect();
+    Cell::new(if parts.is_empty() {
+        all.to_owned()
+    } else {
+        parts.join("; ")
+    })
+}
+
+fn effect(rule: &Value) -> Cell {
+    let name = text(rule, "/effect").replace('_', "-");
+    Cell::new(match (&rule["count"], &rule["priority"], &rule["days"]) {
+        (Value::Number(count), ..) if rule["per"].is_string() => {
+            format!("{name} {count} per {}", text(rule, "/per").replace('_', "-"))
+        }
+        (Value::Number(number), ..) | (_, Value::Number(number), _) => format!("{name} {number}"),
+        (.., Value::Number(days)) => format!("{name} {days}d"),
+        _ => name,
+    })
+}
+
+fn row(position: usize, rule: &Value) -> Vec<Cell> {
+    vec![
+        Cell::number(position),
+        effect(rule),
+        cell(rule, "/unit"),
+        matched(&rule["match"], "everyone"),
+    ]
+}
+
+/// Whether a rule also hits requests that lack a fact. Every request has an address.
+fn hits_missing_facts(rule: &Value) -> bool {
+    let needs_fact = LISTS
+        .iter()
+        .any(|(member, _)| *member != "networks" && rule["match"][member].is_array());
+    needs_fact
+        && ["deny", "maximum", "maximum_each"]
+            .iter()
+            .any(|effect| rule["effect"] == *effect)
+}
+
+pub(super) fn rules_text(page: Page, answer: &Value) -> String {
+    let rules: Vec<_> = (1..)
+        .zip(items(answer, "rules"))
+        .map(|(position, rule)| row(position, rule))
+        .collect();
+    let group = |group: &Value| {
+        vec![
+            cell(group, "/name"),
+            matched(&group["members"], "from the identity provider"),
+        ]
+    };
+    let groups: Vec<_> = items(answer, "groups").map(group).collect();
+    let mut parts = vec![page.table(&["RULE", "EFFECT", "UNIT", "MATCHES"], &rules)];
+    parts.extend((!groups.is_empty()).then(|| page.table(&["GROUP", "MEMBERS"], &groups)));
+    parts.push(page.details(&[("patience", span(answer, "/patience_seconds"))]));
+    parts.join("\n")
+}
+
+/// A warning about the rules that refuse or limit more requests than they name.
+pub(super) fn warning(answer: &Value) -> Option<String> {
+    let rules = (1..)
+        .zip(items(answer, "rules"))
+        .filter(|(_, rule)| hits_missing_facts(rule));
+    let positions: Vec<_> = rules.map(|(position, _): (u32, _)| position.to_string()).collect();
+    let subject = match positions.as_slice() {
+        [] => return None,
+        [one] => format!("Rule {one} also matches"),
+        several => format!("Rules {} also match", several.join(", ")),
+    };
+    Some(format!(
+        "{subject} every request that lacks the fact. SDKs before 0.3.0 send no system user and no project."
+    ))
+}
+
+pub(super) fn test_text(page: Page, rules: &Value, result: &Value) -> String {
+    let met = |met: &Value| {
+        let position = met["rule"]
+            .as_u64()
+            .and_then(|position| usize::try_from(position).ok())
+            .unwrap_or_default();
+        let why = Cell::new(if met["by_missing_fact"] == true {
+            "a fact is missing"
+        } else {
+            ""
+        });
+        row(position, &rules["rules"][position.saturating_sub(1)])
+            .into_iter()
+            .chain([why])
+            .collect()
+    };
+    let met: Vec<_> = items(result, "met").map(met).collect();
+    let verdict = if result["allowed"] == true {
+        page.details(&[
+            ("result", Cell::new("allowed").styled(Style::Good)),
+            ("cost", counts(&result["units"])),
+            ("priority", cell(result, "/priority")),
+        ])
+    } else {
+        page.details(&[
+            ("result", Cell::new("refused").styled(Style::Bad)),
+            ("reason", cell(result, "/problem")),
+        ])
+    };
+    match met.as_slice() {
+        [] => verdict + "\nThe request meets no rule.\n",
+        met => verdict + "\n" + &page.table(&["RULE", "EFFECT", "UNIT", "MATCHES", "NOTE"], met),
+    }
+}

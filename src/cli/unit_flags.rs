@@ -1,0 +1,168 @@
+//! The flags for the units of a plan, and the counts that commands take and show.
+
+use clap::Args;
+use licensing::sharing::units::is_name;
+use serde_json::{Map, Value, json};
+
+use super::Answered;
+use super::failure::Failure;
+use super::output::Cell;
+use super::resource::text;
+
+/// A name and what follows its `=`.
+pub(super) fn named<'a>(text: &'a str, example: &str) -> Result<(String, &'a str), String> {
+    let (name, value) = pasted::name(text)
+        .split_once('=')
+        .ok_or_else(|| format!("expected a name and a value, such as {example}"))?;
+    if !is_name(name.trim()) {
+        return Err("a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`".to_owned());
+    }
+    Ok((name.trim().to_owned(), value.trim()))
+}
+
+pub(super) fn number(text: &str, example: &str) -> Result<u32, String> {
+    text.trim()
+        .parse()
+        .map_err(|_| format!("expected a whole number, as in {example}"))
+}
+
+/// `cores=16`.
+pub(super) fn count(text: &str) -> Result<(String, Value), String> {
+    let (name, count) = named(text, "cores=16")?;
+    Ok((name, number(count, "cores=16")?.into()))
+}
+
+/// `cores=64` or `cores=64:largest`.
+fn unit(text: &str) -> Result<(String, Value), String> {
+    let (name, value) = named(text, "cores=64")?;
+    let unit = match value.split_once(':') {
+        None => json!({"amount": number(value, "cores=64")?}),
+        Some((amount, counting @ ("sum" | "largest"))) => {
+            json!({"amount": number(amount, "cores=64")?, "counting": counting})
+        }
+        Some(_) => return Err("expected sum or largest after the colon, as in cores=64:largest".to_owned()),
+    };
+    Ok((name, unit))
+}
+
+/// `solver=25:credits`.
+fn feature(text: &str) -> Result<(String, Value), String> {
+    const EXAMPLE: &str = "solver=25:credits";
+    let (name, value) = named(text, EXAMPLE)?;
+    let (cost, unit) = value
+        .split_once(':')
+        .ok_or_else(|| format!("expected a cost and a unit, as in {EXAMPLE}"))?;
+    Ok((name, json!({"cost": number(cost, EXAMPLE)?, "unit": unit.trim()})))
+}
+
+/// `cores=1,solver=1`, `seat` or `none`.
+fn default_use(text: &str) -> Result<Value, String> {
+    match text.trim() {
+        "none" => Ok(Value::Null),
+        "seat" => Ok(json!({})),
+        list => object(list.split(',').map(count).collect::<Result<_, _>>()?).map(Value::Object),
+    }
+}
+
+fn object(list: Vec<(String, Value)>) -> Result<Map<String, Value>, String> {
+    let mut members = Map::new();
+    for (name, value) in list {
+        if members.insert(name.clone(), value).is_some() {
+            return Err(format!("{name} is given twice; give it once"));
+        }
+    }
+    Ok(members)
+}
+
+/// The values of a repeated flag as an object.
+pub(super) fn by_name(flag: &str, list: Vec<(String, Value)>) -> Result<Map<String, Value>, Failure> {
+    object(list).map_err(|problem| Failure::Usage(format!("{flag}: {problem}")))
+}
+
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Counted units")]
+pub(super) struct UnitFlags {
+    /// A unit and its amount; can be repeated. With :largest, only the largest use of each holder counts
+    #[arg(long = "unit", value_name = "NAME=N[:largest]", value_parser = unit)]
+    units: Vec<(String, Value)>,
+
+    /// A feature that costs so many of a unit, such as solver=25:credits; can be repeated
+    #[arg(long = "counted-feature", value_name = "NAME=COST:UNIT", value_parser = feature)]
+    features: Vec<(String, Value)>,
+
+    /// What a request is charged if it names nothing: counts, only a `seat`, or `none` to refuse it [default: none]
+    #[arg(long, value_name = "NAME=N,…|seat|none", value_parser = default_use)]
+    default_use: Option<Value>,
+}
+
+impl UnitFlags {
+    /// Whether the change depends on the plan's current units.
+    pub(super) const fn edits(&self) -> bool {
+        !self.units.is_empty() || !self.features.is_empty()
+    }
+
+    /// Writes the units of `plan` with these changes and without those named in `removed`.
+    pub(super) fn write(self, body: &mut Value, plan: &Value, removed: &[String]) -> Answered {
+        let is_edited = self.edits() || !removed.is_empty();
+        let current = |member: &str| plan[member].as_object().cloned().unwrap_or_default();
+        let (mut units, mut features) = (current("units"), current("counted_features"));
+        for name in removed {
+            if units.remove(name).or_else(|| features.remove(name)).is_none() {
+                return Err(Failure::Usage(format!(
+                    "--remove-unit: the plan has no unit or counted feature `{name}`"
+                )));
+            }
+        }
+        for (name, mut unit) in by_name("--unit", self.units)? {
+            if let (Some(old), None) = (units.get(&name), unit.get("counting")) {
+                unit["counting"] = old["counting"].clone();
+            }
+            units.insert(name, unit);
+        }
+        features.extend(by_name("--counted-feature", self.features)?);
+        if is_edited {
+            (body["units"], body["counted_features"]) = (units.into(), features.into());
+        }
+        if let Some(default_use) = self.default_use {
+            body["default_use"] = default_use;
+        }
+        Ok(())
+    }
+}
+
+/// An object by name as the command line writes it.
+fn listed(members: &Value, value: impl Fn(&Value) -> String) -> Cell {
+    let members = members.as_object().into_iter().flatten();
+    Cell::new(
+        members
+            .map(|(name, member)| format!("{name}={}", value(member)))
+            .collect::<Vec<_>>()
+            .join(", "),
+    )
+}
+
+/// Counts by name, such as `cores=16, credits=25`.
+pub(super) fn counts(counts: &Value) -> Cell {
+    listed(counts, Value::to_string)
+}
+
+pub(super) fn units(plan: &Value) -> Cell {
+    listed(&plan["units"], |unit| {
+        text(unit, "/amount") + if unit["counting"] == "largest" { ":largest" } else { "" }
+    })
+}
+
+pub(super) fn features(plan: &Value) -> Cell {
+    listed(&plan["counted_features"], |feature| {
+        format!("{}:{}", feature["cost"], text(feature, "/unit"))
+    })
+}
+
+pub(super) fn default_use_of(plan: &Value) -> Cell {
+    match plan["default_use"].as_object() {
+        _ if plan["units"].is_null() => Cell::new(""),
+        None => Cell::new("none: a request must name its units"),
+        Some(named) if named.is_empty() => Cell::new("only a seat"),
+        Some(_) => counts(&plan["default_use"]),
+    }
+}
