@@ -5,6 +5,7 @@ import { entitlementsText } from './entitlements';
 import { quantity } from './refusal';
 import { countsComputers, seatNumber } from './seats';
 import { durationText } from './time';
+import { countsText } from './units';
 
 export const OFFLINE_MODES: { value: Plan['offline']; label: string }[] = [
   { value: 'strict', label: 'App stops' },
@@ -55,6 +56,9 @@ export const TERMS: { [field: string]: string } = {
   sessions_per_holder_max: 'Copies one user or device may run',
   holder: 'One seat for',
   entitlements: 'Entitlements',
+  units: 'Units',
+  counted_features: 'Counted features',
+  default_use: 'Default use',
   offline_for_seconds: 'Works offline for',
   check_every_seconds: 'App checks every',
   free_after_seconds: 'Free a silent computer after',
@@ -85,6 +89,10 @@ export function reportsText({ activation, heartbeat_seconds, ttl_seconds }: Plan
 export function termText(field: string, value: unknown): string {
   const options = { offline: OFFLINE_MODES, holder: HOLDERS }[field] as { value: unknown; label: string }[] | undefined;
   if (options) return options.find((option) => option.value === value)?.label ?? String(value);
+  if (['units', 'use', 'counted_features', 'default_use'].includes(field)) {
+    const isSeat = field === 'default_use' && value != null;
+    return countsText(value as Parameters<typeof countsText>[0]) || (isSeat ? 'only a seat' : 'none');
+  }
   if (value == null) return ABSENT[field] ?? '–';
   if (field === 'seats') return seatNumber(Number(value));
   if (field === 'allow_chosen_fingerprints') return value ? 'allowed' : 'refused';

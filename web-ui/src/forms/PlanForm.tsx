@@ -17,6 +17,7 @@ import { PlanDifference } from './PlanDifference';
 import { ActivationSettings, ForeverWarning, OfflineFor } from './plan/ActivationSettings';
 import { KindChoice } from './plan/KindChoice';
 import { SessionSettings } from './plan/SessionSettings';
+import { toUnitValues, UNIT_CHECKS } from './plan/unitValues';
 import { changeOf, hasActivations, PRESETS, toTerms, toValues, type Values } from './plan/values';
 import { SeatsInput } from './SeatsInput';
 import { SuggestedInput } from './SuggestedInput';
@@ -42,6 +43,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
           ? null
           : 'Must be shorter than the time after which the seat is freed.',
       entitlements: entitlementsProblem,
+      ...UNIT_CHECKS,
       seats: (value) => (value === '' ? 'Enter a number.' : null),
       trial_days: (value, { kind }) => (kind === 'trial' && !value ? 'Enter the days.' : null),
       offline_days: (value, all) => (hasActivations(all) && !all.is_forever && !value ? 'Enter the days.' : null),
@@ -81,6 +83,9 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
     ghosts_max: {},
     sessions_per_holder_max: {},
     entitlements: {},
+    units: {},
+    counted_features: {},
+    default_use: {},
     trial_seconds: { input: 'trial_days' },
     offline_for_seconds: { input: 'offline_days' },
     check_every_seconds: { input: 'check_hours' },
@@ -138,7 +143,17 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
       onClose={props.onClose}
     >
       {!plan && (
-        <KindChoice value={kind} onChange={(kind) => form.setValues({ kind, is_forever: false, ...PRESETS[kind] })} />
+        <KindChoice
+          value={kind}
+          onChange={(kind) =>
+            form.setValues({
+              kind,
+              is_forever: false,
+              ...PRESETS[kind],
+              ...(hasActivations({ kind }) && toUnitValues()),
+            })
+          }
+        />
       )}
       <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
         <TextInput

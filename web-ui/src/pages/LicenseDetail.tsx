@@ -31,6 +31,7 @@ import { LiveSeatTable } from '../seats/LiveSeatTable';
 import { hasNamedSeats, NamedSeats } from '../seats/NamedSeats';
 import { OfflineApps } from '../seats/OfflineApps';
 import { TemporaryTerms } from '../seats/TemporaryTerms';
+import { Sharing } from '../sharing/Sharing';
 import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
 import { FactList } from '../ui/FactList';
@@ -42,7 +43,7 @@ import { SeatUsage } from '../ui/SeatUsage';
 import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 
-type Dialog = 'change' | 'extra' | 'extend' | 'suspend' | 'revoke' | 'key' | 'assign' | 'dates' | 'move';
+type Dialog = 'change' | 'extra' | 'extend' | 'suspend' | 'revoke' | 'key' | 'assign' | 'dates' | 'move' | 'rule:new';
 
 const BACK = { to: '/licenses', name: 'Licenses' } as const;
 
@@ -116,6 +117,7 @@ function Shown({ license }: { license: License }) {
           />
         </Panel>
       )}
+      {!isActivated && <Sharing license={license} />}
       {hasNamedSeats(license) && <NamedSeats license={license} />}
       {isActivated ? <Computers license={license} /> : <Sessions license={license} />}
       {!isActivated && hasLoans(license) && <BorrowedSeats license={license} />}
@@ -212,6 +214,7 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
           {!hasNamedSeats(license) && !countsComputers(license) && (
             <Menu.Item onClick={() => onOpen('assign')}>Prepare named seats …</Menu.Item>
           )}
+          {!countsComputers(license) && <Menu.Item onClick={() => onOpen('rule:new')}>Add a rule …</Menu.Item>}
           <Menu.Item onClick={() => onOpen('move')}>Move to another customer …</Menu.Item>
           <Menu.Item c="var(--usher-bad)" onClick={() => onOpen('revoke')}>
             Revoke …

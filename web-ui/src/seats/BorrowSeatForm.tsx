@@ -9,6 +9,7 @@ import { useDraft } from '../drafts';
 import { quantity } from '../format/refusal';
 import { dateInputValue, dateTimeText, endOfDay, today } from '../format/time';
 import { UTC } from '../format/timeZone';
+import { countsProblem, parseCounts } from '../format/units';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { download } from '../ui/download';
 import { FormDialog } from '../ui/FormDialog';
@@ -23,16 +24,22 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
   const [latest] = useState(() => latestEnd(license));
   const lastDay = dateInputValue(latest, UTC);
   const isNamed = license.plan.holder === 'named_user';
+  const [unit] = Object.keys(license.units ?? {});
   const form = useForm({
-    initialValues: { request: '', until: lastDay, email: '' },
-    validate: { until: (date) => (date ? null : 'Choose a date.') },
+    initialValues: { request: '', until: lastDay, email: '', use: '' },
+    validate: { until: (date) => (date ? null : 'Choose a date.'), use: countsProblem },
   });
   useDraft(form);
   const save = useSave({
-    send: ({ request, until, email }: typeof form.values, header) =>
+    send: ({ request, until, email, use }: typeof form.values, header) =>
       api.POST('/api/v1/licenses/{id}/borrow', {
         params: { path: { id: license.id }, header },
-        body: { request, until: until === lastDay ? latest : endOfDay(until, UTC), email: email || undefined },
+        body: {
+          request,
+          until: until === lastDay ? latest : endOfDay(until, UTC),
+          email: email || undefined,
+          use: use ? parseCounts(use) : undefined,
+        },
       }),
     successMessage: ({ until }) => `The seat is borrowed until ${dateTimeText(until)}.`,
     onDone: ({ file, host, session }) => {
@@ -40,7 +47,7 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
       onClose();
     },
   });
-  const error = useFieldErrors(form, save.error, { request: {}, until: {}, email: {} });
+  const error = useFieldErrors(form, save.error, { request: {}, until: {}, email: {}, use: {} });
   return (
     <FormDialog
       title="Borrow a seat"
@@ -64,6 +71,14 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
         {...form.getInputProps('request')}
       />
       {isNamed && <TextInput label="E-mail of the seat's user" {...form.getInputProps('email')} />}
+      {unit && (
+        <TextInput
+          label="Use"
+          description="What the loan holds. Empty: the plan's default use."
+          placeholder={`${unit}=1`}
+          {...form.getInputProps('use')}
+        />
+      )}
       <TextInput
         label="Last day"
         description={`At most ${quantity(license.borrow_days ?? 0, 'day')}, until ${dateTimeText(latest)}.`}

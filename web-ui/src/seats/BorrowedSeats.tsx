@@ -7,6 +7,7 @@ import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
 import { quantity } from '../format/refusal';
 import { dateTimeText } from '../format/time';
+import { countsText } from '../format/units';
 import { ReasonDialog } from '../ui/FormDialog';
 import { Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
@@ -25,7 +26,7 @@ const COLUMNS: Column<Loan>[] = [
     cell: (loan) => (
       <div>
         <b>{computer(loan)}</b>
-        <div className="dim small">{loan.email}</div>
+        <div className="dim small">{[loan.email, countsText(loan.units)].filter(Boolean).join(' · ')}</div>
       </div>
     ),
   },

@@ -9,6 +9,7 @@ import { useSave } from '../api/useSave';
 import { useAccount, usePermissions } from '../auth/login';
 import { unnamedComputer } from '../format/refusal';
 import { dateTimeText, durationText } from '../format/time';
+import { countsText } from '../format/units';
 import { CopyIcon } from '../ui/CopyIcon';
 import { ReasonDialog } from '../ui/FormDialog';
 import { Status } from '../ui/Status';
@@ -27,6 +28,11 @@ function Host({ session }: { session: Session }) {
         <CopyIcon value={session.session} what="session id" />
       </span>
       {session.user && <div className="dim small">{session.user.email ?? session.user.subject}</div>}
+      {(session.units || session.project) && (
+        <div className="dim small">
+          {[countsText(session.units), session.project && `project ${session.project}`].filter(Boolean).join(' · ')}
+        </div>
+      )}
     </div>
   );
 }

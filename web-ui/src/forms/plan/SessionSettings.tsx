@@ -3,6 +3,7 @@ import { Button, NumberInput, Radio, SimpleGrid, Stack } from '@mantine/core';
 import type { UseFormReturnType } from '@mantine/form';
 import type { Plan } from '../../api/queries';
 import { OFFLINE_MODES } from '../../format/plan';
+import { UnitSettings } from './UnitSettings';
 import { SESSIONS_PER_HOLDER, type Values } from './values';
 
 export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values>; plan?: Plan }) {
@@ -50,6 +51,7 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
           {...form.getInputProps('ttl_seconds')}
         />
       </SimpleGrid>
+      <UnitSettings form={form} isNew={!plan} />
       <NumberInput
         label="Seats can be borrowed for"
         description="A borrowed seat works without a connection. At most 365 days."

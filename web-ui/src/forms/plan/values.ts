@@ -4,6 +4,7 @@ import type { Plan } from '../../api/queries';
 import { joinBorrowing, splitBorrowing } from '../../format/entitlements';
 import { type PlanKind, planKind } from '../../format/plan';
 import { DAY, HOUR, inUnits, toSeconds } from '../../format/time';
+import { toUnitValues, unitTerms } from './unitValues';
 
 /** Enough for every process of a large machine. */
 export const SESSIONS_PER_HOLDER = 10_000;
@@ -36,6 +37,7 @@ export function toValues(plan?: Plan) {
     ghosts_max: (plan?.ghosts_max ?? '') as Optional,
     sessions_per_holder_max: plan?.sessions_per_holder_max ?? SESSIONS_PER_HOLDER,
     ...splitBorrowing(plan?.entitlements ?? {}),
+    ...toUnitValues(plan),
     trial_days: inUnits(activation?.trial_seconds ?? 14 * DAY, DAY),
     is_forever: isForever,
     offline_days: inUnits(activation?.offline_for_seconds ?? 30 * DAY, DAY),
@@ -61,6 +63,7 @@ const sessionTerms = (values: Values) => ({
   sessions_per_holder_max: values.sessions_per_holder_max,
   grace_seconds: Math.round(values.grace_hours * HOUR),
   ghosts_max: values.ghosts_max === '' ? null : values.ghosts_max,
+  ...unitTerms(values),
 });
 
 /** An empty input is left out, so that the server chooses a time that fits the others. */

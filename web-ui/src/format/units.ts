@@ -1,0 +1,37 @@
+// Counts of units as text, and back.
+
+export type Counts = { [name: string]: number };
+
+type Counted = number | { amount: number; counting?: string } | { unit: string; cost: number };
+
+function countedText([name, value]: [string, Counted]): string {
+  if (typeof value === 'number') return `${value.toLocaleString('en')} ${name}`;
+  if ('cost' in value) return `${name} = ${countedText([value.unit, value.cost])}`;
+  return `${countedText([name, value.amount])}${value.counting === 'largest' ? ' (largest use)' : ''}`;
+}
+
+/** Counts, a plan's units or its counted features, such as "16 cores, 25 credits"; empty if there are none. */
+export const countsText = (counts: { [name: string]: Counted } | null | undefined) =>
+  Object.entries(counts ?? {})
+    .map(countedText)
+    .join(', ');
+
+/** What `parseCounts` reads. */
+export const countsInput = (counts: Counts) =>
+  Object.entries(counts)
+    .map(([name, count]) => `${name}=${count}`)
+    .join(', ');
+
+/** Reads "cores=16, solver=1". Null if a part has another form, or a name is repeated. */
+export function parseCounts(text: string): Counts | null {
+  const parts = text.split(',').filter((part) => part.trim());
+  const pairs = parts.flatMap((part) => {
+    const [, name, count] = /^\s*([a-z][\w-]*)\s*=\s*(\d{1,10})\s*$/i.exec(part) ?? [];
+    return name ? [[name.toLowerCase(), Number(count)] as const] : [];
+  });
+  const counts = Object.fromEntries(pairs);
+  return Object.keys(counts).length === parts.length ? counts : null;
+}
+
+export const countsProblem = (text: string) =>
+  parseCounts(text) ? null : 'Enter each name once with its count, such as cores=16, solver=1.';

@@ -1,0 +1,111 @@
+// Adds or changes one rule.
+import { MultiSelect, NumberInput, Select, SimpleGrid, Text } from '@mantine/core';
+import { useForm } from '@mantine/form';
+import type { License } from '../api/queries';
+import type { Rule, Rules } from '../api/sharing';
+import { useDraft } from '../drafts';
+import { EFFECTS, effectText, PER } from '../format/rules';
+import { useFieldErrors } from '../forms/useFieldErrors';
+import { Callout } from '../ui/Callout';
+import { FormDialog } from '../ui/FormDialog';
+import { MatchInputs, matchFields, toLists, toMatch } from './MatchInputs';
+import { useOpenedRules, useSaveRules } from './useSaveRules';
+
+/** The number of each effect that has one. */
+const NUMBERS: { [effect in Rule['effect']]?: { member: 'count' | 'priority' | 'days'; label: string } } = {
+  reserve: { member: 'count', label: 'How many' },
+  maximum: { member: 'count', label: 'How many' },
+  maximum_each: { member: 'count', label: 'How many' },
+  priority: { member: 'priority', label: 'Priority, -100 to 100' },
+  borrow: { member: 'days', label: 'Days' },
+};
+
+const toValues = (rule: Rule) => ({
+  effect: rule.effect,
+  unit: rule.unit ?? 'seats',
+  number: (rule.count ?? rule.priority ?? rule.days ?? '') as number | '',
+  per: rule.per ?? 'system_user',
+  ...toLists(rule.match),
+});
+
+function toRule(values: ReturnType<typeof toValues>): Rule {
+  const { effect, unit, number, per } = values;
+  const member = NUMBERS[effect]?.member;
+  return {
+    effect,
+    unit,
+    ...(member && { [member]: Number(number) }),
+    ...(effect === 'maximum_each' && { per }),
+    match: toMatch(values),
+  };
+}
+
+/** `place` counts from 0; the length of the list adds a rule. */
+export function RuleForm(props: { license: License; rules: Rules; place: number; onClose: () => void }) {
+  const { license, place, onClose } = props;
+  const base = useOpenedRules(props.rules);
+  const old = base.rules[place];
+  const units = Object.keys(license.units ?? {});
+  const form = useForm({
+    initialValues: toValues(old ?? { effect: 'reserve', unit: units[0] }),
+    validate: { number: (number, { effect }) => (NUMBERS[effect] && number === '' ? 'Enter a number.' : null) },
+  });
+  useDraft(form);
+  const save = useSaveRules(license.id, base, onClose);
+  const [field, number] = [`rules[${place}]`, { input: 'number' }];
+  const error = useFieldErrors(form, save.error, {
+    [`${field}.unit`]: { input: 'unit' },
+    [`${field}.count`]: number,
+    [`${field}.priority`]: number,
+    [`${field}.days`]: number,
+    ...matchFields(`${field}.match`),
+  });
+  const rule = toRule(form.values);
+  const { effect } = rule;
+  const label = NUMBERS[effect]?.label;
+  const restricts = effect === 'deny' || effect === 'borrow' || effect.startsWith('maximum');
+  return (
+    <FormDialog
+      title={old ? `Rule ${place + 1}: ${effectText(old)}` : 'New rule'}
+      submit={old ? 'Save' : 'Add the rule'}
+      busy={save.isPending}
+      error={error}
+      onSubmit={form.onSubmit(() => save.mutate({ rules: base.rules.toSpliced(place, 1, rule) }))}
+      onClose={onClose}
+    >
+      <Select
+        label="Effect"
+        description={EFFECTS[effect].about}
+        allowDeselect={false}
+        data={Object.entries(EFFECTS).map(([value, { name }]) => ({ value, label: name }))}
+        {...form.getInputProps('effect')}
+      />
+      <SimpleGrid cols={{ base: 1, xs: 3 }} spacing="sm">
+        {label && <NumberInput label={label} allowDecimal={false} data-autofocus {...form.getInputProps('number')} />}
+        <Select label="Unit" allowDeselect={false} data={['seats', ...units]} {...form.getInputProps('unit')} />
+        {effect === 'maximum_each' && (
+          <Select
+            label="For each"
+            allowDeselect={false}
+            data={Object.entries(PER).map(([value, label]) => ({ value, label }))}
+            {...form.getInputProps('per')}
+          />
+        )}
+      </SimpleGrid>
+      <Text size="sm">
+        It matches a request with any of these values, or everyone if you enter none. Press Enter after each value. One{' '}
+        <code>*</code> in a name stands for any characters.
+      </Text>
+      {base.groups.length > 0 && (
+        <MultiSelect label="Groups" data={base.groups.map(({ name }) => name)} {...form.getInputProps('groups')} />
+      )}
+      <MatchInputs form={form} />
+      {restricts && rule.match && (
+        <Callout tone="warn" title="It also applies to requests that do not state these facts">
+          Otherwise, leaving a fact out would avoid the rule. Applications with an SDK up to 0.2.0 state no system user
+          and no project, and only signed-in users have an address and groups. Try such a request below the rules.
+        </Callout>
+      )}
+    </FormDialog>
+  );
+}

@@ -1,0 +1,21 @@
+// How a license is shared: its units, its queue and its rules. A license that uses none of them shows nothing.
+import type { License } from '../api/queries';
+import { useAccount } from '../auth/login';
+import { useDialog } from '../ui/useDialog';
+import { Queue } from './Queue';
+import { Rules } from './Rules';
+import { Units } from './Units';
+
+export function Sharing({ license }: { license: License }) {
+  // Both name the people of a team.
+  const seesNames = useAccount()?.role !== 'member';
+  const isAddingRule = useDialog().dialog === 'rule:new';
+  const isShared = Boolean(license.units || license.rules);
+  return (
+    <>
+      {isShared && <Units license={license} />}
+      {seesNames && Boolean(license.waiting) && <Queue license={license} />}
+      {seesNames && (isShared || isAddingRule) && <Rules license={license} />}
+    </>
+  );
+}

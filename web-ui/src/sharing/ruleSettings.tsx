@@ -1,0 +1,79 @@
+// What the rules of a license have beside their list: groups, and the patience of the queue.
+import { NumberInput, Text, TextInput } from '@mantine/core';
+import { useForm } from '@mantine/form';
+import type { Rules } from '../api/sharing';
+import { useDraft } from '../drafts';
+import { useFieldErrors } from '../forms/useFieldErrors';
+import { FormDialog } from '../ui/FormDialog';
+import { MatchInputs, matchFields, toLists, toMatch } from './MatchInputs';
+import { useOpenedRules, useSaveRules } from './useSaveRules';
+
+interface Props {
+  license: string;
+  rules: Rules;
+  onClose: () => void;
+}
+
+/** `place` counts from 0; the length of the list adds a group. */
+export function GroupForm({ license, rules, place, onClose }: Props & { place: number }) {
+  const base = useOpenedRules(rules);
+  const old = base.groups[place];
+  const form = useForm({
+    initialValues: { name: old?.name ?? '', ...toLists(old?.members) },
+    validate: { name: (name) => (name.trim() ? null : 'Enter a name.') },
+  });
+  useDraft(form);
+  const save = useSaveRules(license, base, onClose);
+  const field = `groups[${place}]`;
+  const group = { name: form.values.name, members: toMatch(form.values) };
+  return (
+    <FormDialog
+      title={old ? `Group ${old.name}` : 'New group'}
+      submit={old ? 'Save' : 'Add the group'}
+      busy={save.isPending}
+      error={useFieldErrors(form, save.error, {
+        [`${field}.name`]: { input: 'name' },
+        ...matchFields(`${field}.members`),
+      })}
+      onSubmit={form.onSubmit(() => save.mutate({ groups: base.groups.toSpliced(place, 1, group) }))}
+      onClose={onClose}
+    >
+      {!old && <TextInput label="Name" placeholder="cfd" data-autofocus {...form.getInputProps('name')} />}
+      <Text size="sm">
+        A request with any of these values belongs to the group. If you enter none, the group is the one of this name in
+        the tokens of your identity provider.
+      </Text>
+      <MatchInputs form={form} />
+    </FormDialog>
+  );
+}
+
+const MINUTE = 60;
+
+export function PatienceForm({ license, rules, onClose }: Props) {
+  const base = useOpenedRules(rules);
+  const form = useForm({
+    initialValues: { minutes: (base.patience_seconds / MINUTE) as number | '' },
+    validate: { minutes: (minutes) => (minutes === '' ? 'Enter the minutes.' : null) },
+  });
+  const save = useSaveRules(license, base, onClose);
+  return (
+    <FormDialog
+      title="Patience of the queue"
+      submit="Save"
+      busy={save.isPending}
+      error={useFieldErrors(form, save.error, { patience_seconds: { input: 'minutes' } })}
+      onSubmit={form.onSubmit(({ minutes }) => save.mutate({ patience_seconds: Math.round(Number(minutes) * MINUTE) }))}
+      onClose={onClose}
+    >
+      <NumberInput
+        label="Smaller requests may pass for"
+        description="After that, what becomes free is saved for the first one that waits. With 0, nobody passes."
+        suffix=" min"
+        allowNegative={false}
+        data-autofocus
+        {...form.getInputProps('minutes')}
+      />
+    </FormDialog>
+  );
+}

@@ -1,0 +1,132 @@
+// What can be done with the units of a license: own amounts, additions, and the token for a scheduler.
+import { NumberInput, Select, SimpleGrid, Text } from '@mantine/core';
+import { useForm } from '@mantine/form';
+import { api } from '../api/client';
+import type { License } from '../api/queries';
+import type { UnitLevel } from '../api/sharing';
+import { useSave } from '../api/useSave';
+import { useDraft } from '../drafts';
+import { addMonths, endOfDay, today } from '../format/time';
+import { LastDayInput } from '../forms/LastDayInput';
+import { useFieldErrors } from '../forms/useFieldErrors';
+import { CopyIcon } from '../ui/CopyIcon';
+import { FormDialog } from '../ui/FormDialog';
+
+interface Props {
+  license: License;
+  units: UnitLevel[];
+  onClose: () => void;
+}
+
+const COUNT = { allowDecimal: false, allowNegative: false, thousandSeparator: ',' };
+
+export function OwnUnitsForm({ license, units, onClose }: Props) {
+  const form = useForm({
+    initialValues: Object.fromEntries(units.map(({ unit, own }) => [unit, own ?? ('' as const)])),
+  });
+  useDraft(form);
+  const save = useSave({
+    send: (values: typeof form.values, header) => {
+      const changed = Object.entries(values).filter(([unit]) => form.isDirty(unit));
+      const own = Object.fromEntries(changed.map(([unit, amount]) => [unit, amount === '' ? null : amount]));
+      return api.PATCH('/api/v1/licenses/{id}/units', { params: { path: { id: license.id }, header }, body: { own } });
+    },
+    successMessage: () => 'The amounts were saved.',
+    onDone: onClose,
+  });
+  const inputs = Object.fromEntries(units.map(({ unit }) => [`own.${unit}`, { input: unit }]));
+  return (
+    <FormDialog
+      title="Amounts of this license"
+      submit="Save"
+      busy={save.isPending}
+      error={useFieldErrors(form, save.error, inputs)}
+      onSubmit={form.onSubmit((values) => (form.isDirty() ? save.mutate(values) : onClose()))}
+      onClose={onClose}
+    >
+      <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
+        {units.map(({ unit, own, regular }) => (
+          <NumberInput
+            key={unit}
+            label={unit}
+            placeholder={own == null ? `The plan's ${regular.toLocaleString('en')}` : "The plan's amount"}
+            {...COUNT}
+            {...form.getInputProps(unit)}
+          />
+        ))}
+      </SimpleGrid>
+      <Text size="sm" c="dimmed">
+        A smaller amount stops nobody, but nobody new gets in until enough is free.
+      </Text>
+    </FormDialog>
+  );
+}
+
+export function AddUnitsForm({ license, units, onClose }: Props) {
+  const form = useForm({
+    initialValues: { unit: units[0]?.unit ?? '', count: '' as number | '', until: addMonths(today(), 1) },
+    validate: {
+      count: (count) => (Number(count) > 0 ? null : 'Enter a number above 0.'),
+      until: (date) => (date ? null : 'Choose a date.'),
+    },
+  });
+  useDraft(form);
+  const save = useSave({
+    send: ({ unit, count, until }: typeof form.values, header) =>
+      api.POST('/api/v1/licenses/{id}/add-units', {
+        params: { path: { id: license.id }, header },
+        body: { unit, count: Number(count), until: endOfDay(until) },
+      }),
+    successMessage: () => 'The units were added.',
+    onDone: onClose,
+  });
+  return (
+    <FormDialog
+      title="Add units until a date"
+      submit="Add"
+      busy={save.isPending}
+      error={useFieldErrors(form, save.error, { unit: {}, count: {}, until: {} })}
+      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      onClose={onClose}
+    >
+      <SimpleGrid cols={2} spacing="sm">
+        <NumberInput label="How many" data-autofocus {...COUNT} {...form.getInputProps('count')} />
+        <Select
+          label="Unit"
+          allowDeselect={false}
+          data={units.map(({ unit }) => unit)}
+          {...form.getInputProps('unit')}
+        />
+      </SimpleGrid>
+      <LastDayInput description="Additions add up, and each ends by itself." {...form.getInputProps('until')} />
+    </FormDialog>
+  );
+}
+
+export function SchedulerToken({ license, unit = 'seats', onClose }: Omit<Props, 'units'> & { unit?: string }) {
+  const show = useSave({
+    send: (_: undefined, header) =>
+      api.POST('/api/v1/licenses/{id}/free-token', { params: { path: { id: license.id }, header } }),
+  });
+  const token = show.data?.token;
+  return (
+    <FormDialog
+      title="Token for a scheduler"
+      submit={token ? 'Done' : 'Show the token'}
+      busy={show.isPending}
+      error={show.error}
+      onSubmit={() => (token ? onClose() : show.mutate(undefined))}
+      onClose={onClose}
+    >
+      <Text size="sm">
+        With this token in <code>USHER_TOKEN</code>, <code>usher license free {unit}</code> prints how much is free, for
+        Slurm or PBS. The token can do nothing else. A new license key ends it.
+      </Text>
+      {token && (
+        <div className="secret">
+          <span data-testid="secret">{token}</span> <CopyIcon value={token} what="token" />
+        </div>
+      )}
+    </FormDialog>
+  );
+}
