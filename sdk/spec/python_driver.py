@@ -17,6 +17,7 @@ from usher_client._clock import Reading
 
 Json = dict[str, Any]
 DETAILS = ("code", "message", "retryable", "limit", "in_use", "retry_after", "explanation_url", "renewal_url")
+OF_UNITS = ("unit", "wanted", "rule", "position")
 OF_MACHINE = ("license_key", "root", "product", "hardware_id", "state_dir")
 OF_PERMITS = ("released", "trial_key", "keep_key")
 
@@ -52,6 +53,7 @@ class Driver:
     seat: usher_client.Seat
     events: queue.SimpleQueue[usher_client.StateChange]
     pending: Future[Any]
+    positions: queue.SimpleQueue[int]
 
     def __init__(self) -> None:
         self.options: Json = {}
@@ -66,8 +68,10 @@ class Driver:
     def do_set(self, name: str, value: str) -> None:
         if name == "keep_key":
             self.options[name] = value == "true"
+        elif name == "use":
+            self.options[name] = {one.split("=")[0]: int(one.split("=")[1]) for one in value.split(",") if one}
         else:
-            self.options[name] = float(value) if name.endswith("timeout") else value or None
+            self.options[name] = float(value) if name.endswith(("timeout", "wait")) else value or None
 
     def do_hardware(self, *ids: str) -> None:
         # This is what `usher_client.testing.hardware` does. That package would slow the start of every case.
@@ -90,12 +94,21 @@ class Driver:
     def do_start(self) -> None:
         if hasattr(self, "seat"):
             self.seat.release()
-        self.events = queue.SimpleQueue()
-        self.seat = usher_client.seat(**self.options, on_state=self.events.put)
+        self.events, self.positions = queue.SimpleQueue(), queue.SimpleQueue()
+        self.seat = usher_client.seat(**self.options, on_state=self.events.put, on_position=self.positions.put)
         self.pending = in_background(self.seat.acquire)
 
     def do_wait(self, seconds: str) -> Json:
         return {"started": bool(wait([self.pending], float(seconds)).done and self.pending.result())}
+
+    def do_position(self, seconds: str) -> Json:
+        try:
+            return {"position": self.positions.get(timeout=float(seconds))}
+        except queue.Empty:
+            return {}
+
+    def do_cancel(self) -> None:
+        self.seat.release()
 
     def do_state(self) -> Json:
         seat = self.seat
@@ -104,6 +117,7 @@ class Driver:
             "state": state.value,
             "reason": described(seat.reason),
             "entitlements": dict(seat.entitlements),
+            "units": dict(seat.units),
             "session": seat.session,
             "hardware_id": seat.hardware_id,
             "last_contact": timestamp(seat.last_contact),
@@ -185,7 +199,7 @@ def described(error: usher_client.UsherError | None) -> Json | None:
     if error is None:
         return None
     machines = list(map(listed, getattr(error, "machines", ())))
-    return {**{name: getattr(error, name, None) for name in DETAILS}, "machines": machines}
+    return {**{name: getattr(error, name, None) for name in (*DETAILS, *OF_UNITS)}, "machines": machines}
 
 
 def listed(machine: usher_client.ActivatedMachine) -> Json:

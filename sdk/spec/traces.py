@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 import sys
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from random import Random
 from typing import Any, Optional
 
@@ -48,6 +48,7 @@ class Recording:
         """The seed decides everything."""
         self.seed, self.random = seed, Random(seed)
         self.pace = Pace(self.random.randint(1, 3), self.random.choice([2.0, 10.0]), self.random.choice([1.0, 30.0]))
+        self.pace = replace(self.pace, wait=self.random.choice([0.0, 0.0, 45.5, 3_000.0]))
         self.protocol = Protocol(self.pace, chance=self._chance, new_id=self._new_id)
         self.now = Reading(float(EPOCH), 5_000.0, "b")
         self.offline = self.random.choice(["strict", "lenient", "reserved"])
@@ -130,15 +131,24 @@ class Recording:
     def _success(self, call: Call) -> tuple[Json, Outcome]:
         if call.kind is Kind.RELEASE:
             return {"done": True}, messages.Done()
+        if call.kind is Kind.WAIT or (call.may_wait and self.random.random() < 0.7):
+            return self._queued(call)
         allowance, leader = (
             self._allowance(self.random.choice([20, 350])),
             self.random.choice([None, *range(self.pace.urls)]),
         )
         return {"granted": _claims(allowance), "leader": leader}, messages.Granted(allowance, leader)
 
+    def _queued(self, call: Call) -> tuple[Json, Outcome]:
+        ticket = f"sid_{self.random.choice('tu')}" if call.may_wait else None
+        position, retry_after = self.random.choice([1] * 7 + [2]), self.random.choice([None] * 9 + [2])
+        queued = messages.Queued(position, self.random.random() < 0.3, ticket, retry_after)
+        return {"queued": asdict(queued)}, queued
+
     def _failure(self, call: Call) -> tuple[Json, Outcome]:
         if self.random.random() < 0.4:
             code = self.random.choice([*CODES, *["SESSION_EXPIRED", "SEAT_LIMIT_REACHED"] * 8])
+            code = "NOT_FOUND" if call.kind is Kind.WAIT and self.random.random() < 0.5 else code
             status = self.random.choice([409] * 9 + [408, 429, 503])
             problem = {"code": code, "title": "No", "retry_after": self.random.choice([None, 0, 2, 900])}
             return {"problem": problem, "status": status}, outcome_of_problem(from_problem(status, problem, None))
@@ -182,7 +192,14 @@ def _code(error: Optional[UsherError]) -> Optional[str]:
 def _action(action: Action) -> list[object]:
     if isinstance(action, (messages.Send, messages.GiveBack)):
         call, name = action.call, "send" if isinstance(action, messages.Send) else "give_back"
-        return [name, call.kind.value, call.url, call.timeout, call.request_id or call.session_id, call.replaces]
+        more: dict[Kind, list[object]] = {
+            Kind.ACQUIRE: [call.replaces, call.may_wait],
+            Kind.WAIT: [call.position, call.seconds],
+        }
+        secret = call.request_id or call.session_id
+        return [name, call.kind.value, call.url, call.timeout, secret, *more.get(call.kind, [])]
+    if isinstance(action, messages.Moved):
+        return ["moved", action.position]
     if isinstance(action, messages.Save):
         return ["save", action.allowance.claims.seq, _mark(action.mark)]
     if isinstance(action, messages.CheckLoan):

@@ -51,8 +51,8 @@ const char *usher_error_text(const usher_error *error);
 /* The permanent code, such as "SEAT_LIMIT_REACHED", for your program. */
 const char *usher_error_code(const usher_error *error);
 /* An object with code, kind (such as "LimitReached"), text, message, remedy, retryable, retry_after (seconds),
- * http_status, request_id, limit, in_use, explanation_url, renewal_url, and machines as usher_machines lists them.
- * Other members that do not apply are null. */
+ * http_status, request_id, limit, in_use, unit, wanted, rule, position, explanation_url, renewal_url, and machines as
+ * usher_machines lists them. Other members that do not apply are null. */
 const char *usher_error_json(const usher_error *error);
 void usher_error_free(usher_error *error);
 
@@ -74,7 +74,10 @@ void usher_error_free(usher_error *error);
  *   trial_key         the key of your trial; used while there is no license key and no activation
  *   keep_key          "true" stores the key after a start, so that the user enters it once. It needs product.
  *                     Without any key, the error is KEY_REQUIRED
- *   replace           the id of a machine that is deactivated to make room for this one */
+ *   replace           the id of a machine that is deactivated to make room for this one
+ *   use               the units and counted features of this job, "cores=16,solver=1"; it gets all or none
+ *   wait              seconds to wait in the queue if the license is full. Then the error is WAIT_TIMED_OUT
+ *   project           the project that the use is charged to                     USHER_PROJECT */
 
 usher_options *usher_options_new(void);
 /* After a failure, everything that uses these options fails with the same error, so you need not check each call. */
@@ -99,6 +102,9 @@ usher_seat *usher_acquire(const usher_options *options, usher_error **error);
 usher_seat *usher_start(const usher_options *options, usher_error **error);
 /* Waits for the result of usher_start: 1 if the seat was acquired, 0 if there is no result yet, -1 on an error. */
 int usher_seat_wait(const usher_seat *seat, uint32_t timeout_ms, usher_error **error);
+/* With the option wait: waits for a new position in the queue, and returns it. Positions start at 1. It returns 0 after
+ * the timeout, and -1 when usher_seat_wait has the result. Closing the seat gives the place up. */
+int64_t usher_seat_next_position(const usher_seat *seat, uint32_t timeout_ms);
 
 usher_state usher_seat_state(const usher_seat *seat);
 /* Whether the licensed work may continue. If not, the error says why. */
@@ -115,6 +121,9 @@ int64_t usher_seat_integer(const usher_seat *seat, const char *name, int64_t oth
 /* NULL unless the entitlement is a text. */
 char *usher_seat_text(const usher_seat *seat, const char *name);
 
+/* How much of a unit the seat holds, with counted features at their cost; 0 while no seat is held. */
+uint64_t usher_seat_units(const usher_seat *seat, const char *unit);
+
 /* Trials and dates. */
 bool usher_seat_is_trial(const usher_seat *seat);
 /* Whether the license has ended and runs in its late period. */
@@ -126,9 +135,10 @@ char *usher_seat_renewal_url(const usher_seat *seat);
 /* For an updater: whether the license covers a build of this day, such as "2027-01-31". */
 bool usher_seat_covers(const usher_seat *seat, const char *released, usher_error **error);
 
-/* An object with state, reason (an error), entitlements, session, activation, trial, days_left, overdue, updates_until,
- * renewal_url, hardware_id, expires_at, offline_until, last_contact, the signed token or permit as token, its chain,
- * and license with id, customer, product, plan, plan_name and expires_at. Times are seconds since 1970. */
+/* An object with state, reason (an error), entitlements, units, position, session, activation, trial, days_left,
+ * overdue, updates_until, renewal_url, hardware_id, expires_at, offline_until, last_contact, the signed token or permit
+ * as token, its chain, and license with id, customer, product, plan, plan_name and expires_at. Times are seconds since
+ * 1970. */
 char *usher_seat_json(const usher_seat *seat);
 
 /* Releases the seat. Returns whether the server confirmed it in time; otherwise the seat expires a few minutes later.

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
 #include <sstream>
@@ -97,6 +98,11 @@ class Seat {
     [[nodiscard]] bool wait(Timeout timeout) const {
         return detail::call(usher_seat_wait, get(), detail::milliseconds(timeout)) == 1;
     }
+    // Waits for a new position in the queue. Nothing after the timeout, or when wait() has the result.
+    [[nodiscard]] std::optional<int64_t> next_position(Timeout timeout = forever) const noexcept {
+        const int64_t position = usher_seat_next_position(get(), detail::milliseconds(timeout));
+        return position > 0 ? std::optional(position) : std::nullopt;
+    }
     [[nodiscard]] State state() const noexcept { return static_cast<State>(usher_seat_state(get())); }
     // Throws unless the licensed work may continue.
     void check() const { detail::call(usher_seat_check, get()); }
@@ -118,6 +124,11 @@ class Seat {
     }
     [[nodiscard]] std::optional<std::string> text(const std::string &name) const {
         return detail::adopt(usher_seat_text(get(), name.c_str()));
+    }
+
+    // How much of a unit the seat holds.
+    [[nodiscard]] uint64_t units(const std::string &unit) const noexcept {
+        return usher_seat_units(get(), unit.c_str());
     }
 
     [[nodiscard]] bool is_trial() const noexcept { return usher_seat_is_trial(get()); }
@@ -169,6 +180,17 @@ class Options {
         detail::call(usher_options_set, get(), name.c_str(), value.c_str());
         return *this;
     }
+
+    // The units and counted features of this job, as in use({{"cores", 16}, {"solver", 1}}). It gets all or none.
+    Options &use(const std::map<std::string, int64_t> &counts) {
+        std::string text;
+        for (const auto &[name, count] : counts) {
+            text += name + '=' + std::to_string(count) + ',';
+        }
+        return set("use", text);
+    }
+    // How long to wait in the queue if the license is full.
+    Options &wait(Timeout time) { return set("wait", std::to_string(time.count()) + "e-3"); }
 
     [[nodiscard]] Seat acquire() const { return Seat(detail::call(usher_acquire, get())); }
     [[nodiscard]] Seat start() const { return Seat(detail::call(usher_start, get())); }

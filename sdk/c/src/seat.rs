@@ -30,10 +30,12 @@ fn entitlement(seat: Option<&Seat>, name: &Text) -> Option<Entitlement> {
 type Member = fn(&Seat) -> Value;
 
 /// The members of `usher_seat_json`.
-const MEMBERS: [(&str, Member); 17] = [
+const MEMBERS: [(&str, Member); 19] = [
     ("state", |seat| seat.state().to_string().into()),
     ("reason", |seat| seat.reason().as_ref().map(described).into()),
     ("entitlements", |seat| json!(seat.entitlements())),
+    ("units", |seat| json!(seat.units())),
+    ("position", |seat| seat.position().into()),
     ("session", |seat| seat.session().into()),
     ("activation", |seat| seat.activation().into()),
     ("trial", |seat| seat.is_trial().into()),
@@ -96,6 +98,16 @@ extern "C" fn usher_seat_wait(seat: Option<&Seat>, timeout_ms: u32, error: Error
 }
 
 #[unsafe(no_mangle)]
+extern "C" fn usher_seat_next_position(seat: Option<&Seat>, timeout_ms: u32) -> i64 {
+    guarded(None, -1, || {
+        let seat = required(seat, "seat")?;
+        let has_result = || seat.wait(Duration::ZERO) != Ok(false);
+        let position = seat.next_position(timeout(timeout_ms));
+        Ok(position.map_or_else(|| -i64::from(has_result()), i64::from))
+    })
+}
+
+#[unsafe(no_mangle)]
 extern "C" fn usher_seat_state(seat: Option<&Seat>) -> c_int {
     number(guarded(None, State::Idle, || Ok(required(seat, "seat")?.state())))
 }
@@ -149,6 +161,14 @@ extern "C" fn usher_seat_text(seat: Option<&Seat>, name: Text) -> *mut c_char {
     guarded_text(None, || match entitlement(seat, &name) {
         Some(Entitlement::Text(text)) => Ok(Some(text)),
         _ => Ok(None),
+    })
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn usher_seat_units(seat: Option<&Seat>, unit: Text) -> u64 {
+    guarded(None, 0, || {
+        let units = required(seat, "seat")?.units();
+        Ok(units.get(unit.read("unit")?).copied().unwrap_or_default())
     })
 }
 

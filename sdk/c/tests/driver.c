@@ -43,6 +43,15 @@ static void print_event(void) {
     usher_error_free(reason);
 }
 
+static void print_position(void) {
+    int64_t position = usher_seat_next_position(seat, milliseconds());
+    if (position > 0) {
+        printf("{\"position\":%d}", (int)position);
+    } else {
+        printf("{}");
+    }
+}
+
 static void print_codes(char *codes) {
     if (codes) {
         printf("{\"codes\":[");
@@ -79,6 +88,9 @@ static bool act(void) {
     } else if (is("acquire") || is("start")) {
         usher_seat_close(seat);
         seat = is("start") ? usher_start(options, &error) : usher_acquire(options, &error);
+    } else if (is("cancel")) {
+        usher_seat_close(seat);
+        seat = NULL;
     } else if (is("release")) {
         usher_seat_release(seat, milliseconds());
     } else {
@@ -92,6 +104,8 @@ static void answer(void) {
         printf("%s", error ? "" : "{}");
     } else if (is("wait")) {
         print_flag("started", usher_seat_wait(seat, milliseconds(), &error));
+    } else if (is("position")) {
+        print_position();
     } else if (is("state")) {
         print("", usher_seat_json(seat), "");
     } else if (is("event")) {

@@ -39,7 +39,7 @@ class Driver {
     // Runs a command that returns nothing. Returns whether it was one.
     bool act() {
         const std::map<std::string, std::function<void()>> commands{
-            {"set", [&] { options_.set(words_[1], words_[2]); }},
+            {"set", [&] { set(words_[1], words_[2]); }},
             {"clock", [&] { usher_test_clock(options_.get(), number(1), number(2), words_[3].c_str()); }},
             {"advance", [&] { usher_test_advance(number(1)); }},
             {"wall", [&] { usher_test_set_wall(number(1)); }},
@@ -48,6 +48,7 @@ class Driver {
             {"forget-key", [&] { options_.forget_key(); }},
             {"acquire", [&] { seat_ = usher::Seat(nullptr), seat_ = options_.acquire(); }},
             {"start", [&] { seat_ = usher::Seat(nullptr), seat_ = options_.start(); }},
+            {"cancel", [&] { seat_ = usher::Seat(nullptr); }},
             {"release", [&] { seat_.release(timeout()); }},
         };
         const auto found = commands.find(words_[0]);
@@ -60,6 +61,7 @@ class Driver {
     std::string ask() {
         const std::map<std::string, std::function<std::string()>> commands{
             {"wait", [&] { return flag("started", seat_.wait(timeout())); }},
+            {"position", [&] { return position(); }},
             {"state", [&] { return state(); }},
             {"event", [&] { return event(); }},
             {"covers", [&] { return flag("covers", seat_.covers(words_[1])); }},
@@ -78,6 +80,27 @@ class Driver {
         return commands.at(words_[0])();
     }
 
+    // Uses the wrapper's own function for an option that has one.
+    void set(const std::string &name, const std::string &value) {
+        if (name == "wait") {
+            options_.wait(usher::Timeout(static_cast<int64_t>(number(2) * 1000)));
+        } else if (name == "use") {
+            std::map<std::string, int64_t> counts;
+            std::istringstream pairs(value);
+            for (std::string unit, count; std::getline(pairs, unit, '=') && std::getline(pairs, count, ',');) {
+                counts[unit] = std::stoll(count);
+            }
+            options_.use(counts);
+        } else {
+            options_.set(name, value);
+        }
+    }
+
+    std::string position() {
+        const auto found = seat_.next_position(timeout());
+        return found ? member("position", std::to_string(*found)) : "{}";
+    }
+
     // The members that have a function of their own come last, and so replace those of the seat's JSON.
     std::string state() {
         std::string json = seat_.json();
@@ -89,7 +112,8 @@ class Driver {
             json.back() = ',';
             json += last.substr(1);
         }
-        return json;
+        json.back() = ',';
+        return json + member("cores", std::to_string(seat_.units("cores"))).substr(1);
     }
 
     bool deactivate() {

@@ -26,25 +26,36 @@ internal static class Bridge
         return answer["error"].Value is null ? answer["value"] : throw UsherException.Of(answer["error"]);
     }
 
-    /// <summary>Waits on a thread that is not of the pool, because a call can take half a minute.</summary>
     public static Task<T> CallAsync<T>(
-        string name, Func<Json, T> read, CancellationToken cancellation, params (string, object?)[] members)
+        string name, Func<Json, T> read, CancellationToken cancellation, params (string, object?)[] members) =>
+        OnOwnThread(() => read(Wait(name, members, null, cancellation)), cancellation);
+
+    /// <summary>Waits on a thread that is not of the pool, because a call can take long.</summary>
+    public static Task<T> OnOwnThread<T>(Func<T> wait, CancellationToken cancellation)
     {
-        T Wait()
-        {
-            var job = ("handle", Call(name, [.. members, ("background", true)]).Value);
-            while (!cancellation.IsCancellationRequested)
-            {
-                if (Call("result", job, ("within", SliceSeconds)) is { Value: not null } result)
-                {
-                    return read(result["done"]);
-                }
-            }
-            Call("free", job);
-            throw new OperationCanceledException(cancellation);
-        }
         const TaskCreationOptions Options = TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach;
-        return Task.Factory.StartNew(Wait, cancellation, Options, TaskScheduler.Default);
+        return Task.Factory.StartNew(wait, cancellation, Options, TaskScheduler.Default);
+    }
+
+    /// <summary>Makes a call that can be cancelled, and that may wait in the queue.</summary>
+    public static Json Wait(
+        string name, (string, object?)[] members, IProgress<int>? positions, CancellationToken cancellation)
+    {
+        var job = ("handle", Call(name, [.. members, ("background", true)]).Value);
+        while (!cancellation.IsCancellationRequested)
+        {
+            var result = Call("result", job, ("within", SliceSeconds));
+            if (result["position"].Integer is { } position)
+            {
+                Subscriptions.Guarded("SeatOptions.Positions", () => positions?.Report((int)position));
+            }
+            else if (result.Value is not null)
+            {
+                return result["done"];
+            }
+        }
+        Call("free", job);
+        throw new OperationCanceledException(cancellation);
     }
 
     public static double Seconds(TimeSpan time) =>

@@ -20,10 +20,16 @@ public sealed class FakeUsher : IDisposable
     /// <summary>How many seats are held or activated.</summary>
     public int SeatsInUse => Control("seats_in_use", null);
 
+    /// <summary>How many requests wait in the queue.</summary>
+    public int Waiting => Control("waiting", null);
+
     internal object? Handle => started["handle"].Value;
 
     /// <summary>Sets the number of seats.</summary>
     public void SetSeats(int seats) => Control("seats", seats);
+
+    /// <summary>Sets the amount of a unit, which adds up over sessions.</summary>
+    public void SetUnit(string name, long amount) => Control("unit", new object[] { name, amount });
 
     /// <summary>Adds a feature, from the next answer on.</summary>
     public void SetEntitlement(string name) => Control("feature", name);

@@ -49,6 +49,10 @@ public sealed class Seat :
     public IReadOnlyDictionary<string, object> Entitlements =>
         Read("entitlements").Members.ToDictionary(pair => pair.Key, pair => pair.Value!);
 
+    /// <summary>The units that the seat holds, with counted features at their cost; none while no seat is held.</summary>
+    public IReadOnlyDictionary<string, long> Units =>
+        Read("units").Members.ToDictionary(pair => pair.Key, pair => (long)pair.Value!);
+
     /// <summary>The seat's license.</summary>
     public LicenseInfo? License => Read("license") is { Value: not null } license ? new LicenseInfo(license) : null;
 
@@ -97,10 +101,10 @@ public sealed class Seat :
     /// </summary>
     /// <exception cref="UsherException">There is no seat.</exception>
     public static Task<Seat> AcquireAsync(SeatOptions? options = null, CancellationToken cancellationToken = default) =>
-        Bridge.CallAsync("acquire", acquired => new Seat(acquired), cancellationToken, SeatOptions.Member(options));
+        Bridge.OnOwnThread(Acquiring(options, cancellationToken), cancellationToken);
 
     /// <inheritdoc cref="AcquireAsync"/>
-    public static Seat Acquire(SeatOptions? options = null) => new(Bridge.Call("acquire", SeatOptions.Member(options)));
+    public static Seat Acquire(SeatOptions? options = null) => Acquiring(options, CancellationToken.None)();
 
     /// <summary>Throws unless the licensed work may continue.</summary>
     /// <exception cref="SeatLostException">No seat is held.</exception>
@@ -136,6 +140,13 @@ public sealed class Seat :
     /// <inheritdoc cref="Dispose"/>
     public ValueTask DisposeAsync() => new(ReleaseAsync());
 #endif
+
+    /// <summary>The options are read at once, because the application may change them afterwards.</summary>
+    private static Func<Seat> Acquiring(SeatOptions? options, CancellationToken cancellation)
+    {
+        var (member, positions) = (SeatOptions.Member(options), options?.Positions);
+        return () => new Seat(Bridge.Wait("acquire", [member], positions, cancellation));
+    }
 
     private Json Read(string member) => Bridge.Call("read", handle, ("member", member));
 }

@@ -60,6 +60,18 @@ public sealed class SeatOptions
     /// <summary>The id of a machine that is deactivated to make room for this one.</summary>
     public string? Replace { get; set; }
 
+    /// <summary>The units and counted features of this job, such as 16 <c>cores</c>. It gets all of them or none.</summary>
+    public IDictionary<string, int> Use { get; } = new Dictionary<string, int>();
+
+    /// <summary>How long to wait in the queue if the license is full. Then the code is <c>WAIT_TIMED_OUT</c>.</summary>
+    public TimeSpan? Wait { get; set; }
+
+    /// <summary>Gets each new position in the queue, from 1.</summary>
+    public IProgress<int>? Positions { get; set; }
+
+    /// <summary>The project that the use is charged to. <c>USHER_PROJECT</c></summary>
+    public string? Project { get; set; }
+
     /// <summary>Set it to false if your own exit code needs the seat, and disposes it.</summary>
     public bool ReleaseAtExit { get; set; } = true;
 
@@ -74,6 +86,7 @@ public sealed class SeatOptions
         return ("options", new Dictionary<string, object?>
         {
             ["named"] = named.ToDictionary(pair => pair.Key, pair => pair.Value),
+            ["counts"] = new Dictionary<string, int>(options.Use),
             ["environment"] = Variables(),
             ["fake"] = options.FakeServer?.Handle,
             ["outlives_exit"] = !options.ReleaseAtExit,
@@ -113,5 +126,7 @@ public sealed class SeatOptions
         ["trial_key"] = TrialKey,
         ["keep_key"] = Json.Write(KeepKey),
         ["replace"] = Replace,
+        ["wait"] = Seconds(Wait),
+        ["project"] = Project,
     };
 }

@@ -9,6 +9,8 @@ namespace Usher;
 /// <summary>The handlers of a seat, and the thread that pulls its events from the first handler on.</summary>
 internal sealed class Subscriptions(Seat seat, object? seatHandle)
 {
+    private const string Source = "Seat.StateChanged";
+
     private readonly List<(Handler Handler, SynchronizationContext? Context)> handlers = [];
     private bool isWatched;
 
@@ -40,7 +42,8 @@ internal sealed class Subscriptions(Seat seat, object? seatHandle)
         }
     }
 
-    private static void Guarded(Action work)
+    /// <summary>Runs the application's code, and traces what it throws.</summary>
+    public static void Guarded(string source, Action work)
     {
         try
         {
@@ -48,7 +51,7 @@ internal sealed class Subscriptions(Seat seat, object? seatHandle)
         }
         catch (Exception error)
         {
-            Trace.TraceError($"A handler of Seat.StateChanged has failed: {error}");
+            Trace.TraceError($"A handler of {source} has failed: {error}");
         }
     }
 
@@ -73,9 +76,9 @@ internal sealed class Subscriptions(Seat seat, object? seatHandle)
         }
         foreach (var (handler, context) in current)
         {
-            void Run() => Guarded(() => handler(seat, change));
+            void Run() => Guarded(Source, () => handler(seat, change));
             // A context throws when its window is gone.
-            Guarded(context is null ? Run : () => context.Post(_ => Run(), null));
+            Guarded(Source, context is null ? Run : () => context.Post(_ => Run(), null));
         }
     }
 }

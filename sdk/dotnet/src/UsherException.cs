@@ -36,6 +36,18 @@ public class UsherException : Exception
     /// <summary>If a limit is reached: how many are taken.</summary>
     public long? InUse => details["in_use"].Integer;
 
+    /// <summary>The unit that the refusal is about.</summary>
+    public string? Unit => details["unit"].Text;
+
+    /// <summary>How much of the unit the request needs.</summary>
+    public long? Wanted => details["wanted"].Integer;
+
+    /// <summary>The number of the administrator's rule that decided, from 1.</summary>
+    public int? Rule => (int?)details["rule"].Integer;
+
+    /// <summary>For <c>WAIT_TIMED_OUT</c>: the last position in the queue.</summary>
+    public int? Position => (int?)details["position"].Integer;
+
     /// <summary>If all activations are in use: the machines that <see cref="SeatOptions.Replace"/> can name.</summary>
     public IReadOnlyList<Machine> Machines => details["machines"].Items(machine => new Machine(machine));
 
@@ -109,13 +121,13 @@ public sealed class UserRequiredException : UsherException
     internal UserRequiredException(Json details) : base(details) { }
 }
 
-/// <summary>The license's seats are assigned to named users, and this user has none.</summary>
+/// <summary>The license's seats are assigned to named users, and this user has none; or a rule denies it.</summary>
 public sealed class SeatNotAssignedException : UsherException
 {
     internal SeatNotAssignedException(Json details) : base(details) { }
 }
 
-/// <summary>All seats are in use, or another limit of the license is reached.</summary>
+/// <summary>All seats or units are in use, or another limit of the license is reached.</summary>
 public sealed class LimitReachedException : UsherException
 {
     internal LimitReachedException(Json details) : base(details) { }

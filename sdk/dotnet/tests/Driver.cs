@@ -4,18 +4,23 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Usher.Tests;
 
 /// <summary>The driver for the conformance cases. sdk/spec/README.md describes the commands.</summary>
-internal sealed class Driver
+internal sealed class Driver : IProgress<int>
 {
     private readonly SeatOptions options = new();
     private BlockingCollection<StateChangedEventArgs> changes = [];
+    private BlockingCollection<int> positions = [];
+    private Action? cancel;
     private Task? starting;
     private Seat? seat;
     private Login? login;
+
+    public void Report(int value) => positions.Add(value);
 
     public async Task RunAsync()
     {
@@ -54,11 +59,13 @@ internal sealed class Driver
         ("code", error.Code), ("message", error.Message), ("retryable", error.IsRetryable), ("limit", error.Limit),
         ("in_use", error.InUse), ("retry_after", error.RetryAfter?.TotalSeconds),
         ("explanation_url", error.ExplanationUrl?.OriginalString), ("renewal_url", error.RenewalUrl?.OriginalString),
+        ("unit", error.Unit), ("wanted", error.Wanted), ("rule", error.Rule), ("position", error.Position),
         ("machines", error.Machines.Select(Written)));
 
     private static Dictionary<string, object?> Written(Seat seat) => Of(
         ("state", Written(seat.State)), ("reason", Written(seat.Reason)), ("entitlements", seat.Entitlements),
         ("session", seat.Session), ("hardware_id", seat.HardwareId), ("last_contact", Written(seat.LastContact)),
+        ("units", seat.Units),
         ("activation", seat.Activation), ("trial", seat.IsTrial), ("days_left", seat.DaysLeft),
         ("overdue", seat.IsOverdue), ("updates_until", Written(seat.UpdatesUntil)),
         ("offline_until", Written(seat.OfflineUntil)), ("renewal_url", seat.RenewalUrl?.OriginalString),
@@ -82,6 +89,9 @@ internal sealed class Driver
             case "wait":
                 await await Task.WhenAny(starting!, Task.Delay(Time(word)));
                 return Of(("started", starting!.Status == TaskStatus.RanToCompletion));
+            case "cancel":
+                cancel!();
+                return null;
             case "release":
                 await seat!.ReleaseAsync(Time(word));
                 return null;
@@ -109,6 +119,7 @@ internal sealed class Driver
             "state" => Written(seat!),
             "event" => !changes.TryTake(out var change, Time(word)) ? null : Of(
                 ("previous", Written(change.Previous)), ("state", Written(change.State)), ("reason", Written(change.Reason))),
+            "position" => positions.TryTake(out var position, Time(word)) ? Of(("position", position)) : null,
             "covers" => Of(("covers", seat!.Covers(word))),
             "machines" => Of(("machines", (await activations.ListAsync()).Select(Written))),
             "borrow-request" => Of(("request", borrowing.CreateRequest())),
@@ -122,16 +133,27 @@ internal sealed class Driver
 
     private async Task Start(BlockingCollection<StateChangedEventArgs> own)
     {
-        seat = await Seat.AcquireAsync(options);
+        using var cancellation = new CancellationTokenSource();
+        (positions, options.Positions, cancel) = ([], this, cancellation.Cancel);
+        seat = await Seat.AcquireAsync(options, cancellation.Token);
         seat.StateChanged += (_, change) => own.Add(change);
     }
 
     private void Set(string name, string value)
     {
+        if (name == "use")
+        {
+            options.Use.Clear();
+            foreach (var pair in value.Split(',').Select(one => one.Split('=')).Where(pair => pair.Length == 2))
+            {
+                options.Use[pair[0]] = int.Parse(pair[1], CultureInfo.InvariantCulture);
+            }
+            return;
+        }
         var properties = typeof(SeatOptions).GetProperties();
         var wanted = name == "state_dir" ? "StateDirectory" : name.Replace("_", "");
         properties.Single(property => property.Name.Equals(wanted, StringComparison.OrdinalIgnoreCase)).SetValue(
             options,
-            name switch { "keep_key" => value == "true", "timeout" or "acquire_timeout" => Time(value), _ => value });
+            name switch { "keep_key" => value == "true", "timeout" or "acquire_timeout" or "wait" => Time(value), _ => value });
     }
 }

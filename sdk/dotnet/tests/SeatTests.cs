@@ -31,6 +31,20 @@ internal static class SeatTests
         await Throws<SeatLostException>(() => Task.Run(seat.Check));
     }
 
+    public static async Task AJobWaitsForItsUnits(FakeUsher server)
+    {
+        server.SetUnit("cores", 4);
+        var running = Seat.Acquire(new() { FakeServer = server, Use = { ["cores"] = 4 } });
+        var position = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var options = new SeatOptions { FakeServer = server, Use = { ["cores"] = 3 }, Wait = TimeSpan.FromHours(1) };
+        options.Positions = new Progress<int>(position.SetResult);
+        var waiting = Task.Run(() => Seat.Acquire(options));
+        Equal((1, 1), (await position.Task, server.Waiting));
+        running.Dispose();
+        using var seat = await waiting;
+        Equal(3, seat.Units["cores"]);
+    }
+
     public static Task JsonKeepsEveryCharacterAndNumberInAnyCulture(FakeUsher _) => Task.Run(() =>
     {
         CultureInfo.CurrentCulture = new("") { NumberFormat = { NumberDecimalSeparator = ",", NegativeSign = "−" } };

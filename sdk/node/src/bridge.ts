@@ -44,7 +44,12 @@ export function call<T>(name: string, members: Record<string, unknown> = {}): T 
 }
 
 /** Any other call. It keeps the process alive until it has its result. */
-export async function callAsync<T>(name: string, members: Record<string, unknown>, signal?: AbortSignal): Promise<T> {
+export async function callAsync<T>(
+  name: string,
+  members: Record<string, unknown>,
+  signal?: AbortSignal,
+  onPosition?: (position: number) => void,
+): Promise<T> {
   signal?.throwIfAborted();
   const job = { handle: call<number>(name, { ...members, background: true }), within: 0 };
   const begun = performance.now();
@@ -55,8 +60,9 @@ export async function callAsync<T>(name: string, members: Record<string, unknown
       call('free', job);
       throw signal.reason;
     }
-    const result = call<{ done: T } | undefined>('result', job);
-    if (result) return result.done;
+    const result = call<{ done: T; position?: number } | undefined>('result', job);
+    if (result?.position !== undefined) onPosition?.(result.position);
+    else if (result) return result.done;
   }
 }
 

@@ -16,6 +16,13 @@ export interface ErrorDetails {
   /** If a limit is reached: how many the license allows, and how many are taken. */
   limit?: number;
   inUse?: number;
+  /** The unit that the refusal is about, and how much of it the request needs. */
+  unit?: string;
+  wanted?: number;
+  /** The number of the administrator's rule that decided, from 1. */
+  rule?: number;
+  /** For `WAIT_TIMED_OUT`: the last position in the queue. */
+  position?: number;
   /** If all activations are in use: the machines that the option `replace` can name. */
   machines: readonly Machine[];
   /** The page that explains this refusal to the user. */
@@ -50,9 +57,9 @@ export class ClockTamperedError extends UsherError {}
 export class SeatLostError extends UsherError {}
 /** The plan counts users, and none is signed in. */
 export class UserRequiredError extends UsherError {}
-/** The license's seats are assigned to named users, and this user has none. */
+/** The license's seats are assigned to named users, and this user has none; or a rule denies the request. */
 export class SeatNotAssignedError extends UsherError {}
-/** All seats are in use, or another limit of the license is reached. */
+/** All seats or units are in use, or another limit of the license is reached. */
 export class LimitReachedError extends UsherError {}
 /** The license is unknown, expired, not started, suspended or revoked. */
 export class LicenseRefusedError extends UsherError {}

@@ -41,12 +41,23 @@ export interface Options extends Cancellation {
   keepKey?: boolean | undefined;
   /** The id of a machine that is deactivated to make room for this one. */
   replace?: string | undefined;
+  /** The units and counted features of this job, such as `{ cores: 16 }`. It gets all of them or none. */
+  use?: Readonly<Record<string, number>> | undefined;
+  /** How long to wait in the queue if the license is full. After that, the error's code is `WAIT_TIMED_OUT`. */
+  waitMs?: number | undefined;
+  /** Gets each new position in the queue, from 1. */
+  onPosition?: ((position: number) => unknown) | undefined;
+  /** The project that the use is charged to. `USHER_PROJECT` */
+  project?: string | undefined;
   /** Set by `FakeUsher.options`. */
   fakeServer?: number | undefined;
 }
 
+/** The options that the library does not get as a text. */
+const OTHERS = ['use', 'onPosition', 'signal', 'fakeServer'] as const;
+
 /** The name in the library, and the type. */
-const KNOWN: Record<Exclude<keyof Options, 'signal' | 'fakeServer'>, [string, 'string' | 'number' | 'boolean']> = {
+const KNOWN: Record<Exclude<keyof Options, (typeof OTHERS)[number]>, [string, 'string' | 'number' | 'boolean']> = {
   licenseKey: ['license_key', 'string'],
   url: ['url', 'string'],
   root: ['root', 'string'],
@@ -64,6 +75,8 @@ const KNOWN: Record<Exclude<keyof Options, 'signal' | 'fakeServer'>, [string, 's
   trialKey: ['trial_key', 'string'],
   keepKey: ['keep_key', 'boolean'],
   replace: ['replace', 'string'],
+  waitMs: ['wait', 'number'],
+  project: ['project', 'string'],
 };
 
 /**
@@ -74,9 +87,10 @@ export function settings(options: Options): Record<string, unknown> {
   if (typeof options !== 'object' || options === null) {
     throw new ConfigurationError('The options must be an object, such as { licenseKey, url, root }.');
   }
-  const unknown = Object.keys(options).find((key) => !['signal', 'fakeServer', ...Object.keys(KNOWN)].includes(key));
+  const names = [...Object.keys(KNOWN), ...OTHERS];
+  const unknown = Object.keys(options).find((key) => !names.includes(key));
   if (unknown !== undefined) {
-    throw new ConfigurationError(`There is no option ${unknown}. The options are ${Object.keys(KNOWN).join(', ')}.`);
+    throw new ConfigurationError(`There is no option ${unknown}. The options are ${names.join(', ')}.`);
   }
   const named: Record<string, string> = {};
   for (const [key, [name, type]] of Object.entries(KNOWN)) {
@@ -86,7 +100,20 @@ export function settings(options: Options): Record<string, unknown> {
     if (typeof value !== type) throw new ConfigurationError(`The option ${key} must be a ${type}.`);
     named[name] = String(typeof value === 'number' ? seconds(key, value) : value);
   }
-  return { options: { named, environment: environment(), fake: options.fakeServer } };
+  if (options.onPosition && typeof options.onPosition !== 'function') {
+    throw new ConfigurationError('The option onPosition must be a function.');
+  }
+  return {
+    options: { named, counts: counts(options.use ?? {}), environment: environment(), fake: options.fakeServer },
+  };
+}
+
+/** The library checks the names and the counts. JSON would drop an undefined count, and all entries of a `Map`. */
+function counts(use: object): Record<string, unknown> {
+  if (Object.prototype.toString.call(use) !== '[object Object]') {
+    throw new ConfigurationError('The option use must be an object, such as { cores: 16 }.');
+  }
+  return Object.fromEntries(Object.entries(use).map(([name, count]) => [name, typeof count === 'number' ? count : 0]));
 }
 
 /** A worker and Jest have their own variables, and the library's threads must not read while the application writes. */

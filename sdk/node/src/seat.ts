@@ -37,7 +37,8 @@ const EVENT_PAUSE_MS_MAX = 500;
  */
 export async function acquire(options: Options = {}): Promise<Seat> {
   type Acquired = { handle: number; hardwareId: string };
-  const { handle, hardwareId } = await callAsync<Acquired>('acquire', settings(options), options.signal);
+  const moved = (position: number) => guarded('The function onPosition', () => options.onPosition?.(position));
+  const { handle, hardwareId } = await callAsync<Acquired>('acquire', settings(options), options.signal, moved);
   return new Seat(handle, hardwareId);
 }
 
@@ -102,6 +103,11 @@ export class Seat extends EventEmitter<{ change: [StateChange]; lost: [StateChan
   text(name: string): string | undefined {
     const value = this.entitlements[name];
     return typeof value === 'string' ? value : undefined;
+  }
+
+  /** The units that the seat holds, with counted features at their cost; none while no seat is held. */
+  get units(): Readonly<Record<string, number>> {
+    return this.#read('units') ?? {};
   }
 
   get license(): LicenseInfo | undefined {
@@ -219,15 +225,16 @@ export class Seat extends EventEmitter<{ change: [StateChange]; lost: [StateChan
 
   #deliver(event: 'change' | 'lost', change: StateChange): void {
     for (const listener of this.rawListeners(event)) {
-      // This catches what it throws, and a rejection of what it returns.
-      new Promise((resolve) => resolve(listener.call(this, change))).catch((error: unknown) =>
-        process.emitWarning(`A listener for the seat's event "${event}" has failed.`, {
-          type: 'UsherWarning',
-          detail: inspect(error),
-        }),
-      );
+      guarded(`A listener for the seat's event "${event}"`, () => listener.call(this, change));
     }
   }
+}
+
+/** Runs the application's code. What it throws, and a rejection of what it returns, becomes a warning. */
+function guarded(name: string, work: () => unknown): void {
+  new Promise((resolve) => resolve(work())).catch((error: unknown) =>
+    process.emitWarning(`${name} has failed.`, { type: 'UsherWarning', detail: inspect(error) }),
+  );
 }
 
 function isEntitled(state: State): boolean {

@@ -31,8 +31,18 @@ export class FakeUsher implements Disposable {
     return this.#control('seats_in_use', null);
   }
 
+  /** How many requests wait in the queue. */
+  get waiting(): number {
+    return this.#control('waiting', null);
+  }
+
   setSeats(seats: number): void {
     this.#control('seats', seats);
+  }
+
+  /** Sets the amount of a unit, which adds up over sessions. */
+  setUnit(name: string, amount: number): void {
+    this.#control('unit', [name, amount]);
   }
 
   /** Adds an entitlement, from the next answer on. */

@@ -24,8 +24,8 @@ function convert(value: unknown, name: string): unknown {
   if (value === null) return undefined;
   if (typeof value === 'number' && TIMES.test(name)) return new Date(value * 1000);
   if (Array.isArray(value)) return value.map((item) => convert(item, ''));
-  // The vendor chooses the names of entitlements.
-  if (typeof value !== 'object' || name === 'entitlements') return value;
+  // The vendor chooses the names of entitlements and units.
+  if (typeof value !== 'object' || name === 'entitlements' || name === 'units') return value;
   const members = Object.entries(value).filter(([, member]) => member !== null);
   return Object.fromEntries(members.map(([key, member]) => [camelCase(key), convert(member, key)]));
 }

@@ -9,12 +9,15 @@ let seat;
 let starting;
 let login;
 let changes = [];
+let positions = [];
+let cancellation;
 
 /** The SDK's values with the names and times of the specification. */
 function written(value) {
   if (value instanceof Date) return value.getTime() / 1000;
   if (value instanceof usher.UsherError) {
     const missing = { limit: null, inUse: null, explanationUrl: null, renewalUrl: null };
+    Object.assign(missing, { unit: null, wanted: null, rule: null, position: null });
     return written({ ...missing, ...value, message: value.message, retryAfter: value.retryAfterMs / 1000 });
   }
   if (Array.isArray(value)) return value.map(written);
@@ -23,7 +26,7 @@ function written(value) {
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [snake(name), written(member)]));
 }
 
-const MEMBERS = `state reason entitlements session hardwareId lastContact activation trial daysLeft overdue
+const MEMBERS = `state reason entitlements units session hardwareId lastContact activation trial daysLeft overdue
   updatesUntil offlineUntil renewalUrl`.split(/\s+/);
 const borrowing = () => new usher.Borrowing(options);
 
@@ -31,17 +34,28 @@ async function start() {
   await seat?.release();
   const own = [];
   changes = own;
-  starting = usher.acquire({ ...options }).then((acquired) => {
+  positions = [];
+  cancellation = new AbortController();
+  const onPosition = (position) => positions.push({ position });
+  starting = usher.acquire({ ...options, onPosition, signal: cancellation.signal }).then((acquired) => {
     seat = acquired.on('change', ({ previous, state, reason }) => own.push({ previous, state, reason }));
     return true;
   });
   starting.catch(() => {});
 }
 
+async function next(list, seconds) {
+  const end = performance.now() + seconds * 1000;
+  while (list.length === 0 && performance.now() < end) await sleep(2);
+  return list.shift();
+}
+
 const commands = {
   set(name, value) {
     const key = name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
-    if (name.endsWith('timeout')) options[`${key}Ms`] = value * 1000;
+    const pairs = () => [...value.matchAll(/([^,]+)=([^,]+)/g)].map(([, unit, count]) => [unit, Number(count)]);
+    if (/timeout$|^wait$/.test(name)) options[`${key}Ms`] = value * 1000;
+    else if (name === 'use') options.use = Object.fromEntries(pairs());
     else options[key] = name === 'keep_key' ? value === 'true' : value;
   },
   start,
@@ -54,11 +68,9 @@ const commands = {
     ...Object.fromEntries(MEMBERS.map((name) => [name, seat[name]])),
     license: seat.license && { planName: null, ...seat.license },
   }),
-  async event(seconds) {
-    const end = performance.now() + seconds * 1000;
-    while (changes.length === 0 && performance.now() < end) await sleep(2);
-    return changes.shift();
-  },
+  event: (seconds) => next(changes, seconds),
+  position: (seconds) => next(positions, seconds),
+  cancel: () => cancellation.abort(),
   async release(seconds) {
     await seat.release({ timeoutMs: seconds * 1000 });
   },

@@ -145,3 +145,19 @@ test('a seat that was granted after the cancellation is released', async () => {
   await assert.rejects(acquiring, { name: 'AbortError' });
   await until(() => server.seatsInUse === 0);
 });
+
+test('a job waits for its units, even if onPosition throws', async () => {
+  server.setUnit('big_cores', 4);
+  const running = await acquire({ use: { big_cores: 4 } });
+  const warned = once(process, 'warning');
+  const waiting = acquire({ use: { big_cores: 3 }, waitMs: HOUR, onPosition: () => assert.fail('on purpose') });
+  await warned;
+  assert.equal(server.waiting, 1);
+  await running.release();
+  const seat = await waiting;
+  assert.deepEqual(seat.units, { big_cores: 3 });
+  await seat.release();
+  for (const use of [{ big_cores: 1.5 }, { big_cores: undefined }, { 'a=1,b': 1 }, new Map([['big_cores', 1]]), 'a']) {
+    await assert.rejects(acquire({ use }), usher.ConfigurationError);
+  }
+});

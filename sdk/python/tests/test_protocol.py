@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 
 from tests.world import CLUSTER_EPOCH, Machine, allowance, cut_off, granting, miss
 from usher_client._backoff import next_beat, pause, respect
+from usher_client._clock import Reading
 from usher_client._errors import (
     ClockTampered,
     ConnectionFailed,
@@ -42,6 +43,7 @@ from usher_client._messages import (
     Kind,
     Missed,
     Outcome,
+    Queued,
     Released,
     Save,
     Send,
@@ -641,3 +643,17 @@ def test_pauses_leave_room_for_several_attempts(rounds: int, left: float, retry_
         assert max(wait, patience) <= max(left / 4, 0.05)
     else:
         assert patience >= min(retry_after, 300)
+
+
+def test_the_acquire_follows_a_turn_at_once_even_after_many_short_polls() -> None:
+    protocol = Protocol(Pace(1, wait=600), chance=lambda: 0.5, new_id=lambda: "req_1")
+    now = Reading(0.0, 0.0, "boot")
+    actions = protocol.start(now, Kept())
+    answers = [Queued(1, is_ready=False, ticket="sid_t", retry_after=1)] * 9
+    for answer in [*answers, Queued(1, is_ready=True)]:
+        if not any(isinstance(action, Send) for action in actions):
+            now = Reading(now.wall + 2, now.boot + 2, "boot")
+            actions = protocol.woke(now)
+        assert isinstance(actions[-1], Send)
+        actions = protocol.answered(actions[-1].call, now, now, answer)
+    assert [action.call.kind for action in actions if isinstance(action, Send)] == [Kind.ACQUIRE]

@@ -86,11 +86,12 @@ def test_a_bad_permit_is_refused_for_the_shared_reason(case: Dict[str, Any]) -> 
 
 
 @named(PERMITS["session_2"]["good"])
-def test_only_a_session_token_2_has_dates(case: Dict[str, Any]) -> None:
+def test_only_a_session_token_2_has_dates_and_units(case: Dict[str, Any]) -> None:
     given = {**PERMITS["session_2"], **case}
     header, written = (json.loads(base64.urlsafe_b64decode(part + "==")) for part in given["token"].split(".")[:2])
     claims, dates = judge(given), written if header["typ"] == "usher-session-2+jwt" else {}
     assert (claims.end, claims.upd) == (dates.get("end"), dates.get("upd"))
+    assert (claims.use, claims.sum) == (dates.get("use", {}), dates.get("sum", False))
 
 
 @named(PERMITS["session_2"]["bad"])

@@ -4,22 +4,25 @@ use std::ffi::OsString;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use usher_client::Options;
+use usher_client::{Error, ErrorKind, Options};
+
+use crate::failure::Failure;
 
 /// Run a command while holding a seat of a license
 ///
 /// The command starts when the seat is granted, and the seat is released when the command ends. With --root, every answer
 /// must be signed by the vendor, and the offline grace, borrowed seats and the permits of activations work.
 ///
-/// The exit code is that of the command, or 75 if it was stopped because the seat was lost. SIGTERM and SIGHUP are
-/// forwarded. The command finds the signed token in USHER_SESSION_TOKEN and the machine's fingerprint in
-/// USHER_FINGERPRINT, so that an application with an SDK shares the seat. On an activated machine, it finds the permit,
-/// and USHER_FINGERPRINT only with --hardware-id.
+/// The exit code is that of the command, or 75 if it was stopped because the seat was lost. With --use or --wait, it is
+/// also 75 if the license is full. SIGTERM and SIGHUP are forwarded. The command finds the signed token in
+/// USHER_SESSION_TOKEN and the machine's fingerprint in USHER_FINGERPRINT, so that an application with an SDK shares
+/// the seat. On an activated machine, it finds the permit, and USHER_FINGERPRINT only with --hardware-id.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
   usher run --root vendor-root.json --license-key-file key -- ./render --frames 1-100
   usher run --root vendor-root.json --on-lost stop --stop-after 5m -- ./solver
+  usher run --root vendor-root.json --use cores=16 --wait 10m -- ./solver
   usher run --root vendor-root.json --released 2027-01-31 -- ./studio
   usher run --root vendor-root.json --wait-children -- ./start-studio.sh")]
 pub struct Run {
@@ -64,6 +67,19 @@ pub struct Run {
     #[arg(long, visible_alias = "fingerprint", value_name = "ID", value_parser = not_empty)]
     pub(crate) hardware_id: Option<String>,
 
+    /// A unit or counted feature that the command needs, such as cores=16; repeat it for others [default: the plan's
+    /// default use]
+    #[arg(long = "use", value_name = "NAME=COUNT", value_parser = not_empty)]
+    units: Vec<String>,
+
+    /// How long to wait in the queue if the license is full [default: no waiting]
+    #[arg(long, value_name = "TIME", value_parser = duration)]
+    pub(crate) wait: Option<Duration>,
+
+    /// The project that the use is charged to [env: USHER_PROJECT]
+    #[arg(long, value_name = "NAME", value_parser = not_empty)]
+    project: Option<String>,
+
     /// How long to try to reach a server at the start
     #[arg(long, value_name = "TIME", value_parser = duration, default_value = "30s")]
     timeout: Duration,
@@ -95,8 +111,22 @@ pub(crate) enum OnLost {
 }
 
 impl Run {
+    /// Whether the command did not start only because the license is full now. Its exit code is then
+    /// [`EXIT_TEMPORARY`](crate::EXIT_TEMPORARY). Scripts that use no units and no queue still get 1 for a full license.
+    pub fn is_temporary(&self, error: &Error) -> bool {
+        let is_of_pool = matches!(error.code(), "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED");
+        error.kind() == ErrorKind::LimitReached && (is_of_pool || self.wait.is_some() || !self.units.is_empty())
+    }
+
+    pub(crate) fn options(&self) -> Result<Options, Failure> {
+        let mut options = self.options_without_use().map_err(Failure::Here)?;
+        let named = options.set("use", &self.units.join(","));
+        named.map_err(|error| Failure::Usage(error.advice()))?;
+        Ok(options)
+    }
+
     /// The client's options, or why a file cannot be read.
-    pub(crate) fn options(&self) -> Result<Options, String> {
+    fn options_without_use(&self) -> Result<Options, String> {
         let secret = |flag: &str, given: Option<&String>, file: Option<&String>| match file {
             Some(file) => match pasted::read_file(&pasted::path(file)) {
                 Ok(text) if pasted::name(&text).is_empty() => Err(format!("{flag}: {file} is empty")),
@@ -108,7 +138,9 @@ impl Run {
         let options = Options::new()
             .url(self.url.join(","))
             .app("usher run", usher_client::VERSION);
-        let mut options = options.acquire_timeout(self.timeout);
+        let mut options = options
+            .acquire_timeout(self.timeout)
+            .wait(self.wait.unwrap_or_default());
         for (name, value) in [
             (
                 "license_key",
@@ -130,6 +162,7 @@ impl Run {
             ("ca_file", self.cacert.clone()),
             ("product", self.product.clone()),
             ("released", self.released.clone()),
+            ("project", self.project.clone()),
             ("hardware_id", self.hardware_id.clone()),
         ] {
             value

@@ -4,11 +4,9 @@ use std::time::{Duration, Instant};
 
 use usher_client::{Seat, State, StateChange};
 
+use crate::EXIT_TEMPORARY;
 use crate::command::Supervisor;
 use crate::notice::remark;
-
-/// The exit code after the command was stopped because the seat was lost: a temporary failure.
-const EXIT_STOPPED: i32 = 75;
 
 /// How often the seat is looked at. The end of the command is noticed immediately.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
@@ -27,7 +25,7 @@ pub(crate) fn attend(supervisor: &mut Supervisor, seat: &Seat, stop_after: Optio
         if lost_at.zip(stop_after).is_some_and(|(at, after)| at.elapsed() >= after) {
             remark("The command is stopped, because it has no seat.");
             supervisor.stop(KILL_AFTER);
-            return EXIT_STOPPED;
+            return EXIT_TEMPORARY.into();
         }
         if let Some(code) = supervisor.wait(LOOK_EVERY) {
             return code;

@@ -15,11 +15,16 @@ use std::time::{Duration, Instant};
 pub use arguments::Run;
 pub use failure::Failure;
 pub use notice::remark;
-use usher_client::{Error, Seat};
+use usher_client::{Error, ErrorKind, Seat};
 
 use crate::arguments::OnLost;
 use crate::command::Supervisor;
 
+/// The exit code for a temporary failure, from sysexits.h: the license is full, or the seat was lost.
+pub const EXIT_TEMPORARY: u8 = 75;
+
+/// A log gets at most one line about the position in this time.
+const POSITION_EVERY: Duration = Duration::from_secs(1);
 const NOTICE_AFTER: Duration = Duration::from_secs(3);
 const STOP_AFTER: Duration = Duration::from_secs(60);
 
@@ -32,12 +37,12 @@ impl Run {
         if self.stop_after.is_some() && self.on_lost != OnLost::Stop {
             return Err(Failure::Usage("--stop-after needs --on-lost stop".to_owned()));
         }
-        let options = self.options().map_err(Failure::Here)?;
+        let options = self.options()?;
         // From here on, a signal does not end this process immediately: the seat must be released first.
         let mut supervisor = Supervisor::new(self.wait_children, self.on_lost == OnLost::Stop)
             .map_err(|error| Failure::Here(error.to_string()))?;
         let seat = options.start().map_err(|error| Failure::Usage(error.advice()))?;
-        if let Some(code) = wait_for_seat(&seat, &mut supervisor).map_err(Failure::NoSeat)? {
+        if let Some(code) = wait_for_seat(&seat, &mut supervisor, self.wait.is_some()).map_err(Failure::NoSeat)? {
             return Ok(code);
         }
         let (token, chain) = seat.token().unwrap_or_default();
@@ -62,9 +67,17 @@ impl Run {
 }
 
 /// Waits for the seat. Returns the exit code if a signal arrives first.
-fn wait_for_seat(seat: &Seat, supervisor: &mut Supervisor) -> Result<Option<i32>, Error> {
+fn wait_for_seat(seat: &Seat, supervisor: &mut Supervisor, may_wait: bool) -> Result<Option<i32>, Error> {
     let mut begun = Some(Instant::now());
+    let mut told_at: Option<Instant> = None;
     loop {
+        if may_wait
+            && told_at.is_none_or(|at| at.elapsed() >= POSITION_EVERY)
+            && let Some(news) = news_of_wait(seat, told_at.is_none())
+        {
+            remark(&news);
+            (begun, told_at) = (None, Some(Instant::now()));
+        }
         if begun.take_if(|begun| begun.elapsed() >= NOTICE_AFTER).is_some() && std::io::stderr().is_terminal() {
             remark("Waiting for the license server…");
         }
@@ -77,4 +90,16 @@ fn wait_for_seat(seat: &Seat, supervisor: &mut Supervisor) -> Result<Option<i32>
             return Ok(None);
         }
     }
+}
+
+/// A new position in the queue. A server without a queue has none, and its refusal is shown once.
+fn news_of_wait(seat: &Seat, is_first: bool) -> Option<String> {
+    if let Some(position) = seat.next_position(Duration::ZERO) {
+        return Some(format!("Waiting for the license, at position {position} in the queue."));
+    }
+    let is_waiting = is_first && seat.wait(Duration::ZERO) == Ok(false);
+    let refusal = seat
+        .reason()
+        .filter(|reason| is_waiting && reason.kind() == ErrorKind::LimitReached)?;
+    Some(format!("Waiting for the license. {}", refusal.message()))
 }

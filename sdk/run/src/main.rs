@@ -3,7 +3,7 @@
 use std::process::exit;
 
 use clap::Parser;
-use usher_run::{Failure, Run, remark};
+use usher_run::{EXIT_TEMPORARY, Failure, Run, remark};
 
 const EXIT_USAGE: i32 = 64;
 
@@ -21,10 +21,10 @@ fn main() {
     });
     exit(program.run.run().unwrap_or_else(|failure| {
         remark(&format!("error: {failure}"));
-        if matches!(failure, Failure::Usage(_)) {
-            EXIT_USAGE
-        } else {
-            1
+        match failure {
+            Failure::Usage(_) => EXIT_USAGE,
+            Failure::NoSeat(error) if program.run.is_temporary(&error) => EXIT_TEMPORARY.into(),
+            _ => 1,
         }
     }));
 }

@@ -1,10 +1,11 @@
-"""`usher-run` on an activated machine. `make sdk-rust` sets USHER_RUN; tests/cli/run.rs has the other tests."""
+"""`usher-run` with permits, units and the queue. `make sdk-rust` sets USHER_RUN; tests/cli/run.rs has the other tests."""
 
 import os
+import signal
 import subprocess
 
 import pytest
-from usher_client.testing import FakeUsher
+from usher_client.testing import FakeUsher, eventually
 
 SHOW = ["--", "sh", "-c", "echo ${USHER_FINGERPRINT:-unset}"]
 
@@ -48,3 +49,56 @@ def test_a_command_that_is_too_new_does_not_start(server):
     with server.cut_off():
         ended = run(server, "--released", "2027-01-17", code=1)
     assert (ended.stdout, "UPDATES_ENDED" in ended.stderr, "2027-01-16" in ended.stderr) == ("", True, True)
+
+
+@pytest.fixture
+def cores():
+    with FakeUsher(seats=9, units={"cores": 4, "credits": 4}) as fake:
+        yield fake
+
+
+def start_waiting(server):
+    command = [os.environ["USHER_RUN"], "--root", server.environment["USHER_ROOT"], "--use", "cores=2", "--wait", "10m"]
+    env = {"PATH": os.environ["PATH"], **server.environment}
+    return subprocess.Popen([*command, *SHOW], env=env, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+
+
+@pytest.mark.parametrize("verified", [True, False])
+def test_the_request_names_the_units_and_the_project(cores, verified):
+    run(cores, "--use", "cores=2", "--use", "credits=1", "--project", "wing", verified=verified)
+    request = cores.requests[0]
+    assert (request.body["use"], request.headers["usher-project"]) == ({"cores": 2, "credits": 1}, "wing")
+
+
+@pytest.mark.parametrize("use", ["cores", "cores=0", "cores=many", "Cores=1", "cores=1,cores=2"])
+def test_a_wrong_use_is_a_usage_error(cores, use):
+    assert "use" in run(cores, "--use", use, code=64).stderr
+    assert not cores.requests
+
+
+def test_a_full_license_is_a_temporary_failure_with_use_or_wait(cores):
+    with cores.seat(use={"cores": 4}, hardware_id="another-machine"):
+        assert "UNIT_LIMIT_REACHED" in run(cores, "--use", "cores=1", code=75).stderr
+        assert "USE_TOO_LARGE" in run(cores, "--use", "cores=5", "--wait", "1m", code=1).stderr
+        cores.plan.seats = 1
+        assert "SEAT_LIMIT_REACHED" in run(cores, code=1).stderr
+        assert "at position 1 in the queue. Try again" in run(cores, "--wait", "1s", code=75).stderr
+        assert cores.waiting == 0
+
+
+@pytest.mark.parametrize(("has_queue", "notice"), [(True, "at position 1"), (False, "Fewer than 2 cores are free")])
+def test_the_command_starts_when_its_units_are_free(cores, has_queue, notice):
+    cores.plan.has_queue = has_queue
+    with cores.seat(use={"cores": 3}):
+        waiting = start_waiting(cores)
+        assert notice in waiting.stderr.readline()
+    assert (waiting.communicate(timeout=120)[1], waiting.returncode) == ("", 0)
+
+
+def test_sigterm_gives_the_ticket_up(cores):
+    with cores.seat(use={"cores": 3}):
+        waiting = start_waiting(cores)
+        eventually(lambda: cores.requests[-1].path.endswith("/wait"))
+        waiting.terminate()
+        assert (waiting.communicate(timeout=120)[0], waiting.returncode) == ("", 128 + signal.SIGTERM)
+        assert cores.waiting == 0

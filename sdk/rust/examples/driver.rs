@@ -40,6 +40,7 @@ impl Driver {
                 self.seat = None;
                 self.seat = Some(self.options.start()?);
             }
+            ["cancel"] => self.seat = None,
             ["release", time] => {
                 self.seat().release_within(seconds(time));
             }
@@ -51,6 +52,10 @@ impl Driver {
     fn ask(&mut self, words: &[&str]) -> Result<Value, Error> {
         Ok(match *words {
             ["wait", time] => json!({"started": self.seat().wait(seconds(time))?}),
+            ["position", time] => match self.seat().next_position(seconds(time)) {
+                Some(position) => json!({"position": position}),
+                None => json!({}),
+            },
             ["state"] => state(self.seat()),
             ["event", time] => match self.seat().next_event(seconds(time)) {
                 Some(change) => json!({
@@ -99,6 +104,7 @@ fn state(seat: &Seat) -> Value {
         "state": seat.state().to_string(),
         "reason": seat.reason().as_ref().map(described),
         "entitlements": seat.entitlements(),
+        "units": seat.units(),
         "session": seat.session(),
         "hardware_id": seat.hardware_id(),
         "last_contact": since_1970(seat.last_contact()),
@@ -125,6 +131,10 @@ fn described(error: &Error) -> Value {
         "retryable": error.is_retryable(),
         "limit": error.limit(),
         "in_use": error.in_use(),
+        "unit": error.unit(),
+        "wanted": error.wanted(),
+        "rule": error.rule(),
+        "position": error.position(),
         "retry_after": error.retry_after().map(|time| time.as_secs_f64()),
         "explanation_url": error.explanation_url(),
         "renewal_url": error.renewal_url(),

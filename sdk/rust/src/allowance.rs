@@ -1,9 +1,12 @@
 //! What the server granted: the verified token, and details for display. All decisions use the signed claims.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use trust::{
-    Expectations, FingerprintHash, LicenseDates, ProductCode, RootSet, SessionClaims, UnixSeconds, VerifyError,
+    Expectations, FingerprintHash, LicenseDates, ProductCode, RootSet, SessionClaims, SessionUse, UnixSeconds,
+    VerifyError,
 };
 
 use crate::clock::{moment, seconds};
@@ -46,6 +49,8 @@ pub(crate) struct Display {
     pub(crate) seat_limit: Option<i64>,
     pub(crate) seats_in_use: Option<i64>,
     pub(crate) license_expires_at: Option<String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) units: BTreeMap<String, u64>,
     /// A token file does not store it.
     #[serde(skip)]
     pub(crate) renewal_url: Option<String>,
@@ -55,6 +60,7 @@ pub(crate) struct Display {
 pub(crate) struct Allowance {
     pub(crate) claims: SessionClaims,
     pub(crate) dates: LicenseDates,
+    pub(crate) usage: SessionUse,
     pub(crate) signed: Signed,
 }
 
@@ -76,7 +82,11 @@ impl Signed {
 
 impl Display {
     pub(crate) fn from_answer(answer: &Value) -> Self {
+        let units = answer["units"].as_object().into_iter().flatten();
         Self {
+            units: units
+                .filter_map(|(name, count)| Some((name.clone(), count.as_u64()?)))
+                .collect(),
             plan_name: text(&answer["plan"]["name"]),
             seat_limit: answer["seats"]["limit"].as_i64(),
             seats_in_use: answer["seats"]["in_use"].as_i64(),
@@ -140,13 +150,18 @@ impl Verifier {
         };
         let verified = match &self.signers {
             Signers::Roots(roots) => trust::verify_session(&signed.token, &signed.chain, roots, &expectations)
-                .map(|session| (session.claims, session.dates)),
+                .map(|session| (session.claims, session.dates, session.usage)),
             #[cfg(feature = "unverified")]
             Signers::Anybody => trust::read_session_unverified(&signed.token, &expectations)
-                .map(|claims| (claims, LicenseDates::default())),
+                .map(|claims| (claims, LicenseDates::default(), SessionUse::default())),
         };
-        let (claims, dates) = verified.map_err(|error| explained(&error))?;
-        Ok(Allowance { claims, dates, signed })
+        let (claims, dates, usage) = verified.map_err(|error| explained(&error))?;
+        Ok(Allowance {
+            claims,
+            dates,
+            usage,
+            signed,
+        })
     }
 }
 

@@ -213,7 +213,10 @@ impl Diagnosis {
             );
         };
         let clock = settings.clock();
-        if let Some(loan) = LoanFiles::find(&directory, license.prefix(), &verifier).latest(&clock) {
+        if let Some(loan) = LoanFiles::find(&directory, license.prefix(), &verifier)
+            .recent(&clock)
+            .first()
+        {
             let detail = format!("valid until {}", minute(loan.token.allowance.expires_at()));
             self.warn_if(
                 loan.token.life_left(&clock.now()) <= 0.0,

@@ -11,7 +11,7 @@ use std::time::Duration;
 use crate::clock::Clock;
 use crate::error::Error;
 use crate::exchange::{Exchange, Reply};
-use crate::files::{LoanFiles, PermitFile, Store};
+use crate::files::{PermitFile, SeatLoans, Store};
 use crate::permit::{HeldPermit, Keeper, NotStarted};
 use crate::protocol::{Action, Call, Ending, Kept, Phase, Protocol, Request, Standing, State, StateChange, Token};
 use crate::start::Start;
@@ -36,6 +36,8 @@ pub(crate) struct Progress {
     pub(crate) events: VecDeque<StateChange>,
     /// The state of the last event.
     pub(crate) announced: Option<State>,
+    /// The position in the queue, until it is pulled.
+    pub(crate) moved_to: Option<u32>,
     /// The result of the acquire.
     pub(crate) started: Option<Result<(), Error>>,
     /// The seconds that the application waits for the release that it has requested.
@@ -44,7 +46,7 @@ pub(crate) struct Progress {
     pub(crate) is_release_sent: Option<bool>,
     /// Whether the application has stopped waiting.
     pub(crate) is_abandoned: bool,
-    /// The socket of a heartbeat or check that is under way. A release shuts it down, and does not wait for a silent server.
+    /// The socket of a heartbeat, poll or check that is under way. A release shuts it down, and does not wait for it.
     pub(crate) heartbeat: Option<TcpStream>,
     /// The file of the seat's permit.
     pub(crate) permit_file: Option<PermitFile>,
@@ -82,7 +84,7 @@ impl Progress {
         match request {
             Request::Acquire { .. } => true,
             Request::Release { .. } => *self.is_release_sent.get_or_insert(true),
-            Request::Heartbeat { .. } => {
+            Request::Heartbeat { .. } | Request::Wait { .. } => {
                 self.heartbeat = socket.try_clone().ok();
                 self.release_within.is_none()
             }
@@ -172,7 +174,7 @@ impl StateFile {
 pub(crate) struct Engine {
     pub(crate) protocol: Protocol,
     pub(crate) exchange: Exchange,
-    pub(crate) loans: Option<LoanFiles>,
+    pub(crate) loans: Option<SeatLoans>,
     pub(crate) start: Start,
     /// The permit with which an acquire was answered. It ends the protocol.
     pub(crate) granted: Option<HeldPermit>,
@@ -343,14 +345,15 @@ impl Engine {
         match action {
             Action::Send(call) => return self.send(&call),
             Action::CheckLoan(loan) => {
-                let is_held = self.loans.as_ref().is_some_and(|files| files.keep(&loan));
-                let latest = self.loans.as_ref().and_then(|files| files.latest(&self.shared.clock));
+                let is_held = self.loans.as_ref().is_some_and(|loans| loans.files.keep(&loan));
+                let latest = self.loans.as_mut().and_then(|loans| loans.latest(&self.shared.clock));
                 return self
                     .protocol
                     .loan_checked(loan, &self.shared.clock.now(), latest, is_held);
             }
             Action::GiveBack(call) => drop(self.exchange.make(&call, &|_| true)),
             Action::Save(token) => {
+                self.loans.iter_mut().for_each(SeatLoans::leave);
                 let StateFile { store, instance, last } = &mut *self.shared.file();
                 store.save(last.insert(token), instance);
             }
@@ -361,6 +364,10 @@ impl Engine {
             Action::Announce(change) => {
                 change.log();
                 self.publish(|progress| progress.announce(Some(change)));
+            }
+            Action::Moved(position) => {
+                log::info!("Waiting for the license, at position {position} in the queue");
+                self.publish(|progress| progress.moved_to = Some(position));
             }
             Action::Started => {
                 self.keep_key();

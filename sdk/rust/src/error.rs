@@ -23,9 +23,9 @@ pub enum ErrorKind {
     SeatLost,
     /// The plan counts users, and there is no valid token of one.
     UserRequired,
-    /// The license's seats are assigned to named users, and this user has none.
+    /// The license's seats are assigned to named users, and this user has none; or a rule denies the request.
     SeatNotAssigned,
-    /// All seats are in use, or another limit of the license is reached.
+    /// All seats or units are in use, or another limit of the license is reached. A wait ends with this kind too.
     LimitReached,
     /// The license is unknown, expired, not started, suspended or revoked.
     LicenseRefused,
@@ -80,6 +80,27 @@ fn refusal(code: &str) -> (ErrorKind, &'static str) {
             Kind::LimitReached,
             "Close another copy of the application on this machine.",
         ),
+        "UNIT_LIMIT_REACHED" => (
+            Kind::LimitReached,
+            "Try again when another job has ended, or run a smaller job.",
+        ),
+        "RULE_LIMIT_REACHED" => (
+            Kind::LimitReached,
+            "Try again when another job has ended, or ask the person who manages your licenses.",
+        ),
+        "QUEUE_FULL" => (Kind::LimitReached, "Try again later."),
+        "DENIED_BY_RULE" => (
+            Kind::SeatNotAssigned,
+            "Ask the person who manages your licenses for access.",
+        ),
+        "USE_TOO_LARGE" => (
+            Kind::Refused,
+            "Run a smaller job, or ask the person who manages your licenses for more.",
+        ),
+        "USE_REQUIRED" => (
+            Kind::Refused,
+            "Ask the vendor for a version of the application that supports this license.",
+        ),
         "LICENSE_NOT_FOUND" => (
             Kind::LicenseRefused,
             "Compare the license key with the one that you received.",
@@ -120,6 +141,8 @@ fn refusal(code: &str) -> (ErrorKind, &'static str) {
 
 const CHECK_THE_NETWORK: &str = "Check the network, the address of the license server and any proxy.";
 const TRY_SOON: &str = "Try again soon. If the error stays, contact the operator of the license server.";
+const SERVER_TOO_OLD: &str = "This application needs counted units, and the license server is too old to count them. Ask \
+                              the operator of the license server to upgrade it to version 0.3.0 or later.";
 
 /// Request Timeout, Too Early, Too Many Requests.
 const LATER: [u16; 3] = [408, 425, 429];
@@ -175,8 +198,23 @@ impl Error {
         )
     }
 
+    /// The end of a wait. It has the details of `refusal`, the last answer of a server that gave no ticket.
+    pub(crate) fn wait_timed_out(message: String, position: Option<u32>, refusal: Option<&Self>) -> Self {
+        let remedy = "Try again later, or wait longer.";
+        let mut error = Self::new(ErrorKind::LimitReached, "WAIT_TIMED_OUT", message, remedy);
+        error.0.problem["position"] = position.into();
+        for name in ["limit", "in_use", "unit", "wanted", "rule", "explanation_url"] {
+            error.0.problem[name] = refusal.map(|refusal| refusal.0.problem[name].clone()).into();
+        }
+        error
+    }
+
     /// Reads a problem document. The status decides whether to try again, whatever a later server calls the problem.
-    pub(crate) fn from_problem(status: u16, problem: Value, retry_after: Option<f64>) -> Self {
+    pub(crate) fn from_problem(status: u16, mut problem: Value, retry_after: Option<f64>) -> Self {
+        if is_use_unknown(&problem) {
+            problem["detail"] = SERVER_TOO_OLD.into();
+            problem["errors"] = Value::Array(Vec::new());
+        }
         let text = |name: &str| problem[name].as_str().filter(|text| !text.is_empty());
         let code = text("code").unwrap_or("UNKNOWN");
         let is_later = LATER.contains(&status) || status >= 500;
@@ -264,7 +302,7 @@ impl Error {
 
     /// Whether the server has decided this, so that every other server would answer the same.
     pub(crate) fn is_refusal(&self) -> bool {
-        self.0.http_status.is_some() && self.0.kind != ErrorKind::Connection
+        self.0.kind == ErrorKind::LimitReached || (self.0.http_status.is_some() && self.0.kind != ErrorKind::Connection)
     }
 
     /// The seconds that the server asked to wait, if they are more than none.
@@ -335,6 +373,26 @@ impl Error {
         self.0.problem["in_use"].as_u64()
     }
 
+    /// The unit that the refusal is about.
+    pub fn unit(&self) -> Option<&str> {
+        self.0.problem["unit"].as_str()
+    }
+
+    /// How much of the unit the request needs.
+    pub fn wanted(&self) -> Option<u64> {
+        self.0.problem["wanted"].as_u64()
+    }
+
+    /// The number of the administrator's rule that decided, from 1.
+    pub fn rule(&self) -> Option<u64> {
+        self.0.problem["rule"].as_u64()
+    }
+
+    /// For `WAIT_TIMED_OUT`: the last position in the queue, if the server gave a ticket.
+    pub fn position(&self) -> Option<u64> {
+        self.0.problem["position"].as_u64()
+    }
+
     /// If all activations are in use and the plan lists them: the machines that
     /// [`Options::replace`](crate::Options::replace) can name.
     pub fn machines(&self) -> Vec<Activation> {
@@ -354,6 +412,18 @@ impl Error {
             .as_str()
             .filter(|text| is_web_address(text))
     }
+}
+
+/// Whether a problem says that the server does not know the member `use`. Servers before 0.3.0 then list the members that
+/// they know. The refusal of an unknown unit does not.
+fn is_use_unknown(problem: &Value) -> bool {
+    let lists_members = |fault: &Value| {
+        fault["problem"]
+            .as_str()
+            .is_some_and(|text| text.contains("`license_key`"))
+    };
+    let mut faults = problem["errors"].as_array().into_iter().flatten();
+    faults.any(|fault| fault["field"] == "use" && lists_members(fault))
 }
 
 /// Whether an address is safe to show. One with spaces or control characters could mislead the user.

@@ -11,12 +11,13 @@ use serde_json::{Map, Value, json};
 use ureq_proto::http::Method;
 use zeroize::Zeroizing;
 
-use crate::allowance::{Signed, Verifier};
+use crate::allowance::{Allowance, Signed, Verifier};
 use crate::clock::Clock;
 use crate::error::{Error, ErrorKind};
 use crate::net::{Response, Sending, Transport};
 use crate::permit::Permit;
-use crate::protocol::{Call, Missed, Outcome, Request};
+use crate::protocol::{Call, Missed, Outcome, Queued, Request};
+use crate::usage::{self, Use};
 use crate::user_token::UserToken;
 
 pub(crate) struct Exchange {
@@ -26,6 +27,7 @@ pub(crate) struct Exchange {
     pub(crate) facts: Map<String, Value>,
     /// The headers that the options add to an acquire.
     pub(crate) headers: Vec<(&'static str, String)>,
+    pub(crate) named: Use,
     pub(crate) verifier: Verifier,
     pub(crate) clock: Clock,
     /// The servers whose last call failed for a cause that a second attempt would meet again.
@@ -61,12 +63,23 @@ impl Exchange {
 
     fn attempt(&mut self, call: &Call, may_send: &dyn Fn(&TcpStream) -> bool) -> Result<Reply, Missed> {
         let (method, path, body) = match &call.request {
-            Request::Acquire { request_id, replaces } => {
+            Request::Acquire {
+                request_id, replaces, ..
+            } => {
                 let body = self
                     .acquire(request_id, replaces.as_deref())
                     .map_err(|error| Missed::new(error, false))?;
                 (Method::POST, "/api/v1/licenses/acquire", body)
             }
+            Request::Wait {
+                ticket,
+                position,
+                seconds,
+            } => (
+                Method::POST,
+                "/api/v1/licenses/wait",
+                json!({"ticket": ticket, "position": position, "seconds": seconds}),
+            ),
             Request::Heartbeat { session_id } => (
                 Method::PUT,
                 "/api/v1/licenses/heartbeat",
@@ -83,6 +96,7 @@ impl Exchange {
         if call.is_acquire() {
             headers.extend_from_slice(&self.headers);
         }
+        headers.extend(call.may_wait().then(|| ("usher-wait", "true".to_owned())));
         let response = self.transport.call(
             call.url,
             &Sending {
@@ -94,6 +108,9 @@ impl Exchange {
                 may_send,
             },
         )?;
+        if let Some(queued) = queued(call, &response) {
+            return Ok(Reply::Session(Outcome::Queued(queued)));
+        }
         let is_success = response.status == 200 && response.json.is_object();
         match (&call.request, response.problem()) {
             (_, Some(error)) => Ok(Reply::Session(Outcome::of_problem(error))),
@@ -125,6 +142,9 @@ impl Exchange {
                 body[name] = text.into();
             }
         }
+        if !self.named.is_empty() {
+            body["use"] = json!(self.named);
+        }
         Ok(body)
     }
 
@@ -136,21 +156,33 @@ impl Exchange {
         Ok(Reply::Permit(Box::new(permit)))
     }
 
+    /// Without a root, the server sends a token that does not state its use.
+    fn covering(&self, allowance: Allowance) -> Result<Allowance, Error> {
+        if self.verifier.roots().is_none() || usage::covers(&allowance.usage, &self.named) {
+            return Ok(allowance);
+        }
+        Err(Error::signature(
+            "The token does not cover the units of the request (use).",
+        ))
+    }
+
     fn granted(&self, call: &Call, response: &Response) -> Result<Outcome, Missed> {
         let verified =
             Signed::from_answer(&response.json).and_then(|signed| self.verifier.verify(signed, self.clock.now().wall));
-        let allowance = verified.map_err(|error| {
-            let message = format!("{}: {}", self.transport.servers[call.url], error.message());
-            // A heartbeat's session is held already and stays held.
-            let taken = response.json["session_id"]
-                .as_str()
-                .filter(|id| call.is_acquire() && !id.is_empty());
-            Missed {
-                error: error.with_message(message),
-                maybe_sent: true,
-                session_id: taken.map(str::to_owned),
-            }
-        })?;
+        let allowance = verified
+            .and_then(|allowance| self.covering(allowance))
+            .map_err(|error| {
+                let message = format!("{}: {}", self.transport.servers[call.url], error.message());
+                // A heartbeat's session is held already and stays held.
+                let taken = response.json["session_id"]
+                    .as_str()
+                    .filter(|id| call.is_acquire() && !id.is_empty());
+                Missed {
+                    error: error.with_message(message),
+                    maybe_sent: true,
+                    session_id: taken.map(str::to_owned),
+                }
+            })?;
         let leader = response
             .header("usher-leader")
             .and_then(|url| self.transport.index_of(url));
@@ -159,4 +191,26 @@ impl Exchange {
             leader,
         })
     }
+}
+
+/// The place in the queue, if the answer states one.
+fn queued(call: &Call, response: &Response) -> Option<Queued> {
+    let answer = &response.json;
+    let ticket = match response.status {
+        200 if call.is_poll() => None,
+        202 if call.may_wait() => Some(
+            answer["ticket"]
+                .as_str()
+                .filter(|ticket| !ticket.is_empty())?
+                .to_owned(),
+        ),
+        _ => return None,
+    };
+    let whole = |name: &str| u32::try_from(answer[name].as_u64()?).ok();
+    Some(Queued {
+        position: whole("position").filter(|position| *position > 0)?,
+        is_ready: answer["ready"].as_bool()?,
+        ticket,
+        retry_after: whole("retry_after").map(f64::from),
+    })
 }

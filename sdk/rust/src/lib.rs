@@ -33,6 +33,7 @@ mod system;
 mod terms;
 #[cfg(feature = "testing")]
 pub mod testing;
+mod usage;
 mod user_token;
 mod variables;
 

@@ -10,6 +10,7 @@ use zeroize::Zeroizing;
 use crate::clock::Clock;
 use crate::error::Error;
 use crate::machine::PartIds;
+use crate::usage::{self, Use};
 use crate::variables::Variables;
 
 pub(crate) type TokenFunction = Arc<dyn Fn() -> Option<String> + Send + Sync>;
@@ -39,6 +40,9 @@ pub struct Options {
     pub(crate) trial_key: Option<String>,
     pub(crate) keeps_key: bool,
     pub(crate) replace: Option<String>,
+    pub(crate) named: Use,
+    pub(crate) wait: Duration,
+    pub(crate) project: Option<String>,
     pub(crate) environment: Option<Variables>,
     pub(crate) clock: Option<Clock>,
     pub(crate) part_ids: Option<PartIds>,
@@ -200,6 +204,27 @@ impl Options {
         }
     }
 
+    /// Adds a unit or a counted feature that this job needs, as in `using("cores", 16)`. It gets all of them or none.
+    /// Without any, the plan's default use is charged.
+    pub fn using(mut self, name: impl Into<String>, count: u32) -> Self {
+        self.named.insert(name.into(), count);
+        self
+    }
+
+    /// How long to wait in the queue if the license is full; at most 30 days. After that, the acquire fails with
+    /// `WAIT_TIMED_OUT`. [`Seat::next_position`](crate::Seat::next_position) reports the position.
+    pub fn wait(self, wait: Duration) -> Self {
+        Self { wait, ..self }
+    }
+
+    /// The project that the use is charged to; else `USHER_PROJECT`.
+    pub fn project(self, name: impl Into<String>) -> Self {
+        Self {
+            project: Some(name.into()),
+            ..self
+        }
+    }
+
     /// Uses these ids of the installed system, the board and the network adapter, as a test of another machine.
     #[cfg(feature = "testing")]
     pub fn hardware(self, ids: [Option<&str>; 3]) -> Self {
@@ -236,7 +261,8 @@ impl Options {
     }
 
     /// Sets an option by its name, for bindings and configuration files. The names are those of the methods, and
-    /// `app_version`. Timeouts are in seconds, and `keep_key` is `true` or `false`.
+    /// `app_version` and `use`. Times are in seconds, `keep_key` is `true` or `false`, and `use` is a text such as
+    /// `cores=16,solver=1`.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
         let text = Some(value.to_owned());
         let seconds = || {
@@ -263,6 +289,9 @@ impl Options {
             "released" => self.released = text,
             "trial_key" => self.trial_key = text,
             "replace" => self.replace = text,
+            "use" => self.named = usage::parse(value)?,
+            "wait" => self.wait = seconds()?,
+            "project" => self.project = text,
             "keep_key" => {
                 self.keeps_key = value
                     .parse()

@@ -69,6 +69,19 @@ impl Seat {
         started.transpose().map(|started| started.is_some())
     }
 
+    /// Waits up to `timeout` for a new position in the queue, which starts at 1. Returns `None` immediately when the
+    /// acquire has its result. A position that was not pulled is replaced by the next one.
+    pub fn next_position(&self, timeout: Duration) -> Option<u32> {
+        let has_news = |progress: &Progress| progress.moved_to.is_some() || progress.started.is_some();
+        let mut progress = self.shared()?.wait_until(timeout, has_news);
+        progress.moved_to.take().filter(|_| progress.started.is_none())
+    }
+
+    /// The position in the queue; `None` unless the acquire waits there.
+    pub fn position(&self) -> Option<u32> {
+        self.standing().position
+    }
+
     /// The state now.
     pub fn state(&self) -> State {
         self.state_of(&self.standing())

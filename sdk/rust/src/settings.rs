@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Map, Value};
 use trust::{ActivationName, RootSet};
 
@@ -20,6 +21,9 @@ use crate::variables::{self, Given, Variables};
 
 const FACT_CHARS_MAX: usize = 128;
 const SECONDS_MAX: u64 = 86_400;
+const WAIT_MAX: Duration = Duration::from_secs(30 * 86_400);
+/// What is percent-encoded in a header.
+const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// Where the license key comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -75,7 +79,7 @@ impl<'a> Settings<'a> {
             typed,
             former_prefix: String::new(),
             product: self.product(),
-            instance: self.instance()?,
+            instance: self.plain_name("instance", self.options.instance.as_deref(), variables::INSTANCE)?,
         };
         Ok((license, source))
     }
@@ -115,7 +119,7 @@ impl<'a> Settings<'a> {
             .transpose()
     }
 
-    /// The headers by which an acquire states the options `released` and `replace`.
+    /// The headers by which an acquire states the options `released`, `replace` and `project`, and the system user.
     pub(crate) fn acquire_headers(&self) -> Result<Vec<(&'static str, String)>, Error> {
         let replaced = Given::option("replace", self.options.replace.as_deref());
         let replaced = replaced
@@ -124,16 +128,24 @@ impl<'a> Settings<'a> {
         let replaced =
             replaced.map_err(|error| Error::configuration(format!("replace is not the id of a machine: {error}.")))?;
         let released = self.released()?.map(|date| ("usher-released", date.to_string()));
+        let project = self.plain_name("project", self.options.project.as_deref(), variables::PROJECT)?;
+        let user = self
+            .env
+            .find(variables::SYSTEM_USER)
+            .map(|given| given.text.to_string());
+        let user = shown(&user.or_else(system::user_name).unwrap_or_default());
+        let claimed = [("usher-user", user), ("usher-project", project)].into_iter();
+        let claimed = claimed.filter(|(_, text)| !text.is_empty());
         Ok(released
             .into_iter()
             .chain(replaced.map(|id| ("usher-replace", id.to_string())))
+            .chain(claimed.map(|(name, text)| (name, utf8_percent_encode(&text, RESERVED).to_string())))
             .collect())
     }
 
-    /// It distinguishes processes, so unlike the other facts it is refused and not changed.
-    fn instance(&self) -> Result<String, Error> {
-        let given = Given::option("instance", self.options.instance.as_deref());
-        let Some(Given { source, text }) = given.or_else(|| self.env.find(variables::INSTANCE)) else {
+    /// An instance or a project. Seats are counted by them, so unlike other facts they are never changed.
+    fn plain_name(&self, option: &str, text: Option<&str>, names: variables::Names) -> Result<String, Error> {
+        let Some(Given { source, text }) = Given::option(option, text).or_else(|| self.env.find(names)) else {
             return Ok(String::new());
         };
         let name = pasted::name(&text);
@@ -178,7 +190,14 @@ impl<'a> Settings<'a> {
             ))),
             given => Ok(given.map_or(default, |given| given.as_secs_f64())),
         };
+        if self.options.wait > WAIT_MAX {
+            let most = WAIT_MAX.as_secs();
+            return Err(Error::configuration(format!(
+                "wait must be a number of seconds from 0 to {most}."
+            )));
+        }
         Ok(Pace {
+            wait: self.options.wait.as_secs_f64(),
             urls,
             timeout: seconds("timeout", self.options.timeout, 10.0)?,
             acquire_timeout: seconds("acquire_timeout", self.options.acquire_timeout, 30.0)?,

@@ -7,12 +7,13 @@ use crate::digest::{chance, hex, random};
 use crate::engine::{Engine, Shared};
 use crate::error::Error;
 use crate::exchange::Exchange;
-use crate::files::{KeptKey, LoanFiles, PermitFiles, Store, StoredPermit};
+use crate::files::{KeptKey, LoanFiles, PermitFiles, SeatLoans, Store, StoredPermit, own_slot};
 use crate::identity::Identity;
 use crate::machine::License;
 use crate::protocol::{Kept, Protocol, Token};
 use crate::release_date::ReleaseDate;
 use crate::settings::{KeySource, Settings};
+use crate::usage;
 use crate::user_token::UserToken;
 
 /// How long a new key is tried while the permit of another key could start the application.
@@ -44,6 +45,7 @@ pub(crate) fn prepare(settings: &Settings<'_>) -> Result<(Engine, Kept), Error> 
     let (mut pace, released) = (settings.pace(transport.servers.len())?, settings.released()?);
     let user_token = UserToken::find(settings, &transport.servers)?;
     let headers = settings.acquire_headers()?;
+    usage::check(&settings.options.named)?;
     for server in transport.servers.iter().filter(|server| server.is_readable()) {
         log::warn!("{server} is not encrypted: others on the network can read the license key. Use https.");
     }
@@ -87,6 +89,7 @@ pub(crate) fn prepare(settings: &Settings<'_>) -> Result<(Engine, Kept), Error> 
         user_token,
         facts: settings.facts(&instance),
         headers,
+        named: settings.options.named.clone(),
         verifier: identity.verifier,
         clock: clock.clone(),
         stuck: BTreeSet::new(),
@@ -107,29 +110,46 @@ pub(crate) fn prepare(settings: &Settings<'_>) -> Result<(Engine, Kept), Error> 
 }
 
 /// Opens the files of the token and of loans. Returns them with their content and the name of this instance.
-fn read_sessions(settings: &Settings<'_>, identity: &Identity) -> (Store, Option<LoanFiles>, Kept, String) {
+fn read_sessions(settings: &Settings<'_>, identity: &Identity) -> (Store, Option<SeatLoans>, Kept, String) {
     let (Identity { license, verifier, .. }, clock) = (identity, settings.clock());
     let directory = settings
         .state_dir()
         .filter(|_| verifier.roots().is_some() && identity.source != KeySource::Missing);
     let [name, former @ ..] = license.names(&verifier.hardware_id);
-    let mut store = Store::new(directory.as_deref(), name);
+    let named = &settings.options.named;
+    let covers = |token: &Token| usage::covers(&token.allowance.usage, named);
+    let mut store = if named.is_empty() {
+        Store::new(directory.as_deref(), name)
+    } else {
+        let is_useful = |store: &Store| store.load(verifier, &clock).is_some_and(|record| covers(&record.token));
+        own_slot(
+            directory.as_deref(),
+            |number| license.slot(&verifier.hardware_id, number),
+            is_useful,
+        )
+    };
     let is_owner = store.own();
-    if is_owner {
+    if is_owner && named.is_empty() {
         store.adopt(&former);
     }
     let record = store.load(verifier, &clock);
-    let loans = directory.map(|directory| LoanFiles::find(&directory, license.prefix(), verifier));
+    let files = directory.map(|directory| LoanFiles::find(&directory, license.prefix(), verifier));
+    let mut loans = files.map(|files| SeatLoans::new(files, named.clone()));
     // After a crash, the next process takes over the session and the instance name, so that it gets the same seat.
     let crashed = record.as_ref().filter(|_| is_owner);
-    let named = Some(license.instance.clone()).filter(|name| !name.is_empty());
-    let instance = named
+    let instance = Some(license.instance.clone())
+        .filter(|name| !name.is_empty())
         .or_else(|| Some(crashed?.instance.clone()))
         .unwrap_or_else(|| hex(&random::<16>()));
+    let leftover = crashed.map(|record| record.token.allowance.signed.session_id.clone());
+    let mut token = record.map(|record| record.token);
+    // The lock of the file decides which process a token serves if its units add up.
+    let unusable = token.take_if(|token| !covers(token) || (token.allowance.usage.adds_up && !is_owner));
     let kept = Kept {
-        leftover: crashed.map(|record| record.token.allowance.signed.session_id.clone()),
-        token: record.map(|record| record.token),
-        loan: loans.as_ref().and_then(|files| files.latest(&clock)),
+        leftover,
+        token,
+        loan: loans.as_mut().and_then(|loans| loans.latest(&clock)),
+        has_unusable: unusable.is_some() || loans.as_ref().is_some_and(|loans| loans.has_unusable),
         was_released: store.was_released(),
     };
     (store, loans, kept, instance)

@@ -101,6 +101,12 @@ impl Seat {
         self.while_entitled(|terms| terms.entitlements.get(name).cloned())
     }
 
+    /// The units that the seat holds, with counted features at their cost; empty while no seat is held.
+    pub fn units(&self) -> BTreeMap<String, u64> {
+        self.while_entitled(|terms| Some(terms.display.units.clone()))
+            .unwrap_or_default()
+    }
+
     /// The seat's license.
     pub fn license(&self) -> Option<LicenseInfo> {
         self.read(|Terms { names, display, .. }| {

@@ -6,7 +6,7 @@ use zeroize::Zeroizing;
 
 use crate::error::Error;
 
-type Names = &'static [&'static str];
+pub(crate) type Names = &'static [&'static str];
 
 pub(crate) const KEY: Names = &["USHER_LICENSE_KEY", "CODITECT_LICENSE_KEY"];
 pub(crate) const URL: Names = &["USHER_URL", "CODITECT_LICENSE_API_URL"];
@@ -14,6 +14,8 @@ pub(crate) const ROOT: Names = &["USHER_ROOT", "CODITECT_LICENSE_ROOT"];
 pub(crate) const JWT: Names = &["USHER_JWT_TOKEN", "CODITECT_JWT_TOKEN"];
 pub(crate) const FINGERPRINT: Names = &["USHER_FINGERPRINT", "USHER_HARDWARE_ID"];
 pub(crate) const INSTANCE: Names = &["USHER_INSTANCE"];
+pub(crate) const PROJECT: Names = &["USHER_PROJECT"];
+pub(crate) const SYSTEM_USER: Names = &["LOGNAME", "USER", "USERNAME"];
 pub(crate) const STATE: Names = &["USHER_STATE_DIR"];
 pub(crate) const CA: Names = &["USHER_CACERT"];
 
@@ -88,7 +90,7 @@ impl Variables {
     /// Each variable whose name is nearly one that the client reads and that is not set, with the right name.
     pub(crate) fn misspelled(&self) -> impl Iterator<Item = (&str, &'static str)> {
         let known = || {
-            [KEY, URL, ROOT, JWT, FINGERPRINT, INSTANCE, STATE, CA]
+            [KEY, URL, ROOT, JWT, FINGERPRINT, INSTANCE, PROJECT, STATE, CA]
                 .into_iter()
                 .flatten()
                 .copied()

@@ -176,3 +176,30 @@ fn a_wrong_option_is_named_and_no_secret_is_shown() {
     }
     assert!(!format!("{:?}", Options::new().license_key("SECRET").jwt_token("SECRET")).contains("SECRET"));
 }
+
+#[test]
+fn the_fake_server_counts_units_and_has_a_queue() {
+    let server = FakeUsher::start().unwrap();
+    server.set_unit("cores", 16);
+    let job = |cores| server.options().using("cores", cores);
+    let running = job(12).acquire().unwrap();
+    let refusal = job(8).acquire().unwrap_err();
+    assert_eq!(
+        (refusal.kind(), refusal.unit(), refusal.in_use()),
+        (ErrorKind::LimitReached, Some("cores"), Some(12))
+    );
+    assert_eq!(job(17).acquire().unwrap_err().code(), "USE_TOO_LARGE");
+
+    let first = job(8).wait(DEADLINE).start().unwrap();
+    assert_eq!((first.next_position(DEADLINE), first.position()), (Some(1), Some(1)));
+    let second = job(8).wait(DEADLINE).start().unwrap();
+    assert_eq!(second.next_position(DEADLINE), Some(2));
+    drop(first);
+    assert_eq!((second.next_position(DEADLINE), server.waiting()), (Some(1), 1));
+    drop(running);
+    assert_eq!(
+        (second.next_position(DEADLINE), second.wait(DEADLINE)),
+        (None, Ok(true))
+    );
+    assert_eq!((second.units()["cores"], second.position()), (8, None));
+}

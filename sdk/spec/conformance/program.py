@@ -111,6 +111,20 @@ class Program:
     def events(self, count: int) -> list[str]:
         return [self.event()["state"] for _ in range(count)]
 
+    def queue(self, position: int) -> Program:
+        """Starts an acquire that waits at this position."""
+        self.do("start")
+        self.moves_to(position)
+        return self
+
+    def moves_to(self, position: int) -> None:
+        assert self.do("position", WITHIN / 2) == {"position": position}
+
+    def starts(self) -> Program:
+        """Waits for the seat of `start`."""
+        assert self.do("wait", WITHIN / 2)["started"]
+        return self
+
     def wait_for_contact(self, after: float) -> None:
         """Waits for a grant later than this time of the program's wall clock."""
         until(lambda: (self.seat["last_contact"] or 0) > after, "a new token")

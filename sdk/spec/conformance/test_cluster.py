@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import json
 import time
+
+from usher_kit import until
 
 from .machine import HOUR, Machine
 from .program import ONE_ROUND, Sdk
 from .vendor import Vendor
 
 QUICK_BEATS = ("--heartbeat", "1s", "--ttl", "5m")
+CORES = ("--seats", "unlimited", "--unit", "cores=64")
 
 
 def test_a_seat_from_acquire_to_release(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
@@ -75,3 +79,46 @@ def test_the_doctor_finds_a_revoked_license(sdk: Sdk, machine: Machine, vendor: 
     assert not diagnosis["ok"]
     assert [finding["check"] for finding in diagnosis["findings"] if finding["verdict"] == "fail"] == ["license"]
     assert program.refusal() == "LICENSE_REVOKED"
+
+
+def test_jobs_keep_their_places_when_the_leader_is_killed(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    sold = vendor.sell(machine, *CORES)
+    leader = vendor.cluster.leader()
+    machine.options["url"] = ",".join(sorted(vendor.cluster.urls, key=lambda url: url != leader.url))
+    holder = machine.run(sdk, real_time=True, use="cores=48", project="Wing ö").acquire()
+    (session,) = vendor.cluster.must("GET", f"/sessions?license={sold['id']}")["items"]
+    assert (holder.seat["units"], session["project"]) == ({"cores": 48}, "Wing ö")
+    first, second = (machine.run(sdk, real_time=True, use="cores=64") for _ in range(2))
+    error = first.error("acquire")
+    assert (error["code"], error["unit"], error["in_use"]) == ("UNIT_LIMIT_REACHED", "cores", 48)
+    first.set(wait=600).queue(1)
+    second.set(wait=600).queue(2)
+    leader.kill()
+    try:
+        vendor.cluster.leader()
+        holder.release()
+        assert first.starts().seat["units"] == {"cores": 64}
+        second.moves_to(1)
+    finally:
+        leader.start()
+    second.do("cancel")
+    until(lambda: vendor.cluster.must("GET", f"/licenses/{sold['id']}/queue")["total"] == 0, "an empty queue")
+
+
+def test_a_loan_with_units_serves_one_job(
+    first: Sdk, second: Sdk, machine: Machine, vendor: Vendor, closed: str
+) -> None:
+    sold = vendor.sell(machine, *CORES, "--entitlement", "usher.borrow_days=7")
+    one, other = (machine.run_offline(sdk, url=f"http://{closed}", use="cores=8") for sdk in (first, second))
+    until_tomorrow = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 24 * HOUR))
+    asked = {"request": one.do("borrow-request")["request"], "until": until_tomorrow, "use": {"cores": 16}}
+    file = machine.folder / "seat.loan"
+    file.write_text(json.dumps(vendor.cluster.must("POST", f"/licenses/{sold['id']}/borrow", asked)))
+    one.do("borrow-import", file)
+    for use in ("", "cores=17"):
+        assert "other units" in one.set(use=use).error("acquire")["message"]
+    assert one.set(use="cores=16").acquire().seat["units"] == {"cores": 16}
+    assert "another program" in other.error("acquire")["message"]
+    one.kill()
+    other.acquire().release()
+    assert machine.run_offline(first, url=f"http://{closed}", use="cores=1").acquire().state() == "active"

@@ -10,7 +10,7 @@ use usher_client::testing::FakeUsher;
 use usher_client::{Error, Options, PendingLogin, Seat};
 
 use super::fake::{self, Control};
-use super::objects::{EXIT_WITHIN, Handle, Held, Objects};
+use super::objects::{Caller, EXIT_WITHIN, Handle, Held, Objects};
 use crate::activation::listed;
 use crate::boundary::{locked, seconds};
 use crate::error::described;
@@ -23,6 +23,9 @@ const SLICE: Duration = Duration::from_millis(50);
 #[derive(Deserialize)]
 pub(super) struct Settings {
     named: BTreeMap<String, String>,
+    /// The option `use`. Its names and counts are not checked yet.
+    #[serde(default)]
+    counts: BTreeMap<String, Value>,
     /// The variables of a runtime in which the application can change them.
     environment: Option<Vec<(String, String)>>,
     fake: Option<Handle>,
@@ -140,11 +143,11 @@ pub(super) enum Call {
 }
 
 impl Call {
-    pub(super) fn run(self, objects: &Objects, is_wanted: &dyn Fn() -> bool) -> Result<Value, Error> {
+    pub(super) fn run(self, objects: &Objects, caller: Caller) -> Result<Value, Error> {
         let seat = |handle| objects.find::<Held>(handle).map(|held| held.seat.clone());
         let login = |handle| objects.get::<Mutex<PendingLogin>>(handle, "login");
         Ok(match self {
-            Self::Acquire { options } => acquire(objects, &options, is_wanted)?,
+            Self::Acquire { options } => acquire(objects, &options, caller)?,
             Self::Read { handle, member } => seat(handle).map(|seat| seat::member(&seat, &member)).into(),
             Self::Check { handle } => seat(handle).ok_or_else(Error::released)?.check()?.into(),
             Self::Covers { handle, released } => seat(handle).map_or(Ok(false), |seat| seat.covers(&released))?.into(),
@@ -175,7 +178,8 @@ impl Call {
             Self::LoginAccept { handle, address } => locked(&*login(handle)?).accept(&address).into(),
             Self::LoginWait { handle, within } => {
                 let begun = Instant::now();
-                let continues = || is_wanted() && login(handle).is_ok() && begun.elapsed() < within.into();
+                let continues =
+                    || objects.is_wanted(caller) && login(handle).is_ok() && begun.elapsed() < within.into();
                 let user = crate::login::wait(&*login(handle)?, continues)?;
                 json!({"email": user.email, "expires_at": user.expires_at.map(seconds)})
             }
@@ -197,7 +201,11 @@ impl Call {
 
 impl Settings {
     fn read(&self, objects: &Objects) -> Result<Options, Error> {
-        let options = self.named_options(objects)?;
+        let mut options = self.named_options(objects)?;
+        for (name, count) in &self.counts {
+            let whole = count.as_u64().and_then(|count| count.try_into().ok());
+            options = options.using(name, whole.unwrap_or(0));
+        }
         Ok(match self.environment.clone() {
             Some(variables) => options.environment(variables),
             None => options,
@@ -219,7 +227,7 @@ impl Settings {
 }
 
 /// The seat is listed while it starts, so that the end of the program releases it.
-fn acquire(objects: &Objects, settings: &Settings, is_wanted: &dyn Fn() -> bool) -> Result<Value, Error> {
+fn acquire(objects: &Objects, settings: &Settings, caller: Caller) -> Result<Value, Error> {
     let mut options = settings.read(objects)?;
     let given = settings.named.get("jwt_token").filter(|token| !token.trim().is_empty());
     let user_token = given.map(|token| Arc::new(Mutex::new(token.clone())));
@@ -235,7 +243,11 @@ fn acquire(objects: &Objects, settings: &Settings, is_wanted: &dyn Fn() -> bool)
     });
     loop {
         match seat.wait(SLICE) {
-            Ok(false) if is_wanted() => {}
+            Ok(false) if objects.is_wanted(caller) => {
+                if let Some(position) = seat.next_position(Duration::ZERO) {
+                    objects.report_position(caller, position);
+                }
+            }
             Ok(_) => return Ok(json!({"handle": handle, "hardware_id": seat.hardware_id()})),
             Err(error) => {
                 objects.free(handle, Duration::from_secs(5));

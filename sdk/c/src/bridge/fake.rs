@@ -23,6 +23,7 @@ const SECONDS_MAX: f64 = 3.2e10;
 #[serde(tag = "control", content = "value", rename_all = "snake_case")]
 pub(super) enum Control {
     Seats(usize),
+    Unit(String, u64),
     Feature(String),
     Integer(String, i64),
     Text(String, String),
@@ -35,6 +36,7 @@ pub(super) enum Control {
     Refuse(Option<String>),
     Advance(f64),
     SeatsInUse(()),
+    Waiting(()),
 }
 
 pub(super) fn start(objects: &Objects) -> Result<Value, Error> {
@@ -55,11 +57,12 @@ pub(super) fn options(server: &FakeUsher, named: &BTreeMap<String, String>) -> R
 }
 
 impl Control {
-    /// Returns the number of seats in use.
+    /// Returns the number of seats in use, or of the requests that wait.
     pub(super) fn apply(self, server: &FakeUsher) -> Value {
         let time = |seconds: f64| Duration::from_secs_f64(seconds.clamp(0.0, SECONDS_MAX));
         match self {
             Self::Seats(seats) => server.set_seats(seats),
+            Self::Unit(name, amount) => server.set_unit(&name, amount),
             Self::Feature(name) => server.set_entitlement(&name, Entitlement::Granted),
             Self::Integer(name, number) => server.set_entitlement(&name, Entitlement::Integer(number)),
             Self::Text(name, text) => server.set_entitlement(&name, Entitlement::Text(text)),
@@ -72,6 +75,7 @@ impl Control {
             Self::Refuse(None) => server.allow(),
             Self::Advance(seconds) => server.clock().advance(time(seconds)),
             Self::SeatsInUse(()) => {}
+            Self::Waiting(()) => return server.waiting().into(),
         }
         server.seats_in_use().into()
     }

@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 use usher_client::Error;
 
 use self::calls::Call;
-use self::objects::Objects;
+use self::objects::{Caller, Objects};
 use crate::boundary::{Text, c_string, failure, required};
 use crate::error::described;
 
@@ -40,9 +40,9 @@ fn answer(objects: &Arc<Objects>, request: &[u8]) -> String {
         let Request { call, background } = serde_json::from_slice(request)
             .map_err(|_| Error::configuration("An argument is missing, has the wrong type or is not valid Unicode."))?;
         if background {
-            objects.start_job(move |objects, is_wanted| call.run(objects, is_wanted))
+            objects.start_job(move |objects, caller| call.run(objects, caller))
         } else {
-            call.run(objects, &|| true)
+            call.run(objects, Caller::Thread)
                 .inspect(|value| objects.mark_delivered(value))
         }
     })

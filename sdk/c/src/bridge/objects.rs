@@ -2,7 +2,7 @@
 
 use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::thread::Builder;
@@ -38,7 +38,19 @@ impl Held {
     }
 }
 
-struct Job(Mutex<Receiver<Result<Value, Error>>>);
+struct Job {
+    result: Mutex<Receiver<Result<Value, Error>>>,
+    /// A position in the queue that the binding has not received yet, or 0.
+    position: AtomicU32,
+}
+
+/// For whom a call runs.
+#[derive(Clone, Copy)]
+pub(super) enum Caller {
+    /// A thread of the binding, which waits for the result.
+    Thread,
+    Job(Handle),
+}
 
 #[derive(Default)]
 pub(super) struct Objects {
@@ -119,17 +131,20 @@ impl Objects {
         }
     }
 
-    /// Runs `work` on a new thread. Its second argument returns `false` once the job was freed.
+    /// Runs `work` on a new thread.
     pub(super) fn start_job(
         self: &Arc<Self>,
-        work: impl FnOnce(&Self, &dyn Fn() -> bool) -> Result<Value, Error> + Send + 'static,
+        work: impl FnOnce(&Self, Caller) -> Result<Value, Error> + Send + 'static,
     ) -> Result<Value, Error> {
         // Without a buffer, a result is either received or comes back to the thread.
         let (sender, receiver) = sync_channel(0);
-        let job = self.add(Job(receiver.into()));
+        let job = self.add(Job {
+            result: receiver.into(),
+            position: 0.into(),
+        });
         let objects = self.clone();
         let started = usher_client::spawn(Builder::new().name("usher-call".to_owned()), move || {
-            let result = work(&objects, &|| objects.find::<Job>(job).is_some());
+            let result = work(&objects, Caller::Job(job));
             let unwanted = sender.send(result).err().and_then(|returned| returned.0.ok());
             if let Some(made) = unwanted.and_then(|value| value["handle"].as_u64()) {
                 objects.free(made, CANCELLED_WITHIN);
@@ -142,11 +157,27 @@ impl Objects {
         Ok(job.into())
     }
 
-    /// Null while the job runs. Then an object with its result as `done`, or its error.
+    /// Whether the caller still wants the result. A job's is not wanted once the job was freed.
+    pub(super) fn is_wanted(&self, caller: Caller) -> bool {
+        !matches!(caller, Caller::Job(job) if self.find::<Job>(job).is_none())
+    }
+
+    pub(super) fn report_position(&self, caller: Caller, position: u32) {
+        if let Caller::Job(job) = caller
+            && let Some(job) = self.find::<Job>(job)
+        {
+            job.position.store(position, Ordering::Relaxed);
+        }
+    }
+
+    /// While the job runs: null, or an object with a new `position`. Then an object with its result as `done`, or its error.
     pub(super) fn result(&self, handle: Handle, within: Duration) -> Result<Value, Error> {
         let job = self.get::<Job>(handle, "license client")?;
-        let result = match locked(&job.0).recv_timeout(within) {
-            Err(RecvTimeoutError::Timeout) => return Ok(Value::Null),
+        let result = match locked(&job.result).recv_timeout(within) {
+            Err(RecvTimeoutError::Timeout) => {
+                let position = job.position.swap(0, Ordering::Relaxed);
+                return Ok((position > 0).then(|| json!({"position": position})).into());
+            }
             Err(RecvTimeoutError::Disconnected) => Err(failure()),
             Ok(result) => result,
         };

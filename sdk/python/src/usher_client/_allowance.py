@@ -48,6 +48,11 @@ class Display:
     seat_limit: Optional[int] = None
     seats_in_use: Optional[int] = None
     license_expires_at: Optional[str] = None
+    units: Optional[Mapping[str, int]] = None
+
+    def to_json(self) -> Dict[str, Any]:
+        """Return the details as the state files store them."""
+        return {name: value for name, value in vars(self).items() if name != "units" or value}
 
 
 @dataclass(frozen=True)
@@ -75,7 +80,7 @@ class Allowance:
             "session_id": self.session_id,
             "token": self.token,
             "chain": list(self.chain),
-            "display": dict(self.display.__dict__),
+            "display": self.display.to_json(),
         }
 
     @classmethod
@@ -102,6 +107,7 @@ def read_display(answer: Mapping[str, Any]) -> Display:
         seat_limit=_typed(seats.get("limit"), int),
         seats_in_use=_typed(seats.get("in_use"), int),
         license_expires_at=_typed(license_.get("expires_at"), str),
+        units={name: count for name, count in _object(answer.get("units")).items() if type(count) is int} or None,
     )
 
 

@@ -7,27 +7,51 @@ from __future__ import annotations
 
 import queue
 import threading
-from typing import Callable, List, Optional
+from dataclasses import dataclass
+from typing import Any, Callable, List, Optional, Union
 
 from ._log import log
 from ._state import State, StateChange
 
 Callback = Callable[[StateChange], object]
+PositionCallback = Callable[[int], object]
+# A change of the state, or a new position in the queue.
+Event = Union[StateChange, int]
+
+
+@dataclass(frozen=True)
+class Callbacks:
+    """The application's callbacks."""
+
+    on_state: Optional[Callback] = None
+    on_lost: Optional[Callback] = None
+    on_position: Optional[PositionCallback] = None
+
+    def of(self, event: Event) -> List[Callable[[Any], object]]:
+        """Return those that get this event."""
+        if not isinstance(event, StateChange):
+            return [] if self.on_position is None else [self.on_position]
+        lost = self.on_lost if event.state is State.LOST else None
+        return [callback for callback in (self.on_state, lost) if callback is not None]
+
+
+def log_failure(event: Event) -> None:
+    """Log the exception of a callback."""
+    log.exception("The callback for %s failed", event.state.value if isinstance(event, StateChange) else "the position")
 
 
 class Announcer:
     """Runs the callbacks in the order of the changes."""
 
-    def __init__(self, on_state: Optional[Callback], on_lost: Optional[Callback]) -> None:
+    def __init__(self, callbacks: Callbacks) -> None:
         """Start no thread before there is a change to report and a callback for it."""
-        self._on_state = on_state
-        self._on_lost = on_lost
-        self._queue: queue.SimpleQueue[Optional[StateChange]] = queue.SimpleQueue()
+        self._callbacks = callbacks
+        self._queue: queue.SimpleQueue[Optional[Event]] = queue.SimpleQueue()
         self._thread: Optional[threading.Thread] = None
 
-    def announce(self, change: StateChange) -> None:
+    def announce(self, change: Event) -> None:
         """Queue a change. Called on the engine's thread only."""
-        if not self._callbacks(change):
+        if not self._callbacks.of(change):
             return
         if self._thread is None:
             thread = threading.Thread(target=self._run, name="usher-announcer", daemon=True)
@@ -50,17 +74,13 @@ class Announcer:
         self._queue = queue.SimpleQueue()
         self._thread = None
 
-    def _callbacks(self, change: StateChange) -> List[Callback]:
-        lost = self._on_lost if change.state is State.LOST else None
-        return [callback for callback in (self._on_state, lost) if callback is not None]
-
     def _run(self) -> None:
         while True:
             change = self._queue.get()
             if change is None:
                 return
-            for callback in self._callbacks(change):
+            for callback in self._callbacks.of(change):
                 try:
                     callback(change)
                 except Exception:  # noqa: BLE001 - errors in the application's code must not cost the seat
-                    log.exception("The callback for %s failed", change.state.value)
+                    log_failure(change)

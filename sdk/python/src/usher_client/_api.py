@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Optional, Union
+from typing import TYPE_CHECKING, Mapping, Optional, Union
 
-from ._announcer import Callback
+from ._announcer import Callback, Callbacks, PositionCallback
 from ._clock import Clock
 from ._seat import Seat
 from ._settings import Day, Root, Urls, resolve
@@ -38,6 +38,10 @@ def seat(
     trial_key: Optional[str] = None,
     keep_key: bool = False,
     replace: Optional[str] = None,
+    use: Optional[Mapping[str, int]] = None,
+    wait: float = 0.0,
+    on_position: Optional[PositionCallback] = None,
+    project: Optional[str] = None,
     clock: Optional[Clock] = None,
 ) -> Seat:
     """Prepare a seat; `with` or `acquire()` acquires it. Raises `ConfigurationError` if a setting is wrong or missing.
@@ -65,6 +69,11 @@ def seat(
     - `trial_key`: the key of the product's trial, which is used while the user has entered no key.
     - `keep_key`: store the key after it has worked, and use it when none is passed. It needs `product`.
     - `replace`: the `id` of an activated machine whose seat this one takes; see `SeatLimitReached.machines`.
+    - `use`: the units and counted features that this job needs, such as `{"cores": 16, "solver": 1}`. It gets all of
+      them or none. Without it, the plan's default use is charged.
+    - `wait`: seconds to wait in the queue if the license is full. After that, the acquire raises `WaitTimedOut`.
+    - `on_position`: called with each new position in the queue, from 1, on a separate thread.
+    - `project`: the project that the use is charged to; else `USHER_PROJECT`.
     - `clock`: only for tests, see `usher_client.testing.ManualClock`.
     """
     settings = resolve(
@@ -85,8 +94,11 @@ def seat(
         trial_key=trial_key,
         keep_key=keep_key,
         replace=replace,
+        use=use,
+        wait=wait,
+        project=project,
     )
-    return Seat(settings, on_state, on_lost, clock)
+    return Seat(settings, Callbacks(on_state, on_lost, on_position), clock)
 
 
 def aseat(
@@ -110,6 +122,10 @@ def aseat(
     trial_key: Optional[str] = None,
     keep_key: bool = False,
     replace: Optional[str] = None,
+    use: Optional[Mapping[str, int]] = None,
+    wait: float = 0.0,
+    on_position: Optional[PositionCallback] = None,
+    project: Optional[str] = None,
     clock: Optional[Clock] = None,
 ) -> AsyncSeat:
     """Prepare a seat for asyncio, for `async with`. As `seat`; callbacks and `jwt_token` may be coroutine functions."""
@@ -133,5 +149,8 @@ def aseat(
         trial_key=trial_key,
         keep_key=keep_key,
         replace=replace,
+        use=use,
+        wait=wait,
+        project=project,
     )
-    return AsyncSeat(settings, on_state, on_lost, clock)
+    return AsyncSeat(settings, Callbacks(on_state, on_lost, on_position), clock)

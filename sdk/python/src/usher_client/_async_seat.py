@@ -6,15 +6,14 @@ import asyncio
 import contextlib
 import inspect
 from types import TracebackType
-from typing import Any, Awaitable, List, Optional, Set, Type
+from typing import Any, Awaitable, Callable, List, Optional, Set, Type
 
 from ._activated import ActivatedMachine
-from ._announcer import Announcer, Callback
+from ._announcer import Announcer, Callbacks, Event, log_failure
 from ._clock import Clock
 from ._log import log
 from ._seat import RELEASE_SECONDS, _Seat
 from ._settings import Settings
-from ._state import StateChange
 
 
 class AsyncSeat(_Seat):
@@ -22,11 +21,9 @@ class AsyncSeat(_Seat):
 
     _loop: Optional[asyncio.AbstractEventLoop] = None
 
-    def __init__(
-        self, settings: Settings, on_state: Optional[Callback], on_lost: Optional[Callback], clock: Optional[Clock]
-    ) -> None:
+    def __init__(self, settings: Settings, callbacks: Callbacks, clock: Optional[Clock]) -> None:
         """Callbacks and `jwt_token` may be coroutine functions."""
-        super().__init__(settings, on_state, on_lost, clock)
+        super().__init__(settings, callbacks, clock)
         settings.user_token.wait_for = self._wait_for
         # An event loop keeps only weak references to its tasks.
         self._tasks: Set[asyncio.Future[object]] = set()
@@ -69,25 +66,26 @@ class AsyncSeat(_Seat):
         await self.release()
 
     def _announcer(self) -> Announcer:
-        return Announcer(self._on_loop(self._on_state), self._on_loop(self._on_lost))
+        given = self._callbacks
+        return Announcer(Callbacks(*map(self._on_loop, (given.on_state, given.on_lost, given.on_position))))
 
-    def _on_loop(self, callback: Optional[Callback]) -> Optional[Callback]:
+    def _on_loop(self, callback: Optional[Callable[[Any], object]]) -> Optional[Callable[[Event], None]]:
         """Run the callback, plain or a coroutine function, on the event loop that acquired the seat."""
         if callback is None:
             return None
 
-        def on_loop(change: StateChange) -> None:
+        def on_loop(change: Event) -> None:
             try:
                 result = callback(change)
             except Exception:  # noqa: BLE001 - errors in the application's code must not cost the seat
-                log.exception("The callback for %s failed", change.state.value)
+                log_failure(change)
                 return
             if inspect.isawaitable(result):
                 task = asyncio.ensure_future(result)
                 self._tasks.add(task)
                 task.add_done_callback(self._finished)
 
-        def schedule(change: StateChange) -> None:
+        def schedule(change: Event) -> None:
             loop = self._loop
             # The loop may have ended.
             with contextlib.suppress(RuntimeError):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date
 from types import MappingProxyType
 from typing import Any, Callable, Dict, FrozenSet, Mapping, Optional, Tuple, Union
@@ -117,13 +117,19 @@ class SessionClaims(Dated):
     ent: Mapping[str, Entitlement]
     end: Optional[int] = None
     upd: Optional[int] = None
+    use: Mapping[str, int] = field(default_factory=dict)
+    sum: bool = False
 
     @classmethod
-    def read(cls, claims: Members, *, has_dates: bool = False) -> SessionClaims:
-        """Read verified claims. Only a session token 2 has dates."""
+    def read(cls, claims: Members, *, is_token_2: bool = False) -> SessionClaims:
+        """Read verified claims. Only a session token 2 has dates and units."""
+        end, upd = (claims.optional(name, _SECONDS, whole()) if is_token_2 else None for name in ("end", "upd"))
+        use = claims.optional("use", "an object of positive whole numbers of 32 bits", _counts) if is_token_2 else None
         return cls(
-            end=claims.optional("end", _SECONDS, whole()) if has_dates else None,
-            upd=claims.optional("upd", _SECONDS, whole()) if has_dates else None,
+            end=end,
+            upd=upd,
+            use=use or {},
+            sum=is_token_2 and bool(claims.optional("sum", "true", _true)),
             iss=claims.require("iss", "a cluster's id, clu_…", _id("clu_")),
             aud=claims.require("aud", _CODE, _code),
             lic=claims.require("lic", "a license's id, lic_…", _id("lic_")),
@@ -139,6 +145,10 @@ class SessionClaims(Dated):
             fph=claims.require("fph", "32 bytes in unpadded base64url", key_id),
             ent=claims.require("ent", "an object of true, whole numbers and texts", _entitlements),
         )
+
+    def covers_use(self, use: Mapping[str, int]) -> bool:
+        """Return whether the token serves a request. One that names nothing needs a token without `use`."""
+        return all(self.use.get(name, 0) >= count for name, count in use.items()) if use else not self.use
 
     @property
     def life_seconds(self) -> int:
@@ -192,7 +202,7 @@ class PermitClaims(Dated):
             chk=claims.require("chk", _SECONDS, whole()),
             hw=claims.require("hw", "three texts, each empty or 32 hex digits", _hardware),
             mac=claims.require("mac", "32 hex digits", _short_hash),
-            trial=bool(claims.optional("trial", "true", lambda value: True if value is True else None)),
+            trial=bool(claims.optional("trial", "true", _true)),
             ent=claims.require("ent", "an object of true, whole numbers and texts", _entitlements),
         )
 
@@ -244,6 +254,16 @@ def _products(value: object) -> Optional[FrozenSet[str]]:
     if not isinstance(value, list) or any(_code(product) is None for product in value):
         return None
     return frozenset(value)
+
+
+def _true(value: object) -> Optional[bool]:
+    return True if value is True else None
+
+
+def _counts(value: object) -> Optional[Mapping[str, int]]:
+    if not isinstance(value, dict) or not all(map(whole(32), value.values())):
+        return None
+    return MappingProxyType(dict(value))
 
 
 def _entitlements(value: object) -> Optional[Mapping[str, Entitlement]]:

@@ -40,6 +40,7 @@ from ._messages import (
     Kept,
     Kind,
     Missed,
+    Moved,
     Permitted,
     Released,
     Save,
@@ -50,6 +51,7 @@ from ._offline import not_covered
 from ._protocol import Protocol
 from ._state import Phase, Standing, State, StateChange
 from ._store import Record, Store
+from ._use import Use
 
 # While another process owns the state file, this one tries to take it over this often.
 TAKE_OVER_SECONDS = 2.0
@@ -78,6 +80,7 @@ class Engine:
         verifier: Verifier,
         checks: Checks,
         keys: Keys,
+        use: Use,
     ) -> None:
         """Connect the parts. Nothing runs yet, but the seat already shows that it is being acquired."""
         self.protocol = protocol
@@ -87,6 +90,8 @@ class Engine:
         self._verifier = verifier
         self._checks = checks
         self._keys = keys
+        self._use = use
+        self._is_polling = False
         self._announced = State.IDLE
         # How long a release waits if a permit is held.
         self._close_seconds: Optional[float] = None
@@ -132,6 +137,8 @@ class Engine:
         with self._wake:
             if self._release_budget is None:
                 self._release_budget = budget
+            if self._is_polling:
+                self._exchange.interrupt()
             self._wake.notify_all()
         self._ended.add_done_callback(lambda _: self.close())
         return self._ended
@@ -160,12 +167,19 @@ class Engine:
             return ending
 
     def close(self) -> None:
-        """Release the state file."""
+        """Release the state file and the loan."""
         self._store.close()
+        self._leave_loan()
+
+    def _leave_loan(self) -> None:
+        if self._loans is not None:
+            self._loans.leave()
 
     def after_fork(self) -> None:
         """In a child process: forget the thread and the seat, and change nothing that the parent uses."""
         self._store.after_fork()
+        if self._loans is not None:
+            self._loans.after_fork()
         self._announcer.after_fork()
 
     # The thread.
@@ -183,6 +197,7 @@ class Engine:
             if not self.started.done():
                 self.started.set_exception(failure)
         finally:
+            self._leave_loan()
             self._announcer.close()
             self._exchange.close()
             if not self.started.done():
@@ -274,13 +289,15 @@ class Engine:
                 pending.extend(self._send(action.call))
 
     def _send(self, call: Call) -> List[Action]:
-        may_send = self._gate.ask if call.kind is Kind.RELEASE else _always
+        may_send = {Kind.RELEASE: self._gate.ask, Kind.WAIT: self._may_poll}.get(call.kind, _always)
         sent = self._clock.now()
         if call.kind is Kind.RELEASE and self._token_stays:
             # ForgetBeforeRelease: otherwise the seat would be free, and its token could still be used offline.
             unsent = Missed(UsherError("The stored token cannot be deleted."), maybe_sent=False)
             return self.protocol.answered(call, sent, sent, unsent)
         outcome = self._exchange.make(call, may_send)
+        with self._wake:
+            self._is_polling = False
         log.debug("%s at server %d: %s", call.kind.value, call.url, type(outcome).__name__)
         if isinstance(outcome, Permitted):
             self._checks.accept(outcome.permit, sent, is_start=not self.started.done())
@@ -288,18 +305,23 @@ class Engine:
             return []
         return self.protocol.answered(call, sent, self._clock.now(), outcome)
 
+    def _may_poll(self) -> bool:
+        """Called just before a poll is sent. From then on, a release interrupts it."""
+        with self._wake:
+            self._is_polling = not self.is_ending
+            return self._is_polling
+
     def _check(self, loan: HeldLoan) -> List[Action]:
         is_held = self._loans is not None and self._loans.keep(loan)
-        latest = self._loans.latest(self._verifier, self._clock) if self._loans else None
+        latest = self._loans.latest(self._verifier, self._clock, self._use) if self._loans else None
         return self.protocol.loan_checked(loan, self._clock.now(), latest, is_held=is_held)
 
     def _do(self, action: Action) -> None:
         if isinstance(action, GiveBack):
             outcome = self._exchange.make(action.call, _always)
-            log.debug(
-                "Releasing a session without a valid token at server %d: %s", action.call.url, type(outcome).__name__
-            )
+            log.debug("Releasing once at server %d: %s", action.call.url, type(outcome).__name__)
         elif isinstance(action, Save):
+            self._leave_loan()
             self._last_saved = action
             self._store.save(Record(action.allowance, action.mark, self._instance))
         elif isinstance(action, Forget):
@@ -308,6 +330,9 @@ class Engine:
             self._announced = action.change.state
             _log_change(action.change)
             self._announcer.announce(action.change)
+        elif isinstance(action, Moved):
+            log.info("Waiting for the license, at position %d in the queue", action.position)
+            self._announcer.announce(action.position)
         elif isinstance(action, Started):
             allowance = self.standing.allowance
             # A loan works with any key of its product.
@@ -379,7 +404,7 @@ class _Gate:
 def _for_new_user(error: UsherError, kept: Kept) -> UsherError:
     """Tell a user without any token that the loan of another user does not count. Its files cannot be seen."""
     is_offline = error.remedy.startswith(ConnectionFailed.default_remedy)
-    if not is_offline or kept.loan is not None or kept.mark is not None or kept.was_released:
+    if not is_offline or kept.loan is not None or kept.mark is not None or kept.was_released or kept.has_unusable:
         return error
     longer = copy.copy(error)
     longer.remedy = f"{error.remedy} A borrowed seat works only for the user account that imported it."

@@ -206,6 +206,13 @@ class TokenInvalid(UserRequired):
 class Explained(Refused):
     """A refusal with a page that explains it to the user, at ``explanation_url``."""
 
+    unit: Optional[str] = None
+    """The unit that the refusal is about."""
+    wanted: Optional[int] = None
+    """How much of the unit the request needs."""
+    rule: Optional[int] = None
+    """The number of the administrator's rule that decided, from 1."""
+
     def __init__(self, message: str, *, explanation_url: Optional[str] = None, **details: Any) -> None:
         """`explanation_url` is the page that explains this refusal."""
         super().__init__(message, **details)
@@ -224,6 +231,30 @@ class SeatNotAssigned(Explained):
     default_remedy = "Ask the person who manages your licenses to assign you a seat."
 
 
+class DeniedByRule(SeatNotAssigned):
+    """A rule of the license's administrator denies this request."""
+
+    default_code = "DENIED_BY_RULE"
+    default_remedy = "Ask the person who manages your licenses for access."
+
+
+class UseTooLarge(Explained):
+    """The request can never fit: it needs more of a unit than the license has, or than a rule allows."""
+
+    default_code = "USE_TOO_LARGE"
+    default_remedy = "Run a smaller job, or ask the person who manages your licenses for more."
+    limit: Optional[int] = None
+    """The most that a request can get."""
+
+
+class UseRequired(Explained):
+    """The plan counts units and has no default use, and the application has named none."""
+
+    default_code = "USE_REQUIRED"
+    default_remedy = "Ask the vendor for a version of the application that supports this license."
+    _python_hint = "Pass `use=` to `seat()`."
+
+
 class LimitReached(Explained):
     """The license's limit is reached."""
 
@@ -240,12 +271,42 @@ class LimitReached(Explained):
 
 
 class SeatLimitReached(LimitReached):
-    """Every seat of the license is in use."""
+    """Every seat of the license is in use. Its subclasses are the other reasons why a license is full."""
 
     default_code = "SEAT_LIMIT_REACHED"
     default_remedy = "Close the application on another device, or buy more seats."
     machines: Sequence[ActivatedMachine] = ()
     """The activated machines, if the plan lets the application replace one."""
+
+
+class UnitLimitReached(SeatLimitReached):
+    """Not enough of a unit is free now."""
+
+    default_code = "UNIT_LIMIT_REACHED"
+    default_remedy = "Try again when another job has ended, or run a smaller job."
+
+
+class RuleLimitReached(SeatLimitReached):
+    """A maximum in the rules of the license's administrator is reached now."""
+
+    default_code = "RULE_LIMIT_REACHED"
+    default_remedy = "Try again when another job has ended, or ask the person who manages your licenses."
+
+
+class QueueFull(SeatLimitReached):
+    """The license is full, and too many requests are already waiting."""
+
+    default_code = "QUEUE_FULL"
+    default_remedy = "Try again later."
+
+
+class WaitTimedOut(SeatLimitReached):
+    """The license was still full when the time of `wait` ended."""
+
+    default_code = "WAIT_TIMED_OUT"
+    default_remedy = "Try again later, or wait longer."
+    position: Optional[int] = None
+    """The last position in the queue, from 1; None if the server gave no ticket."""
 
 
 class GhostLimitReached(LimitReached):
@@ -357,6 +418,7 @@ class FingerprintNotAllowed(Refused):
 
 _BY_CODE: Mapping[str, Type[UsherError]] = {
     "ACTIVATION_ENDED": ActivationEnded,
+    "DENIED_BY_RULE": DeniedByRule,
     "FINGERPRINT_NOT_ALLOWED": FingerprintNotAllowed,
     "GHOST_LIMIT_REACHED": GhostLimitReached,
     "HOLDER_LIMIT_REACHED": HolderLimitReached,
@@ -372,9 +434,11 @@ _BY_CODE: Mapping[str, Type[UsherError]] = {
     "OUTCOME_UNKNOWN": ServerUnavailable,
     "OVERLOADED": ServerUnavailable,
     "PROVIDER_UNAVAILABLE": ServerUnavailable,
+    "QUEUE_FULL": QueueFull,
     "RATE_LIMITED": RateLimited,
     "REQUEST_ID_REUSED": RequestTooLate,
     "REQUEST_TOO_LATE": RequestTooLate,
+    "RULE_LIMIT_REACHED": RuleLimitReached,
     "SEAT_LIMIT_REACHED": SeatLimitReached,
     "SEAT_NOT_ASSIGNED": SeatNotAssigned,
     "SESSION_EXPIRED": SessionEnded,
@@ -383,8 +447,11 @@ _BY_CODE: Mapping[str, Type[UsherError]] = {
     "SESSION_REVOKED": SessionRevoked,
     "TOKEN_INVALID": TokenInvalid,
     "UNAUTHENTICATED": UserRequired,
+    "UNIT_LIMIT_REACHED": UnitLimitReached,
     "UPDATES_ENDED": UpdatesEnded,
     "USER_REQUIRED": UserRequired,
+    "USE_REQUIRED": UseRequired,
+    "USE_TOO_LARGE": UseTooLarge,
 }
 
 
@@ -434,6 +501,11 @@ def _add_details(error: UsherError, problem: Mapping[str, object]) -> None:
     from ._activated import read_machines
     from ._allowance import parse_time
 
+    if isinstance(error, Explained):
+        error.unit = _text(problem.get("unit"))
+        error.wanted, error.rule = _whole(problem.get("wanted")), _whole(problem.get("rule"))
+    if isinstance(error, UseTooLarge):
+        error.limit = _whole(problem.get("limit"))
     if isinstance(error, SeatLimitReached):
         error.machines = read_machines(problem.get("machines"))
     if isinstance(error, UpdatesEnded):

@@ -17,6 +17,7 @@ from ._clock import Clock
 from ._errors import (
     ConfigurationError,
     ConnectionFailed,
+    InvalidRequest,
     Refused,
     SignatureInvalid,
     UserRequired,
@@ -25,11 +26,13 @@ from ._errors import (
 )
 from ._http import CallFailed, Response, Transport, hints_at_tls
 from ._log import log
-from ._messages import Call, Denied, Done, Granted, Kind, Missed, Outcome, Permitted
+from ._messages import Call, Denied, Done, Granted, Kind, Missed, Outcome, Permitted, Queued
 from ._permit import Permit
+from ._strict_json import text, whole
+from ._use import Use, explain_old_server
 from ._user_token import UserToken
 
-_METHODS = {Kind.ACQUIRE: "POST", Kind.HEARTBEAT: "PUT", Kind.RELEASE: "POST"}
+_METHODS = {Kind.ACQUIRE: "POST", Kind.HEARTBEAT: "PUT", Kind.RELEASE: "POST", Kind.WAIT: "POST"}
 # With these codes the command was certainly not executed. After any other failed acquire the outcome is unknown.
 _NOT_DONE = frozenset({"NO_LEADER", "OVERLOADED", "PROVIDER_UNAVAILABLE", "RATE_LIMITED"})
 
@@ -43,6 +46,7 @@ class Identity:
     user_token: UserToken = field(repr=False)
     client: Mapping[str, str]
     headers: Mapping[str, str]
+    use: Use
 
 
 class Exchange:
@@ -76,17 +80,25 @@ class Exchange:
         path = f"/api/v1/licenses/{call.kind.value}"
         body = json.dumps(self._body(call)).encode("utf-8")
         headers = {"Usher-Protocol": "2", **(self._identity.headers if call.kind is Kind.ACQUIRE else {})}
+        if call.may_wait:
+            headers["Usher-Wait"] = "true"
         try:
             response = self._transport.call(call.url, _METHODS[call.kind], path, body, call.timeout, may_send, headers)
         except CallFailed as failed:
             return Missed(failed.error, failed.maybe_sent)
         return self._judge(call, response)
 
+    def interrupt(self) -> None:
+        """End the call that is under way. Another thread may call this."""
+        self._transport.interrupt()
+
     def close(self) -> None:
         """Close the kept connections."""
         self._transport.close()
 
     def _body(self, call: Call) -> Dict[str, Any]:
+        if call.kind is Kind.WAIT:
+            return {"ticket": call.session_id, "position": call.position, "seconds": call.seconds}
         if call.kind is not Kind.ACQUIRE:
             return {"session_id": call.session_id}
         body: Dict[str, Any] = {
@@ -100,6 +112,8 @@ class Exchange:
             body["jwt_token"] = token
         if call.replaces:
             body["replaces"] = call.replaces
+        if self._identity.use:
+            body["use"] = dict(self._identity.use)
         return body
 
     def _user_token(self) -> Optional[str]:
@@ -113,26 +127,47 @@ class Exchange:
             raise ConnectionFailed(what, remedy="The application could not get the user's token.") from error
 
     def _judge(self, call: Call, response: Response) -> Union[Outcome, Permitted]:
+        queued = _queued(call, response)
+        if queued is not None:
+            return queued
         try:
             answer = read_answer(self._transport.server(call.url), response)
+        except InvalidRequest as error:
+            return Denied(explain_old_server(error, _json_object(response.body) or {}))
         except UsherError as error:
             return outcome_of_problem(error)
         return self._judge_success(call, answer, self._transport.index_of(response.leader))
 
     def _judge_success(self, call: Call, answer: Mapping[str, Any], leader: Optional[int]) -> Union[Outcome, Permitted]:
-        if call.kind is Kind.RELEASE:
-            if isinstance(answer.get("released"), bool):
-                return Done()
-            return Missed(ConnectionFailed("The answer to the release is not from usher."), maybe_sent=True)
+        if call.kind is Kind.RELEASE and isinstance(answer.get("released"), bool):
+            return Done()
+        if call.kind in (Kind.RELEASE, Kind.WAIT):
+            return Missed(ConnectionFailed(f"The answer to the {call.kind.value} is not from usher."), maybe_sent=True)
         try:
             if call.kind is Kind.ACQUIRE and "permit" in answer:
                 return Permitted(Permit.from_answer(answer, self._verifier, self._clock.now().wall))
-            return Granted(Allowance.from_answer(answer, self._verifier, self._clock.now().wall), leader)
+            allowance = Allowance.from_answer(answer, self._verifier, self._clock.now().wall)
+            if not allowance.claims.covers_use(self._identity.use):
+                raise SignatureInvalid("The token does not cover the units of the request (use).", reason="wrong_use")
+            return Granted(allowance, leader)
         except SignatureInvalid as error:
             error.message = f"{self._transport.server(call.url)}: {error.message}"
             # A heartbeat's session is held already and stays held.
             taken = answer.get("session_id") if call.kind is Kind.ACQUIRE else None
             return Missed(error, maybe_sent=True, session_id=taken if isinstance(taken, str) else "")
+
+
+def _queued(call: Call, response: Response) -> Optional[Queued]:
+    """Return the place in the queue, if the answer states one."""
+    is_poll = call.kind is Kind.WAIT
+    if not ((is_poll and response.status == 200) or (call.may_wait and response.status == 202)):
+        return None
+    answer = _json_object(response.body) or {}
+    position, is_ready = whole(32)(answer.get("position")), answer.get("ready")
+    ticket = None if is_poll else text(answer.get("ticket"))
+    if not position or not isinstance(is_ready, bool) or not (is_poll or ticket):
+        return None
+    return Queued(position, is_ready, ticket, whole(32)(answer.get("retry_after")))
 
 
 def read_answer(server: Server, response: Response) -> Dict[str, Any]:

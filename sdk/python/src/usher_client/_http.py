@@ -6,6 +6,7 @@ Redirects are not followed: a license key is sent only to the address that was c
 
 from __future__ import annotations
 
+import contextlib
 import http.client
 import json
 import re
@@ -67,6 +68,7 @@ class Transport:
         self._kept: Dict[int, http.client.HTTPConnection] = {}
         # The servers whose last failure will not end without a person's help.
         self._hopeless: Set[int] = set()
+        self._last_socket: Optional[socket.socket] = None
 
     def server(self, index: int) -> Server:
         """Return the address of the server `index`."""
@@ -167,6 +169,7 @@ class Transport:
         headers: Mapping[str, str],
     ) -> Response:
         server = self._servers[index]
+        self._last_socket = connection.sock
         if may_send is not None and not may_send():
             connection.close()
             raise CallFailed(ConnectionFailed("The call was cancelled before it was sent."), maybe_sent=False)
@@ -211,6 +214,13 @@ class Transport:
         certificate = sock.getpeercert() if isinstance(sock, ssl.SSLSocket) else None
         ends = certificate.get("notAfter") if certificate else None
         return ssl.cert_time_to_seconds(ends) if isinstance(ends, str) else None
+
+    def interrupt(self) -> None:
+        """End the call for which `may_send` was asked last. Another thread may call this."""
+        if self._last_socket is not None:
+            with contextlib.suppress(OSError):
+                # The method of a TLS socket would also change the state that the calling thread is using.
+                socket.socket.shutdown(self._last_socket, socket.SHUT_RDWR)
 
     def close(self) -> None:
         """Close the kept connections."""

@@ -24,6 +24,7 @@ from ._log import log
 from ._machine import License, prefix
 from ._messages import HeldLoan
 from ._store import Record, StateName, Store
+from ._use import Use
 
 # For this long after its end, errors mention a loan.
 MENTIONED_SECONDS = 7 * 86_400
@@ -53,6 +54,9 @@ class LoanFiles:
         self._directory = directory
         self._scope = (key_prefix, hardware_id, "loan")
         self._path = directory / f"loans-{StateName(*self._scope, '').stem}.json"
+        self._user: Optional[Store] = None
+        self.has_unusable = False
+        """Whether `latest` has passed over a valid loan."""
 
     @classmethod
     def find(cls, directory: Path, license_: License, hardware_id: str) -> LoanFiles:
@@ -106,14 +110,37 @@ class LoanFiles:
         loans = filter(None, (self.load(code, verifier, clock) for code in self.codes().held))
         return sorted(loans, key=lambda loan: -loan.allowance.claims.exp)
 
-    def latest(self, verifier: Verifier, clock: Clock) -> Optional[HeldLoan]:
-        """Return the loan that ends last, unless it ended long ago. An unreadable file counts as no loan."""
+    def latest(self, verifier: Verifier, clock: Clock, use: Use) -> Optional[HeldLoan]:
+        """Return the loan for `use` that ends last, unless it ended long ago. An unreadable file counts as no loan.
+
+        If its units add up, no other process gets it until `leave`.
+        """
         try:
             loans, now = self.held(verifier, clock), clock.now()
-            return next((loan for loan in loans if loan.seconds_left(now) > -MENTIONED_SECONDS), None)
         except ConfigurationError as error:
             log.info("No borrowed seat is used: %s", error)
             return None
+        for loan in loans:
+            claims, left = loan.allowance.claims, loan.seconds_left(now)
+            if left > -MENTIONED_SECONDS and claims.covers_use(use) and (left <= 0 or not claims.sum or self._claim()):
+                return loan
+            self.has_unusable = self.has_unusable or left > 0
+        return None
+
+    def _claim(self) -> bool:
+        self._user = user = self._user or Store(self._directory, StateName(*self._scope, "user"))
+        return user.own()
+
+    def leave(self) -> None:
+        """Let another process use the loan."""
+        user, self._user = self._user, None
+        if user is not None:
+            user.close()
+
+    def after_fork(self) -> None:
+        """In a child: close this copy of the lock, because the parent still uses the loan."""
+        if self._user is not None:
+            self._user.after_fork()
 
     def save(self, loan: HeldLoan) -> None:
         """Store a token, unless another process is storing it at this moment."""

@@ -58,6 +58,10 @@ class License:
         """The names that the state file of this fingerprint can have; the first is the one that is used today."""
         return [StateName(key, hardware_id, self.scope_of(key), self.instance) for key in self.spellings]
 
+    def slot(self, hardware_id: str, number: int) -> StateName:
+        """The name of a state file for jobs that name units. No instance has a line break in its name."""
+        return StateName(self.key, hardware_id, self.scope, f"{self.instance}\n{number}")
+
 
 @dataclass(frozen=True)
 class Machine:

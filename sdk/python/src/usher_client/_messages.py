@@ -16,16 +16,21 @@ from ._state import StateChange
 
 
 class Kind(Enum):
-    """The three calls of a seat's life."""
+    """The calls of a seat's life."""
 
     ACQUIRE = "acquire"
     HEARTBEAT = "heartbeat"
     RELEASE = "release"
+    WAIT = "wait"
 
 
 @dataclass(frozen=True)
 class Call:
-    """One attempt at one server. `request_id` and `replaces` go with an acquire, `session_id` with the others."""
+    """One attempt at one server.
+
+    `request_id`, `replaces` and `may_wait` go with an acquire, and `session_id` with the others. A poll has the ticket
+    there, the last `position`, and the `seconds` for which the server may hold it.
+    """
 
     kind: Kind
     url: int
@@ -33,6 +38,9 @@ class Call:
     request_id: str = ""
     session_id: str = field(default="", repr=False)
     replaces: Optional[str] = field(default=None, repr=False)
+    may_wait: bool = False
+    position: Optional[int] = None
+    seconds: int = 0
 
 
 @dataclass(frozen=True)
@@ -51,6 +59,16 @@ class Permitted:
     """The server has activated the machine. The protocol of sessions ends here."""
 
     permit: Permit
+
+
+@dataclass(frozen=True)
+class Queued:
+    """The request has a place in the queue. Only the answer to an acquire has the `ticket`."""
+
+    position: int
+    is_ready: bool
+    ticket: Optional[str] = field(default=None, repr=False)
+    retry_after: Optional[float] = None
 
 
 @dataclass(frozen=True)
@@ -77,7 +95,7 @@ class Missed:
     session_id: str = field(default="", repr=False)
 
 
-Outcome = Union[Granted, Done, Denied, Missed]
+Outcome = Union[Granted, Queued, Done, Denied, Missed]
 
 
 @dataclass(frozen=True)
@@ -106,6 +124,8 @@ class Kept:
     """Whether there is no token because the last run released its seat."""
     uncovered: Optional[Allowance] = None
     """A token or a loan that is not used, because this build is newer than its updates."""
+    has_unusable: bool = False
+    """Whether a token or a loan is not used, because it is for other units or serves another process."""
 
     def covering(self, released: Optional[date]) -> Kept:
         """Return what a build of this date may use."""
@@ -159,6 +179,13 @@ class Announce:
 
 
 @dataclass(frozen=True)
+class Moved:
+    """Tell the application its new position in the queue."""
+
+    position: int
+
+
+@dataclass(frozen=True)
 class Started:
     """The acquire has succeeded."""
 
@@ -188,4 +215,4 @@ class Released:
     ending: Ending
 
 
-Action = Union[Send, GiveBack, Save, Forget, CheckLoan, Announce, Started, Failed, Released]
+Action = Union[Send, GiveBack, Save, Forget, CheckLoan, Announce, Moved, Started, Failed, Released]

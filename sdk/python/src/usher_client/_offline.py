@@ -17,6 +17,8 @@ def explained(error: UsherError, kept: Kept, now: Reading) -> UsherError:
     """Return the error of a failed start, with the reason why no stored token helped."""
     if not isinstance(error, ConnectionFailed):
         return error
+    if kept.has_unusable:
+        return _with(error, "The stored or borrowed seat is for other units, or another program is using it.")
     if kept.loan is not None:
         why, mark = f"The borrowed seat was valid until {_minute(kept.loan.allowance.claims.exp)}.", kept.loan.mark
     elif kept.mark is not None:

@@ -175,7 +175,7 @@ class PermitFiles:
         body = {
             "permit": permit.token,
             "chain": list(permit.chain),
-            "display": {**asdict(permit.display), "renewal_url": permit.renewal_url},
+            "display": {**permit.display.to_json(), "renewal_url": permit.renewal_url},
             "mark": _mark_to_json(held.mark),
             "key": held.key,
             "prefix": held.prefix,

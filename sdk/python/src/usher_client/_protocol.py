@@ -2,7 +2,7 @@
 
 `_engine` runs it: that module reads the clocks, makes the calls and reports the answers. Every event comes with the
 clocks' readings at that moment. Read `start`, `answered`, `woke` and `release` first. With a borrowed seat it makes no
-calls until shortly before the loan ends.
+calls until shortly before the loan ends. An acquire that waits in the queue stays in the phase STARTING.
 
 Each of these invariants has a property test of its name:
 
@@ -23,6 +23,7 @@ from ._claims import EPOCH_SHIFT
 from ._clock import Reading
 from ._errors import (
     LicenseRefused,
+    LimitReached,
     RequestTooLate,
     SeatLost,
     SeatNotAssigned,
@@ -47,7 +48,9 @@ from ._messages import (
     Kept,
     Kind,
     Missed,
+    Moved,
     Outcome,
+    Queued,
     Released,
     Save,
     Send,
@@ -55,6 +58,7 @@ from ._messages import (
 )
 from ._offline import explained
 from ._state import Phase, Standing, State, StateChange
+from ._waiting import HASTY_SECONDS, Waiting
 
 # In grace the mark is saved this often. A machine that loses power loses at most `UNSAVED_SECONDS` of the count, which
 # are charged at the next start (see `_mark`). The difference leaves time for calls that block between two saves.
@@ -76,6 +80,8 @@ PASS_OVER_SECONDS = 3.0
 AVOID_GRANTS = 20
 # This long before a loan ends, the client asks for an ordinary seat, so that a connected application keeps running.
 HANDOVER_SECONDS = 30.0
+# The server sets a ticket's share aside for this long.
+TURN_SECONDS = 10.0
 
 
 @dataclass(frozen=True)
@@ -85,6 +91,7 @@ class Pace:
     urls: int
     timeout: float = 10.0
     acquire_timeout: float = 30.0
+    wait: float = 0.0
 
 
 class Protocol:
@@ -113,6 +120,8 @@ class Protocol:
         self._maybe_sent = False
         self._due: Optional[float] = None
         self._give_up = 0.0
+        self._begun = 0.0
+        self._waiting: Optional[Waiting] = None
         self._saved = 0.0
 
     # Events.
@@ -124,6 +133,7 @@ class Protocol:
         self._session = None
         self._first_round()
         self._give_up = now.boot + self._pace.acquire_timeout
+        self._begun, self._waiting = now.boot, None
         self._use_new_request_id()
         has_loan = kept.loan is not None and kept.loan.seconds_left(now) > 0
         return [*self._settle(now), self._count(kept.loan, now) if kept.loan and has_loan else self._send(now)]
@@ -157,6 +167,8 @@ class Protocol:
             return self._idle(Ending.CONFIRMED)
         if isinstance(outcome, Granted):
             return self._granted(call, sent, now, outcome)
+        if isinstance(outcome, Queued):
+            return self._queued(call, sent, now, outcome)
         return self._denied(call, sent, now, outcome.error)
 
     def woke(self, now: Reading) -> List[Action]:
@@ -165,7 +177,7 @@ class Protocol:
             return [self._count(self._loan, now)] if self._loan_due_in(now) <= 0 else []
         self._advance(now)
         if self._due is not None and (now.boot >= self._due or self._ended_early(now)):
-            return [self._send(now)]
+            return [self._send(now)] if self._waiting is None else self._wait_on(self._waiting, now, 0.0)
         actions: List[Action] = []
         # An ACTIVE seat changes only after a failed round: after suspend, the servers are asked first.
         if self.standing.phase is Phase.HOLDING and self._announced is not State.ACTIVE:
@@ -184,6 +196,8 @@ class Protocol:
         """The application releases the seat and waits up to `budget` seconds."""
         phase, self._loan = self.standing.phase, None
         session = self._session or (self._kept.leftover if phase is Phase.HOLDING else None)
+        if self._waiting is not None:
+            session, self._waiting = self._waiting.ticket, None
         self.standing = Standing(Phase.RELEASING, error=self.standing.error)
         # While starting, the file's token belongs to an earlier run. Cancelling the acquire does not release it.
         actions: List[Action] = [] if phase is Phase.STARTING else [Forget(), *self._settle(now)]
@@ -217,6 +231,72 @@ class Protocol:
     def _loan_due_in(self, now: Reading) -> float:
         return min(self._saved + SAVE_SECONDS - now.boot, self.standing.life_left(now) - HANDOVER_SECONDS)
 
+    # Waiting for a seat or for units.
+
+    def _full(self) -> Waiting:
+        """A server has answered that the license is full. From now on, missed calls do not end the acquire."""
+        self._waiting = self._waiting or Waiting(self._begun, self._begun + self._pace.wait)
+        self._give_up = max(self._give_up, self._waiting.until)
+        self._tried.clear()
+        self._rounds = 0
+        return self._waiting
+
+    def _queued(self, call: Call, sent: Reading, now: Reading, queued: Queued) -> List[Action]:
+        waiting, is_turn = self._full(), queued.is_ready and call.kind is Kind.WAIT
+        # No earlier acquire has taken the seat. But just after one, a server may not know yet that it has.
+        if not is_turn or (self._first_unknown and sent.boot - self._first_unknown.boot > TURN_SECONDS):
+            self._first_unknown = None
+        moved: List[Action] = [Moved(queued.position)] if queued.position != waiting.position else []
+        waiting.ticket = queued.ticket or waiting.ticket
+        waiting.position, waiting.refusal = queued.position, None
+        waiting.has_place, waiting.polls = True, not queued.is_ready
+        self.standing = Standing(Phase.STARTING, position=queued.position)
+        is_hasty = not moved and now.boot - sent.boot < HASTY_SECONDS
+        wait = waiting.pause_after_answer(
+            None if queued.is_ready else queued.retry_after, self._chance, is_hasty=is_hasty
+        )
+        # A turn that the last poll reports is still taken.
+        return [*moved, self._send(now)] if is_turn and not wait else moved + self._wait_on(waiting, now, wait)
+
+    def _ticket_gone(self, sent: Reading, now: Reading) -> List[Action]:
+        waiting = self._full()
+        waiting.has_place = waiting.polls = False
+        wait = waiting.pause_after_answer(None, self._chance, is_hasty=now.boot - sent.boot < HASTY_SECONDS)
+        return self._wait_on(waiting, now, wait)
+
+    def _refused_without_ticket(self, now: Reading, refusal: LimitReached) -> List[Action]:
+        waiting = self._full()
+        self._use_new_request_id()
+        self.standing = Standing(Phase.STARTING, error=refusal)
+        return self._wait_on(waiting, now, waiting.pause_after_refusal(refusal, self._chance))
+
+    def _missed_while_waiting(self, waiting: Waiting, call: Call, now: Reading, error: UsherError) -> List[Action]:
+        if call.kind is Kind.ACQUIRE and not error.retryable:
+            return self._leave_queue() + self._fail(error)
+        # A poll shows whether a missed acquire has taken the seat.
+        waiting.polls = waiting.has_place
+        following = self._askable(now.boot)
+        if following:
+            self._url = following[0]
+        return self._wait_on(waiting, now, 0.0 if following else self._next_round(now, START_CEILING_SECONDS))
+
+    def _wait_on(self, waiting: Waiting, now: Reading, wait: float) -> List[Action]:
+        """Make the next call after `wait` seconds, or fail if the time has ended."""
+        if now.boot >= waiting.until:
+            return self._leave_queue() + self._fail(waiting.timed_out(now.boot, self.standing.error))
+        if wait <= 0:
+            return [self._send(now)]
+        self._due = min(now.boot + wait, waiting.until)
+        return []
+
+    def _leave_queue(self) -> List[Action]:
+        waiting = self._waiting
+        if waiting is None or waiting.ticket is None:
+            return []
+        ticket, waiting.ticket = waiting.ticket, None
+        waiting.has_place = waiting.polls = False
+        return [self._give_back(self._url, ticket)]
+
     # Answers.
 
     def _granted(self, call: Call, sent: Reading, now: Reading, granted: Granted) -> List[Action]:
@@ -229,7 +309,7 @@ class Protocol:
         mark = Mark(float(allowance.claims.iat), begun).advanced(now)
         starting = self.standing.phase is Phase.STARTING
         self.standing = Standing(Phase.HOLDING, allowance, mark, answered_at=now.wall)
-        self._session = allowance.session_id
+        self._session, self._waiting = allowance.session_id, None
         self._kept = Kept()
         self._first_round()
         self._leader = None if granted.leader in self._avoided else granted.leader
@@ -250,17 +330,26 @@ class Protocol:
         return None
 
     def _denied(self, call: Call, sent: Reading, now: Reading, error: UsherError) -> List[Action]:
-        if isinstance(error, RequestTooLate):
+        if call.kind is Kind.WAIT and error.code == "NOT_FOUND":
+            return self._ticket_gone(sent, now)
+        if call.kind is Kind.WAIT:
             return self._missed(call, sent, now, Missed(error, maybe_sent=False))
+        if isinstance(error, RequestTooLate):
+            return self._leave_queue() + self._missed(call, sent, now, Missed(error, maybe_sent=False))
+        if call.may_wait and isinstance(error, LimitReached):
+            return self._leave_queue() + self._refused_without_ticket(now, error)
         if self.standing.phase is Phase.STARTING:
             forget: List[Action] = [Forget()] if isinstance(error, (LicenseRefused, SeatNotAssigned)) else []
-            return forget + self._fail(error)
+            return self._leave_queue() + forget + self._fail(error)
         # After a person has ended it, a seat comes back only when the application calls acquire() again.
         if isinstance(error, (LicenseRefused, SeatNotAssigned, SessionRevoked)):
             return self._over(now, error)
         if call.kind is Kind.HEARTBEAT:
             if not isinstance(error, SessionEnded):
                 return self._missed(call, sent, now, Missed(error, maybe_sent=False))
+            if error.code == "SESSION_EXPIRED":
+                # Its ghost keeps its units until an acquire replaces it.
+                self._kept = replace(self._kept, leftover=self._session)
             self._session = None
             self._use_new_request_id()
             return [self._send(now)]
@@ -278,14 +367,15 @@ class Protocol:
         if not missed.session_id:
             return self._go_on(call, sent, now, missed)
         # Release the session, or its seat stays taken until the ttl ends. Only the server that named it is asked.
-        timeout = min(self._pace.timeout, GIVE_BACK_SECONDS)
-        back = GiveBack(Call(Kind.RELEASE, call.url, timeout, session_id=missed.session_id))
-        return [back, *self._go_on(call, sent, now, missed)]
+        return [self._give_back(call.url, missed.session_id), *self._go_on(call, sent, now, missed)]
+
+    def _give_back(self, url: int, session_id: str) -> GiveBack:
+        return GiveBack(Call(Kind.RELEASE, url, min(self._pace.timeout, GIVE_BACK_SECONDS), session_id=session_id))
 
     def _go_on(self, call: Call, sent: Reading, now: Reading, missed: Missed) -> List[Action]:
         error = missed.error
         self._maybe_sent = self._maybe_sent or missed.maybe_sent
-        if isinstance(error, RequestTooLate) or missed.session_id:
+        if (isinstance(error, RequestTooLate) and call.kind is not Kind.WAIT) or missed.session_id:
             self._use_new_request_id()
         elif call.kind is Kind.ACQUIRE and missed.maybe_sent and self._first_unknown is None:
             self._first_unknown = sent
@@ -294,6 +384,8 @@ class Protocol:
         self._avoided[call.url] = AVOID_GRANTS
         if error.retry_after:
             self._patience[call.url] = now.boot + respect(error.retry_after, self._left(now), self._chance)
+        if self._waiting is not None:
+            return self._missed_while_waiting(self._waiting, call, now, error)
         following = self._askable(now.boot)
         if following:
             self._url = following[0]
@@ -373,9 +465,17 @@ class Protocol:
             return Send(replace(call, kind=Kind.RELEASE, session_id=self._session or ""))
         if self._session is not None:
             return Send(replace(call, kind=Kind.HEARTBEAT, session_id=self._session))
-        if self._first_unknown and now.boot - self._first_unknown.boot > SAME_REQUEST_SECONDS:
+        waiting = self._waiting
+        if waiting is not None and waiting.polls:
+            seconds = waiting.poll_seconds(now.boot)
+            timeout = seconds + min(self._pace.timeout, PASS_OVER_SECONDS)
+            poll = Call(Kind.WAIT, self._url, timeout, session_id=waiting.ticket or "")
+            return Send(replace(poll, position=waiting.position, seconds=seconds))
+        is_old = self._first_unknown and now.boot - self._first_unknown.boot > SAME_REQUEST_SECONDS
+        if is_old and not (waiting and waiting.has_place):
             self._use_new_request_id()
-        return Send(replace(call, request_id=self._request_id, replaces=self._kept.leftover))
+        may_wait = self._pace.wait > 0 and self.standing.phase is Phase.STARTING
+        return Send(replace(call, request_id=self._request_id, replaces=self._kept.leftover, may_wait=may_wait))
 
     def _attempt_seconds(self, now: Reading) -> float:
         """Return how long one attempt may take. It never takes all the remaining time."""
@@ -419,7 +519,7 @@ class Protocol:
 
     def _fail(self, error: UsherError) -> List[Action]:
         self.standing = Standing(error=error)
-        self._due = None
+        self._due = self._waiting = None
         return [Failed(error)]
 
     def _idle(self, ending: Ending) -> List[Action]:

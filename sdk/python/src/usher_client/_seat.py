@@ -14,7 +14,7 @@ from typing import Iterator, List, Mapping, Optional, Type
 from . import _exit
 from ._activated import ActivatedMachine
 from ._allowance import parse_time, utc
-from ._announcer import Announcer, Callback
+from ._announcer import Announcer, Callbacks
 from ._checks import Checks
 from ._claims import Entitlement
 from ._clock import Clock, SystemClock
@@ -28,8 +28,10 @@ from ._messages import Ending, Kept
 from ._permit_calls import PermitCalls
 from ._protocol import PASS_OVER_SECONDS, Pace, Protocol
 from ._settings import Day, Settings, new_instance, read_day
+from ._slots import own_slot
 from ._state import Phase, Standing, State
 from ._store import Store
+from ._use import NOTHING
 
 RELEASE_SECONDS = 5.0
 _NO_ENTITLEMENTS: Mapping[str, Entitlement] = MappingProxyType({})
@@ -50,13 +52,10 @@ class LicenseInfo:
 class _Seat:
     """What both classes share. The properties never block and may be read from any thread."""
 
-    def __init__(
-        self, settings: Settings, on_state: Optional[Callback], on_lost: Optional[Callback], clock: Optional[Clock]
-    ) -> None:
+    def __init__(self, settings: Settings, callbacks: Callbacks, clock: Optional[Clock]) -> None:
         self._settings = settings
         self._clock = clock or SystemClock()
-        self._on_state = on_state
-        self._on_lost = on_lost
+        self._callbacks = callbacks
         self._engine: Optional[Engine] = None
         self._claimed_by: Optional[int] = None
         self._guard = threading.RLock()
@@ -80,6 +79,19 @@ class _Seat:
     def entitlement(self, name: str, default: Optional[Entitlement] = None) -> Optional[Entitlement]:
         """Return one feature or limit: `True`, a number or a text; `default` if the license does not have it."""
         return self.entitlements.get(name, default)
+
+    @property
+    def units(self) -> Mapping[str, int]:
+        """The units that the seat holds, with counted features at their cost; empty while no seat is held."""
+        allowance = self._standing.allowance
+        if allowance is None or not self.state.entitled:
+            return NOTHING
+        return MappingProxyType(dict(allowance.display.units or {}))
+
+    @property
+    def position(self) -> Optional[int]:
+        """The position in the queue, from 1; None unless the acquire waits there."""
+        return self._standing.position
 
     @property
     def expires_at(self) -> Optional[datetime]:
@@ -245,15 +257,25 @@ class _Seat:
 
     def _new_engine(self) -> Engine:
         self._settings = self._settings.with_kept_key()
-        settings, hardware_id = self._settings, self._settings.fingerprint.value
-        settings.machine.remember()
-        name, *former = settings.license.names(hardware_id)
-        store = Store(settings.state_dir, name, former)
+        self._settings.machine.remember()
+        store = self._new_store()
         try:
             return self._engine_with(store)
         except BaseException:
             store.close()
             raise
+
+    def _new_store(self) -> Store:
+        settings, hardware_id = self._settings, self._settings.fingerprint.value
+        if not settings.use:
+            name, *former = settings.license.names(hardware_id)
+            return Store(settings.state_dir, name, former)
+
+        def is_useful(store: Store) -> bool:
+            record = store.load(settings.verifier, self._clock)
+            return record is not None and record.allowance.claims.covers_use(settings.use)
+
+        return own_slot(settings.state_dir, lambda number: settings.license.slot(hardware_id, number), is_useful)
 
     def _engine_with(self, store: Store) -> Engine:
         settings, hardware_id = self._settings, self._settings.fingerprint.value
@@ -265,17 +287,24 @@ class _Seat:
         # After a crash, the next process uses the instance name of the crashed one, so that it gets the same seat.
         instance = settings.instance or (record.instance if owner and record else new_instance())
         facts = settings.client_facts(instance)
-        identity = Identity(settings.license.key, hardware_id, settings.user_token, facts, settings.headers)
-        pace = Pace(len(settings.servers), settings.timeout, settings.acquire_timeout)
+        identity = Identity(
+            settings.license.key, hardware_id, settings.user_token, facts, settings.headers, settings.use
+        )
+        pace = Pace(len(settings.servers), settings.timeout, settings.acquire_timeout, settings.wait)
         if any(held.can_start(now, settings.released) for held in choice.others):
             pace = replace(pace, acquire_timeout=min(pace.acquire_timeout, PASS_OVER_SECONDS))
         loans = LoanFiles.find(settings.state_dir, settings.license, hardware_id) if settings.state_dir else None
+        loan = loans.latest(verifier, self._clock, settings.use) if loans else None
+        # The lock of the file decides which process a token serves if its units add up.
+        claims = record.allowance.claims if record else None
+        usable = record if claims and claims.covers_use(settings.use) and (owner or not claims.sum) else None
         kept = Kept(
-            record.allowance if record else None,
-            record.mark if record else None,
+            usable.allowance if usable else None,
+            usable.mark if usable else None,
             record.allowance.session_id if record and owner else None,
-            loans.latest(verifier, self._clock) if loans else None,
+            loan,
             store.was_released(),
+            has_unusable=usable is not record or (loans is not None and loans.has_unusable),
         )
         transport = Transport(settings.servers, settings.authorities, settings.machine.mark)
         files, calls = settings.permit_files(), self._permit_calls()
@@ -291,10 +320,11 @@ class _Seat:
             verifier,
             Checks(choice, settings.released, verifier.parts, files, calls, facts, self._clock, chance()),
             settings.keys,
+            settings.use,
         )
 
     def _announcer(self) -> Announcer:
-        return Announcer(self._on_state, self._on_lost)
+        return Announcer(self._callbacks)
 
     def _give_up(self, engine: Engine, error: BaseException) -> None:
         """End a failed acquire. If it was interrupted, a seat that is still granted is released at once."""

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from pathlib import Path
 from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple, Union
+from urllib.parse import quote
 
 from . import _pasted
 from ._activated import is_activation
@@ -29,10 +30,12 @@ from ._permit_files import PermitFiles
 from ._store import default_directory
 from ._tls import Authorities
 from ._trust import Roots, parse_roots
+from ._use import Use, read_use, system_user
 from ._user_token import UserToken, UserTokenArgument
 from ._variables import (
     INSTANCE_VARIABLES,
     KEY_VARIABLES,
+    PROJECT_VARIABLES,
     ROOT_VARIABLES,
     URL_VARIABLES,
     Given,
@@ -46,6 +49,7 @@ from ._version import __version__
 
 FACT_CHARACTERS_MAX = 128
 SECONDS_MAX = 86_400
+WAIT_SECONDS_MAX = 30 * 86_400
 
 Root = Union[str, "os.PathLike[str]", Mapping[str, Any]]
 Urls = Union[str, Sequence[str]]
@@ -71,6 +75,9 @@ class Settings:
     keys: Keys
     released: Optional[date]
     replace: Optional[str]
+    use: Use
+    wait: float
+    project: str
 
     @property
     def fingerprint(self) -> Fingerprint:
@@ -89,6 +96,8 @@ class Settings:
             "Usher-Hardware": self.machine.parts.header,
             "Usher-Released": self.released and self.released.isoformat(),
             "Usher-Replace": self.replace,
+            "Usher-User": quote(shown(system_user(os.environ) or ""), safe=""),
+            "Usher-Project": quote(self.project, safe=""),
         }
         return {name: value for name, value in stated.items() if value}
 
@@ -169,6 +178,9 @@ def resolve(
     trial_key: Optional[str],
     keep_key: bool,
     replace: Optional[str],
+    use: Optional[Mapping[str, int]],
+    wait: float,
+    project: Optional[str],
 ) -> Settings:
     """Read missing values from the environment and check everything; `ConfigurationError` names the first mistake."""
     check_arguments(locals())
@@ -200,6 +212,9 @@ def resolve(
         keys=keys,
         released=read_day("released", released) if released else None,
         replace=replace,
+        use=read_use(use),
+        wait=wait,
+        project=_plain_name(argument("project", project) or find(env, PROJECT_VARIABLES), "project"),
     )
     if not (keys.entered or keys.trial or keep_key or settings.choose().permit):
         raise no_key(env)
@@ -212,7 +227,11 @@ def check_arguments(arguments: Mapping[str, object]) -> None:
         expected, fits = _KINDS.get(name, _TEXT)
         if not fits(value):
             raise ConfigurationError(f"{name} is of the type {type(value).__name__}; give {expected}.")
-        if isinstance(value, (int, float)) and _is_number(value) and not 0 < value <= SECONDS_MAX:
+        if not isinstance(value, (int, float)) or not _is_number(value):
+            continue
+        if name == "wait" and not 0 <= value <= WAIT_SECONDS_MAX:
+            raise ConfigurationError(f"wait is {value}; it must be a number of seconds from 0 to {WAIT_SECONDS_MAX}.")
+        if name != "wait" and not 0 < value <= SECONDS_MAX:
             raise ConfigurationError(
                 f"{name} is {value}; it must be a positive number of seconds, at most {SECONDS_MAX}."
             )
@@ -253,6 +272,8 @@ _KINDS: Mapping[str, Tuple[str, Callable[[object], bool]]] = {
     "keep_key": ("True or False", lambda value: isinstance(value, bool)),
     "timeout": ("a number of seconds", _is_number),
     "acquire_timeout": ("a number of seconds", _is_number),
+    "wait": ("a number of seconds", _is_number),
+    "use": ('names and counts, such as {"cores": 16}', lambda value: value is None or isinstance(value, Mapping)),
 }
 
 
@@ -322,7 +343,7 @@ def license_of(
 
 def _license(key: str, typed: str, product: Optional[str], instance: Optional[str], env: Mapping[str, str]) -> License:
     named = argument("instance", instance) or find(env, INSTANCE_VARIABLES)
-    return License(key, typed, _product(product), _instance(named))
+    return License(key, typed, _product(product), _plain_name(named, "instance"))
 
 
 def _normal(given: Given) -> str:
@@ -408,18 +429,16 @@ def _mistaken_for(text: str) -> str:
     return next((what for begins, what in kinds if text.startswith(begins)), "")
 
 
-def _instance(given: Optional[Given]) -> str:
+def _plain_name(given: Optional[Given], option: str) -> str:
+    """Read an instance or a project. Seats are counted by them, so unlike other facts they are never changed."""
     if given is None:
         return ""
-    instance = _pasted.name(given.text)
-    if not 1 <= len(instance) <= FACT_CHARACTERS_MAX:
+    name = _pasted.name(given.text)
+    if not 1 <= len(name) <= FACT_CHARACTERS_MAX:
+        raise ConfigurationError(f"{given.source} has {len(name)} characters; it may have 1 to {FACT_CHARACTERS_MAX}.")
+    if any(map(_is_unfit, name)):
         raise ConfigurationError(
-            f"{given.source} has {len(instance)} characters; it may have 1 to {FACT_CHARACTERS_MAX}."
+            f"{given.source} contains control characters or bytes that are not text. Pass {option}= or set "
+            f"USHER_{option.upper()} to a plain name."
         )
-    # It distinguishes processes, so unlike the other facts it is rejected and not changed.
-    if any(map(_is_unfit, instance)):
-        raise ConfigurationError(
-            f"{given.source} contains control characters or bytes that are not text. Pass instance= or set "
-            "USHER_INSTANCE to a plain name."
-        )
-    return instance
+    return name

@@ -70,6 +70,8 @@ class Standing:
     """When the server last granted a token, on this machine's wall clock."""
     permit: Optional[Permit] = None
     """On an activated machine, it takes the place of `allowance`."""
+    position: Optional[int] = None
+    """The position in the queue, while the acquire waits there."""
 
     @property
     def claims(self) -> Union[SessionClaims, PermitClaims, None]:

@@ -83,9 +83,9 @@ def verify(
     """Verify a token and its chain at the time `now`, and return its claims. `fingerprint` is the expected `fph`."""
     certificates = _read_chain(chain, roots)
     issuer = certificates[-1]
-    has_dates = has_typ(token, SESSION_2_TYP)
-    unverified = Unverified.parse(token, SESSION_2_TYP if has_dates else SESSION_TYP, "the session token")
-    claims = SessionClaims.read(unverified.verified(_certified_signer(unverified, issuer)), has_dates=has_dates)
+    is_token_2 = has_typ(token, SESSION_2_TYP)
+    unverified = Unverified.parse(token, SESSION_2_TYP if is_token_2 else SESSION_TYP, "the session token")
+    claims = SessionClaims.read(unverified.verified(_certified_signer(unverified, issuer)), is_token_2=is_token_2)
     _check_rules(claims, issuer)
     _check_dates(certificates, claims.iat, now)
     if product is not None and claims.aud != product:

@@ -14,6 +14,7 @@ use crate::allowance::Verifier;
 use crate::clock::Clock;
 use crate::error::Error;
 use crate::protocol::HeldLoan;
+use crate::usage::{self, Use};
 
 /// For this long after its end, errors mention a loan.
 const MENTIONED_SECONDS: f64 = 7.0 * 86_400.0;
@@ -119,12 +120,11 @@ impl LoanFiles {
         Ok(loans)
     }
 
-    /// The loan that ends last, unless it ended long ago. An unreadable file counts as no loan.
-    pub(crate) fn latest(&self, clock: &Clock) -> Option<HeldLoan> {
-        self.held(clock)
-            .ok()?
-            .into_iter()
-            .find(|loan| loan.token.life_left(&clock.now()) > -MENTIONED_SECONDS)
+    /// The same without those that ended long ago. An unreadable file counts as no loan.
+    pub(crate) fn recent(&self, clock: &Clock) -> Vec<HeldLoan> {
+        let mut loans = self.held(clock).unwrap_or_default();
+        loans.retain(|loan| loan.token.life_left(&clock.now()) > -MENTIONED_SECONDS);
+        loans
     }
 
     /// Stores a token, unless another process is storing it at this moment.
@@ -151,5 +151,45 @@ impl LoanFiles {
 
     fn store(&self, code: &str) -> Store {
         Store::new(Some(&self.directory), self.name(code))
+    }
+}
+
+/// The loans as one seat sees them.
+pub(crate) struct SeatLoans {
+    pub(crate) files: LoanFiles,
+    named: Use,
+    /// Its lock marks the one process that a loan serves if its units add up.
+    user: Option<Store>,
+    /// Whether `latest` has passed over a valid loan.
+    pub(crate) has_unusable: bool,
+}
+
+impl SeatLoans {
+    pub(crate) const fn new(files: LoanFiles, named: Use) -> Self {
+        Self {
+            files,
+            named,
+            user: None,
+            has_unusable: false,
+        }
+    }
+
+    /// The loan for this seat that ends last. If its units add up, no other process gets it until `leave`.
+    pub(crate) fn latest(&mut self, clock: &Clock) -> Option<HeldLoan> {
+        self.files.recent(clock).into_iter().find(|loan| {
+            let (stated, left) = (&loan.token.allowance.usage, loan.token.life_left(&clock.now()));
+            let is_usable = usage::covers(stated, &self.named) && (left <= 0.0 || !stated.adds_up || self.claim());
+            self.has_unusable |= !is_usable && left > 0.0;
+            is_usable
+        })
+    }
+
+    fn claim(&mut self) -> bool {
+        self.user.get_or_insert_with(|| self.files.store("user")).own()
+    }
+
+    /// Lets another process use the loan.
+    pub(crate) fn leave(&mut self) {
+        self.user = None;
     }
 }

@@ -6,9 +6,11 @@ mod loans;
 pub(crate) mod logins;
 mod permits;
 pub(crate) mod private;
+mod slots;
 mod store;
 
 pub(crate) use kept_key::KeptKey;
-pub(crate) use loans::{Codes, LoanFiles, latest_codes, product_prefix};
+pub(crate) use loans::{Codes, LoanFiles, SeatLoans, latest_codes, product_prefix};
 pub(crate) use permits::{PermitFile, PermitFiles, StoredPermit};
+pub(crate) use slots::own_slot;
 pub(crate) use store::{StateName, Store};

@@ -70,6 +70,12 @@ impl License {
             .map(|key| StateName::new([&key, fingerprint, self.scope_of(&key), &self.instance]))
     }
 
+    /// The name of a state file for jobs that name units. No instance has a line break in its name.
+    pub(crate) fn slot(&self, fingerprint: &str, number: usize) -> StateName {
+        let instance = format!("{}\n{number}", self.instance);
+        StateName::new([&self.key, fingerprint, self.scope_of(&self.key), &instance])
+    }
+
     fn scope_of<'a>(&'a self, key: &'a str) -> &'a str {
         self.product
             .as_deref()

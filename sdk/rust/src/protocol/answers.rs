@@ -2,15 +2,17 @@
 
 use std::sync::Arc;
 
-use super::{Action, Call, Ending, Kept, Mark, Missed, Phase, Protocol, Request, Standing, Token, backoff, offline};
+use super::{
+    Action, Call, Ending, Kept, Mark, Missed, Phase, Protocol, Request, Standing, Token, Waiting, backoff, offline,
+};
 use crate::allowance::{Allowance, EPOCH_SHIFT};
 use crate::clock::Reading;
 use crate::error::{Error, ErrorKind};
 
 /// Within an epoch the cluster's clock never goes back, so a token that is this much older than the last one is a replay.
 const STALE_SECONDS: f64 = 300.0;
-const START_CEILING_SECONDS: f64 = 3.0;
-/// How long to try to release a seat whose token cannot be verified.
+pub(super) const START_CEILING_SECONDS: f64 = 3.0;
+/// How long to try to release a ticket, or a seat whose token cannot be verified.
 const GIVE_BACK_SECONDS: f64 = 2.0;
 
 impl Protocol {
@@ -45,7 +47,7 @@ impl Protocol {
         self.session = Some(token.allowance.signed.session_id.clone());
         self.standing = Standing::of(Phase::Holding, Some(token), None);
         self.standing.answered_at = Some(now.wall);
-        self.kept = Kept::default();
+        (self.kept, self.waiting) = (Kept::default(), Waiting::default());
         self.rounds.granted(leader);
         self.due = Some(now.boot + beat);
         self.save(now);
@@ -71,8 +73,15 @@ impl Protocol {
 
     pub(super) fn denied(&mut self, call: &Call, sent: &Reading, now: &Reading, error: Error) {
         let is_final = matches!(error.kind(), ErrorKind::LicenseRefused | ErrorKind::SeatNotAssigned);
-        if error.kind() == ErrorKind::RequestTooLate {
+        if !call.is_poll() {
+            self.leave_queue();
+        }
+        if call.is_poll() && error.code() == "NOT_FOUND" {
+            self.ticket_gone(sent, now);
+        } else if call.is_poll() || error.kind() == ErrorKind::RequestTooLate {
             self.missed(call, sent, now, Missed::new(error, false));
+        } else if call.may_wait() && error.kind() == ErrorKind::LimitReached {
+            self.refused_without_ticket(now, error);
         } else if self.standing.phase == Phase::Starting {
             self.actions.extend(is_final.then_some(Action::Forget));
             self.fail(error);
@@ -82,7 +91,9 @@ impl Protocol {
         } else if call.is_acquire() {
             self.refused(now, error);
         } else if error.kind() == ErrorKind::SessionEnded {
-            self.session = None;
+            // The ghost of an expired session keeps its units until an acquire replaces it.
+            let expired = self.session.take().filter(|_| error.code() == "SESSION_EXPIRED");
+            self.kept.leftover = expired.or(self.kept.leftover.take());
             self.use_new_request_id();
             self.send(now);
         } else {
@@ -111,19 +122,14 @@ impl Protocol {
             session_id,
         } = missed;
         self.maybe_sent |= maybe_sent;
-        if error.kind() == ErrorKind::RequestTooLate || session_id.is_some() {
+        if (error.kind() == ErrorKind::RequestTooLate && !call.is_poll()) || session_id.is_some() {
             self.use_new_request_id();
         } else if call.is_acquire() && maybe_sent && self.first_unknown.is_none() {
             self.first_unknown = Some(sent.clone());
         }
         // Release the session, or its seat stays taken until the ttl ends. Only the server that named it is asked.
         if let Some(session_id) = session_id {
-            let timeout = self.pace.timeout.min(GIVE_BACK_SECONDS);
-            self.actions.push(Action::GiveBack(Call {
-                request: Request::Release { session_id },
-                url: call.url,
-                timeout,
-            }));
+            self.give_back(call.url, session_id);
         }
         self.standing.error = Some(error.clone());
         let left = self.left(now);
@@ -131,6 +137,9 @@ impl Protocol {
             .patience()
             .map(|seconds| now.boot + backoff::respect(seconds, left, (self.chance)()));
         self.rounds.missed(call.url, patience);
+        if self.waiting.is_on {
+            return self.missed_while_waiting(call, now, error);
+        }
         let following = self.rounds.askable(now.boot).next();
         match (following, self.standing.phase) {
             (Some(url), _) => {
@@ -146,6 +155,14 @@ impl Protocol {
                 self.settle(now);
             }
         }
+    }
+
+    pub(super) fn give_back(&mut self, url: usize, session_id: String) {
+        let (request, timeout) = (
+            Request::Release { session_id },
+            self.pace.timeout.min(GIVE_BACK_SECONDS),
+        );
+        self.actions.push(Action::GiveBack(Call { request, url, timeout }));
     }
 
     fn start_failed(&mut self, now: &Reading, error: Error) {

@@ -20,6 +20,13 @@ pub(crate) enum Request {
     Acquire {
         request_id: String,
         replaces: Option<String>,
+        may_wait: bool,
+    },
+    /// A poll, which the server may hold for `seconds`. `position` is the last one that the client has seen.
+    Wait {
+        ticket: String,
+        position: Option<u32>,
+        seconds: u32,
     },
     Heartbeat {
         session_id: String,
@@ -33,6 +40,14 @@ impl Call {
     pub(crate) const fn is_acquire(&self) -> bool {
         matches!(self.request, Request::Acquire { .. })
     }
+
+    pub(crate) const fn is_poll(&self) -> bool {
+        matches!(self.request, Request::Wait { .. })
+    }
+
+    pub(crate) const fn may_wait(&self) -> bool {
+        matches!(self.request, Request::Acquire { may_wait: true, .. })
+    }
 }
 
 pub(crate) enum Outcome {
@@ -41,11 +56,21 @@ pub(crate) enum Outcome {
         allowance: Box<Allowance>,
         leader: Option<usize>,
     },
+    Queued(Queued),
     /// The server confirmed a release.
     Done,
     /// The server has refused the request.
     Denied(Error),
     Missed(Missed),
+}
+
+/// The request has a place in the queue.
+pub(crate) struct Queued {
+    pub(crate) position: u32,
+    pub(crate) is_ready: bool,
+    /// Only the answer to an acquire has it.
+    pub(crate) ticket: Option<String>,
+    pub(crate) retry_after: Option<f64>,
 }
 
 /// There was no valid answer.
@@ -94,6 +119,8 @@ pub(crate) struct Kept {
     pub(crate) loan: Option<HeldLoan>,
     /// Whether there is no token because the last run released its seat.
     pub(crate) was_released: bool,
+    /// Whether a token or a loan is not used, because it is for other units or serves another process.
+    pub(crate) has_unusable: bool,
 }
 
 pub(crate) enum Action {
@@ -108,6 +135,8 @@ pub(crate) enum Action {
     /// Save the used time of this loan, and report whether the machine still has it and which loan ends last.
     CheckLoan(HeldLoan),
     Announce(StateChange),
+    /// Tell the application its new position in the queue.
+    Moved(u32),
     /// The acquire has succeeded.
     Started,
     /// The acquire has failed; the protocol is idle again.

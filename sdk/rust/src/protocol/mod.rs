@@ -12,12 +12,14 @@ mod rounds;
 mod standing;
 #[cfg(test)]
 mod traces;
+mod waiting;
 
 pub(crate) use mark::Mark;
-pub(crate) use messages::{Action, Call, Ending, HeldLoan, Kept, Missed, Outcome, Request};
+pub(crate) use messages::{Action, Call, Ending, HeldLoan, Kept, Missed, Outcome, Queued, Request};
 use rounds::Rounds;
 pub(crate) use standing::{Phase, Standing, Token};
 pub use standing::{State, StateChange};
+use waiting::Waiting;
 
 use crate::clock::Reading;
 use crate::error::Error;
@@ -39,6 +41,7 @@ pub(crate) struct Pace {
     pub(crate) urls: usize,
     pub(crate) timeout: f64,
     pub(crate) acquire_timeout: f64,
+    pub(crate) wait: f64,
 }
 
 /// A source of random numbers in [0, 1), or of request ids.
@@ -58,6 +61,7 @@ pub(crate) struct Protocol {
     /// When this request id was first sent with an unknown outcome.
     first_unknown: Option<Reading>,
     rounds: Rounds,
+    waiting: Waiting,
     maybe_sent: bool,
     /// When the next call is due, when to stop acquiring or releasing, and when the token was saved, on the boot clock.
     due: Option<f64>,
@@ -82,6 +86,7 @@ impl Protocol {
             request_id: String::new(),
             first_unknown: None,
             rounds: Rounds::new(pace.urls),
+            waiting: Waiting::default(),
             maybe_sent: false,
             due: None,
             give_up: 0.0,
@@ -105,6 +110,7 @@ impl Protocol {
         self.standing = Standing::of(Phase::Starting, None, None);
         self.kept = kept;
         self.give_up = now.boot + self.pace.acquire_timeout;
+        self.waiting = Waiting::new(now.boot, self.pace.wait);
         self.use_new_request_id();
         match loan {
             Some(loan) => self.count(loan, now),
@@ -121,6 +127,7 @@ impl Protocol {
             Outcome::Done => self.idle(Ending::Confirmed),
             _ if self.standing.phase == Phase::Releasing => self.idle(Ending::Confirmed),
             Outcome::Granted { allowance, leader } => self.granted(call, sent, now, *allowance, leader),
+            Outcome::Queued(queued) => self.queued(call, sent, now, queued),
             Outcome::Denied(error) => self.denied(call, sent, now, error),
         }
         self.take_actions()
@@ -170,7 +177,11 @@ impl Protocol {
         }
         self.advance(now);
         if self.due.is_some_and(|due| now.boot >= due || self.has_ended_early(now)) {
-            self.send(now);
+            if self.waiting.is_on {
+                self.wait_on(now, 0.0);
+            } else {
+                self.send(now);
+            }
             return self.take_actions();
         }
         // An active seat changes only after a failed round: after suspend, the servers are asked first.
@@ -188,7 +199,13 @@ impl Protocol {
         let phase = self.standing.phase;
         let leftover = self.kept.leftover.clone().filter(|_| phase == Phase::Holding);
         self.loan = None;
-        self.session = self.session.take().or(leftover).filter(|_| phase != Phase::Over);
+        let ticket = std::mem::take(&mut self.waiting).ticket;
+        self.session = self
+            .session
+            .take()
+            .or(leftover)
+            .or(ticket)
+            .filter(|_| phase != Phase::Over);
         self.standing = Standing::of(Phase::Releasing, None, self.standing.error.take());
         // While starting, the file's token belongs to an earlier run. Cancelling the acquire does not release it.
         if phase != Phase::Starting {
@@ -259,20 +276,21 @@ impl Protocol {
     fn send(&mut self, now: &Reading) {
         self.due = None;
         let url = self.rounds.choose(self.standing.phase == Phase::Holding);
+        if let Some(poll) = self.waiting.poll(now.boot, url, self.pace.timeout) {
+            return self.actions.push(Action::Send(poll));
+        }
         let request = match self.session.clone() {
             Some(session_id) if self.standing.phase == Phase::Releasing => Request::Release { session_id },
             Some(session_id) => Request::Heartbeat { session_id },
             None => {
-                if self
-                    .first_unknown
-                    .as_ref()
-                    .is_some_and(|first| now.boot - first.boot > SAME_REQUEST_SECONDS)
-                {
+                let is_old = |first: &Reading| now.boot - first.boot > SAME_REQUEST_SECONDS;
+                if !self.waiting.has_place && self.first_unknown.as_ref().is_some_and(is_old) {
                     self.use_new_request_id();
                 }
                 Request::Acquire {
                     request_id: self.request_id.clone(),
                     replaces: self.kept.leftover.clone(),
+                    may_wait: self.pace.wait > 0.0 && self.standing.phase == Phase::Starting,
                 }
             }
         };
@@ -362,7 +380,7 @@ impl Protocol {
 
     fn fail(&mut self, error: Error) {
         self.standing = Standing::of(Phase::Idle, None, Some(error.clone()));
-        self.due = None;
+        (self.due, self.waiting) = (None, Waiting::default());
         self.actions.push(Action::Failed(error));
     }
 

@@ -7,10 +7,13 @@ use crate::error::{Error, ErrorKind};
 const RELEASED: &str = "The application released its seat when it was last closed, so it needs the server to start. To \
                         start without a network, borrow a seat beforehand.";
 
+const UNUSABLE: &str = "The stored or borrowed seat is for other units, or another program is using it.";
+
 /// The error of a failed start, with the reason why no stored token helped.
 pub(super) fn explained(error: Error, kept: &Kept, now: &Reading) -> Error {
     let (why, mark) = match (&kept.loan, &kept.token) {
         _ if error.kind() != ErrorKind::Connection => return error,
+        _ if kept.has_unusable => (UNUSABLE.to_owned(), None),
         (Some(loan), _) => {
             let until = minute(loan.token.allowance.expires_at());
             (

@@ -37,6 +37,12 @@ impl Rounds {
         self.failed = 0;
     }
 
+    /// A server has answered, so the round has not failed.
+    pub(super) fn reached(&mut self) {
+        self.tried.clear();
+        self.failed = 0;
+    }
+
     pub(super) fn answered(&mut self) {
         self.named_by = None;
     }

@@ -116,6 +116,8 @@ pub(crate) struct Standing {
     pub(crate) error: Option<Error>,
     /// When the server last granted a token, on this machine's wall clock.
     pub(crate) answered_at: Option<f64>,
+    /// The position in the queue, while the acquire waits there.
+    pub(crate) position: Option<u32>,
 }
 
 impl Standing {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use trust::{FingerprintHash, OfflineMode, Seconds, Seq, SessionClaims, UnixSeconds};
 
-use super::{Action, Call, HeldLoan, Kept, Mark, Missed, Outcome, Pace, Protocol, Request, Token};
+use super::{Action, Call, HeldLoan, Kept, Mark, Missed, Outcome, Pace, Protocol, Queued, Request, Token};
 use crate::allowance::{Allowance, Signed};
 use crate::clock::Reading;
 use crate::error::Error;
@@ -57,6 +57,7 @@ fn allowance(value: &Value) -> Allowance {
     Allowance {
         claims,
         dates: trust::LicenseDates::default(),
+        usage: trust::SessionUse::default(),
         signed: Signed {
             session_id: text(&value["session_id"]).unwrap(),
             ..Signed::default()
@@ -87,6 +88,14 @@ fn outcome(step: &Value) -> Outcome {
             leader: index(&step["leader"]),
         };
     }
+    if let Some(queued) = step.get("queued") {
+        return Outcome::Queued(Queued {
+            position: index(&queued["position"]).unwrap().try_into().unwrap(),
+            is_ready: queued["is_ready"] == true,
+            ticket: text(&queued["ticket"]),
+            retry_after: queued["retry_after"].as_f64(),
+        });
+    }
     if let Some(status) = step["status"].as_u64() {
         return Outcome::of_problem(Error::from_problem(
             status.try_into().unwrap(),
@@ -110,9 +119,18 @@ fn outcome(step: &Value) -> Outcome {
 fn written(action: &Action) -> Value {
     let mark = |Mark { reached, at, unsaved }: &Mark| json!([reached, unsaved, [at.wall, at.boot, *at.boot_id]]);
     let call = |name: &str, Call { request, url, timeout }: &Call| match request {
-        Request::Acquire { request_id, replaces } => json!([name, "acquire", url, timeout, request_id, replaces]),
-        Request::Heartbeat { session_id } => json!([name, "heartbeat", url, timeout, session_id, null]),
-        Request::Release { session_id } => json!([name, "release", url, timeout, session_id, null]),
+        Request::Acquire {
+            request_id,
+            replaces,
+            may_wait,
+        } => json!([name, "acquire", url, timeout, request_id, replaces, may_wait]),
+        Request::Wait {
+            ticket,
+            position,
+            seconds,
+        } => json!([name, "wait", url, timeout, ticket, position, seconds]),
+        Request::Heartbeat { session_id } => json!([name, "heartbeat", url, timeout, session_id]),
+        Request::Release { session_id } => json!([name, "release", url, timeout, session_id]),
     };
     match action {
         Action::Send(sent) => call("send", sent),
@@ -126,6 +144,7 @@ fn written(action: &Action) -> Value {
             change.state.to_string(),
             change.reason.as_ref().map(Error::code)
         ]),
+        Action::Moved(position) => json!(["moved", position]),
         Action::Started => json!(["started"]),
         Action::Failed(error) => json!(["failed", error.code(), error.message()]),
         Action::Released(ending) => json!(["released", format!("{ending:?}").to_lowercase()]),
@@ -138,6 +157,7 @@ fn replay(trace: &Value) {
         urls: index(&pace["urls"]).unwrap(),
         timeout: number(&pace["timeout"]),
         acquire_timeout: number(&pace["acquire_timeout"]),
+        wait: number(&pace["wait"]),
     };
     let (mut chances, mut ids) = (trace["chances"].as_array().unwrap().clone().into_iter(), 1..);
     let chance = Box::new(move || number(&chances.next().unwrap()));
@@ -155,6 +175,7 @@ fn replay(trace: &Value) {
                         leftover,
                         loan: loan(&kept["loan"]),
                         was_released,
+                        has_unusable: false,
                     },
                 )
             }

@@ -13,7 +13,7 @@ pub(crate) use macos::{boot_id, platform_ids, proxy_settings};
 #[cfg(unix)]
 pub use unix::spawn;
 #[cfg(unix)]
-pub(crate) use unix::{host_name, name, seconds_since_boot};
+pub(crate) use unix::{host_name, name, seconds_since_boot, user_name};
 #[cfg(windows)]
 pub use windows::spawn;
 #[cfg(windows)]
@@ -65,4 +65,10 @@ pub(crate) fn platform_ids() -> Option<PlatformIds> {
 #[cfg(not(any(windows, target_os = "macos")))]
 pub(crate) fn proxy_settings() -> ProxySettings {
     ProxySettings::default()
+}
+
+/// Windows names the account in the variable `USERNAME`.
+#[cfg(windows)]
+pub(crate) const fn user_name() -> Option<String> {
+    None
 }

@@ -1,6 +1,6 @@
 //! Linux and macOS.
 
-use std::ffi::{c_char, c_void};
+use std::ffi::{CStr, c_char, c_void};
 use std::io;
 use std::mem::zeroed;
 use std::sync::Once;
@@ -47,6 +47,23 @@ fn text(field: &[c_char]) -> String {
 
 pub(crate) fn host_name() -> String {
     text(&uname().nodename)
+}
+
+/// The name of the account that runs this process, if it has one.
+pub(crate) fn user_name() -> Option<String> {
+    let (mut texts, mut found) = ([0; 4096], std::ptr::null_mut());
+    // SAFETY: zeros are a valid entry. If one is found, its name ends with a zero and lies in `texts`.
+    unsafe {
+        let mut entry: libc::passwd = zeroed();
+        libc::getpwuid_r(
+            libc::getuid(),
+            &raw mut entry,
+            texts.as_mut_ptr(),
+            texts.len(),
+            &raw mut found,
+        );
+        (!found.is_null()).then(|| CStr::from_ptr(entry.pw_name).to_string_lossy().into_owned())
+    }
 }
 
 /// The system's name and version.

@@ -69,9 +69,9 @@ impl Ledger {
         }
         self.machines
             .retain(|machine| request.header("usher-replace") != Some(&machine.id));
-        if !is_trial && self.listed().len() >= self.seats {
+        if !is_trial && self.listed().len() >= self.pool.seats {
             let (status, mut problem) = problem(409, "SEAT_LIMIT_REACHED");
-            (problem["limit"], problem["in_use"]) = (self.seats.into(), self.listed().len().into());
+            (problem["limit"], problem["in_use"]) = (self.pool.seats.into(), self.listed().len().into());
             problem["machines"] = self.listed().into();
             return (status, problem);
         }

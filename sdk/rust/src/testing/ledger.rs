@@ -1,16 +1,17 @@
 //! The seats of the fake server's license, and its signatures.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use trust::{
     EndlessClaims, FingerprintHash, IssuerClaims, IssuerLimits, LicenseDates, OfflineMode, PathLength, RootSet,
-    Seconds, Seq, SessionClaims, SessionSigner, SigningKey, UnixSeconds,
+    Seconds, Seq, SessionClaims, SessionSigner, SessionUse, SigningKey, UnixSeconds,
 };
 
 use super::activations::{Activated, OfflineFor};
+use super::pool::{Pool, Share};
 use crate::allowance::Display;
-use crate::digest::{hex, random};
+use crate::digest::random;
 use crate::release_date::ReleaseDate;
 use crate::seat::Entitlement;
 
@@ -56,7 +57,7 @@ impl Request {
 
 pub(super) struct Ledger {
     pub(super) root: String,
-    pub(super) seats: usize,
+    pub(super) pool: Pool,
     pub(super) entitlements: BTreeMap<String, Entitlement>,
     /// The answer to every call except a release, if there is one.
     pub(super) refusal: Option<Answer>,
@@ -68,8 +69,6 @@ pub(super) struct Ledger {
     pub(super) certificate: String,
     pub(super) endless: EndlessClaims,
     pub(super) endless_certificate: String,
-    /// The machine and the end of each session, by its id.
-    sessions: BTreeMap<String, (String, u64)>,
     pub(super) seq: u64,
 }
 
@@ -115,7 +114,10 @@ impl Ledger {
         let chain = trust::verify_chain_undated(&[&certificate], &roots).expect("the root has signed it");
         Self {
             root: roots.to_json(),
-            seats: 1,
+            pool: Pool {
+                seats: 1,
+                ..Pool::default()
+            },
             entitlements: BTreeMap::new(),
             refusal: None,
             offline_for: None,
@@ -125,18 +127,8 @@ impl Ledger {
             certificate,
             endless_certificate: trust::issue_endless_certificate(&root, &endless).expect("the root may sign it"),
             endless,
-            sessions: BTreeMap::new(),
             seq: 0,
         }
-    }
-
-    /// The machines with a live session.
-    pub(super) fn holders(&self, now: u64) -> BTreeSet<&str> {
-        self.sessions
-            .values()
-            .filter(|(_, end)| now < *end)
-            .map(|(machine, _)| machine.as_str())
-            .collect()
     }
 
     const fn dates(&self) -> LicenseDates {
@@ -154,13 +146,13 @@ impl Ledger {
     }
 
     pub(super) fn answer(&mut self, request: &Request, now: u64) -> Answer {
-        self.sessions.retain(|_, (_, end)| now < *end);
+        self.pool.sessions.retain(|session| now < session.ends);
         let text = |member: &str| request.text(member).to_owned();
         let (group, call) = request.call().unwrap_or_default();
         match (call, &self.refusal) {
             ("release", _) => (
                 200,
-                json!({"released": self.sessions.remove(&text("session_id")).is_some()}),
+                json!({"released": self.pool.remove(&text("session_id")).is_some()}),
             ),
             (_, Some(refusal)) => refusal.clone(),
             _ if group == "activations" => self.answer_machine(call, request, now),
@@ -169,25 +161,20 @@ impl Ledger {
             ("check", _) => (200, json!({"status": "active"})),
             ("acquire", _) if !self.covers(request) => problem(403, "UPDATES_ENDED"),
             ("acquire", _) if self.offline_for.is_some() => self.activate(request, now),
-            ("acquire", _) => {
-                self.sessions.remove(&text("replaces"));
-                let (machine, holders) = (text("hardware_id"), self.holders(now));
-                if !holders.contains(&*machine) && holders.len() >= self.seats {
-                    let (status, mut problem) = problem(409, "SEAT_LIMIT_REACHED");
-                    (problem["limit"], problem["in_use"]) = (self.seats.into(), holders.len().into());
-                    return (status, problem);
-                }
-                self.grant(format!("sid_{}", hex(&random::<13>())), machine, now)
-            }
-            ("heartbeat", _) => match self.sessions.remove_entry(&text("session_id")) {
-                Some((id, (machine, _))) => self.grant(id, machine, now),
+            ("acquire", _) => match self.pool.acquire(request) {
+                Ok(share) => self.grant(share, now),
+                Err(answer) => answer,
+            },
+            ("wait", _) => self.pool.poll(request.text("ticket")),
+            ("heartbeat", _) => match self.pool.remove(&text("session_id")) {
+                Some(share) => self.grant(share, now),
                 None => problem(404, "SESSION_NOT_FOUND"),
             },
             _ => problem(404, "INVALID_REQUEST"),
         }
     }
 
-    fn grant(&mut self, id: String, machine: String, now: u64) -> Answer {
+    fn grant(&mut self, mut share: Share, now: u64) -> Answer {
         self.seq += 1;
         let claims = SessionClaims {
             cluster: name("clu_fake"),
@@ -195,25 +182,32 @@ impl Ledger {
             license: name("lic_fake"),
             customer: name("cus_fake"),
             plan: name("pro"),
-            session: name(&id.replace("sid_", "ses_")),
+            session: name(&share.id.replace("sid_", "ses_")),
             seq: Seq::new(self.seq),
             issued_at: UnixSeconds::new(now),
             expires_at: UnixSeconds::new(now + TOKEN_LIFE),
             grace_ends_at: UnixSeconds::new(now + GRACE),
             offline: OfflineMode::Lenient,
             heartbeat: Seconds::new(HEARTBEAT),
-            fingerprint: FingerprintHash::of(&machine),
+            fingerprint: FingerprintHash::of(&share.machine),
             entitlements: self.entitlements.clone(),
         };
-        let Ok(token) = self
-            .signer
-            .sign_2(&claims, &self.dates(), &trust::SessionUse::default())
-        else {
+        let usage = SessionUse {
+            named: share.named.clone(),
+            adds_up: !share.named.is_empty(),
+        };
+        let Ok(token) = self.signer.sign_2(&claims, &self.dates(), &usage) else {
             return problem(500, "INTERNAL");
         };
-        let answer =
-            json!({"session_id": id, "signed_token": token, "chain": [self.certificate], "plan": {"name": "Pro"}});
-        self.sessions.insert(id, (machine, now + TTL));
+        let answer = json!({
+            "session_id": share.id,
+            "signed_token": token,
+            "chain": [self.certificate],
+            "plan": {"name": "Pro"},
+            "units": share.named,
+        });
+        share.ends = now + TTL;
+        self.pool.sessions.push(share);
         (200, answer)
     }
 }

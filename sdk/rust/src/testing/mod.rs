@@ -17,6 +17,7 @@
 mod activations;
 mod clock;
 mod ledger;
+mod pool;
 mod server;
 
 pub use activations::OfflineFor;

@@ -3,13 +3,13 @@
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::thread::Builder;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use super::activations::OfflineFor;
 use super::clock::ManualClock;
-use super::ledger::{LICENSE_KEY, Ledger, Request, TRIAL_KEY, problem};
+use super::ledger::{Answer, LICENSE_KEY, Ledger, Request, TRIAL_KEY, problem};
 use crate::digest::{hex, random};
 use crate::options::Options;
 use crate::seat::Entitlement;
@@ -47,8 +47,13 @@ impl FakeUsher {
         let (address, weak, theirs) = (listener.local_addr()?, Arc::downgrade(&served), clock.clone());
         crate::system::spawn(Builder::new().name("usher-fake".to_owned()), move || {
             for stream in listener.incoming().flatten() {
-                let Some(served) = weak.upgrade() else { return };
-                let _ = serve(&stream, &served, &theirs);
+                if weak.strong_count() == 0 {
+                    return;
+                }
+                // On a separate thread, because a poll is held.
+                let (served, clock) = (weak.clone(), theirs.clone());
+                let thread = Builder::new().name("usher-fake-call".to_owned());
+                let _ = crate::system::spawn(thread, move || drop(serve(&stream, &served, &clock)));
             }
         })?;
         Ok(Self {
@@ -86,7 +91,12 @@ impl FakeUsher {
 
     /// Sets the number of seats.
     pub fn set_seats(&self, seats: usize) {
-        self.served().ledger.seats = seats;
+        self.served().ledger.pool.seats = seats;
+    }
+
+    /// Sets the amount of a unit, which adds up over sessions.
+    pub fn set_unit(&self, name: &str, amount: u64) {
+        self.served().ledger.pool.amounts.insert(name.to_owned(), amount);
     }
 
     /// Makes the license's seats activations, which are checked once a day.
@@ -128,7 +138,12 @@ impl FakeUsher {
     /// How many seats are held or activated.
     pub fn seats_in_use(&self) -> usize {
         let ledger = &self.served().ledger;
-        ledger.holders(seconds(&self.clock)).len() + ledger.listed().len()
+        ledger.pool.holders(seconds(&self.clock)).len() + ledger.listed().len()
+    }
+
+    /// How many requests wait in the queue.
+    pub fn waiting(&self) -> usize {
+        self.served().ledger.pool.tickets.len()
     }
 
     fn served(&self) -> MutexGuard<'_, Served> {
@@ -154,7 +169,28 @@ fn seconds(clock: &ManualClock) -> u64 {
         .as_secs()
 }
 
-fn serve(mut stream: &TcpStream, served: &Mutex<Served>, clock: &ManualClock) -> io::Result<()> {
+/// `None` if the server is unreachable or closed. A poll is held until there is news, or until its seconds have passed on
+/// the manual or the real clock.
+fn answer(request: &Request, served: &Weak<Mutex<Served>>, clock: &ManualClock) -> Option<Answer> {
+    let held_for = request.body["seconds"].as_u64().unwrap_or_default();
+    let (ends, begun) = (seconds(clock) + held_for, Instant::now());
+    loop {
+        let (status, answer) = {
+            let served = served.upgrade()?;
+            let mut served = served.lock().unwrap_or_else(PoisonError::into_inner);
+            served
+                .is_reachable
+                .then(|| served.ledger.answer(request, seconds(clock)))?
+        };
+        let is_unchanged = answer["ready"] == false && answer["position"] == request.body["position"];
+        if !is_unchanged || seconds(clock) >= ends || begun.elapsed().as_secs() >= held_for {
+            return Some((status, answer));
+        }
+        std::thread::sleep(Duration::from_millis(5));
+    }
+}
+
+fn serve(mut stream: &TcpStream, served: &Weak<Mutex<Served>>, clock: &ManualClock) -> io::Result<()> {
     stream.set_read_timeout(Some(Duration::from_secs(10)))?;
     let mut reader = BufReader::new(stream);
     let head: Vec<String> = (&mut reader)
@@ -168,11 +204,9 @@ fn serve(mut stream: &TcpStream, served: &Mutex<Served>, clock: &ManualClock) ->
     };
     let length = request.header("content-length").and_then(|length| length.parse().ok());
     request.body = serde_json::from_reader(reader.take(length.unwrap_or(0)))?;
-    let mut served = served.lock().unwrap_or_else(PoisonError::into_inner);
-    if !served.is_reachable {
+    let Some((status, answer)) = answer(&request, served, clock) else {
         return Ok(());
-    }
-    let (status, answer) = served.ledger.answer(&request, seconds(clock));
+    };
     let answer = answer.to_string();
     let headers = format!(
         "Content-Type: application/json\r\nContent-Length: {}\r\nConnection: close",

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from types import MappingProxyType
-from typing import Any, Dict, List, Mapping, Optional
+from typing import Any, Collection, Dict, List, Mapping, Optional, Tuple, Union
 
 from .._claims import Entitlement
+from ._units import Share, in_use
 from ._vendor import new_id
 
 
@@ -15,7 +16,7 @@ class Plan:
     """The license's terms. A field that a test changes counts from the next answer on.
 
     `ttl_seconds` is how long a session without heartbeats keeps its seat, as in the API's plans. Its token ends a
-    little earlier. The fields from `seat` on are for activations and dates; times are seconds since 1970.
+    little earlier. The fields from `seat` on are for activations, dates and units; times are seconds since 1970.
     """
 
     seats: int = 1
@@ -39,6 +40,15 @@ class Plan:
     late_seconds: int = 0
     updates_until: Optional[float] = None
     renewal_url: Optional[str] = None
+    units: Mapping[str, int] = field(default_factory=dict)
+    """The amount of each unit."""
+    largest: Collection[str] = ()
+    """The units of which only a machine's largest use counts. The others add up."""
+    counted_features: Mapping[str, Tuple[str, int]] = field(default_factory=dict)
+    """The unit and the cost of each."""
+    default_use: Optional[Mapping[str, int]] = field(default_factory=dict)
+    """What a request that names nothing is charged. With None it is refused."""
+    has_queue: bool = True
 
     @property
     def token_seconds(self) -> float:
@@ -57,10 +67,36 @@ class Session:
     iat: float
     seq: int
     expires_at: float
+    use: Mapping[str, int] = field(default_factory=dict)
+    """What its request named."""
+    units: Mapping[str, int] = field(default_factory=dict)
 
     def is_live(self, now: float) -> bool:
         """Return whether it still holds its seat."""
         return now < self.expires_at
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """The members of an acquire."""
+
+    hardware_id: str
+    request_id: str
+    replaces: Optional[str]
+    client: Mapping[str, str]
+    use: Mapping[str, int]
+
+
+@dataclass
+class Ticket:
+    """A request in the queue."""
+
+    session_id: str = field(repr=False)
+    wanted: Wanted
+    share: Share
+    asked_at: float
+    polls: int = 0
+    """How many polls the server is holding."""
 
 
 class Problem(Exception):
@@ -87,6 +123,7 @@ class Ledger:
         self._by_request: Dict[str, str] = {}
         self._ended: Dict[str, str] = {}
         self._seq = 0
+        self._tickets: List[Ticket] = []
 
     def live(self, now: float) -> List[Session]:
         """Return the sessions that hold a seat."""
@@ -96,30 +133,103 @@ class Ledger:
         """Return the number of machines with a session: the sessions of one machine share a seat."""
         return len({session.hardware_id for session in self.live(now)})
 
-    def acquire(
-        self, now: float, hardware_id: str, request_id: str, replaces: Optional[str], client: Mapping[str, str]
-    ) -> Session:
-        """Grant a seat or refuse it. A repeated request returns the same session."""
-        known = self._sessions.get(self._by_request.get(f"{hardware_id} {request_id}", ""))
+    def units_in_use(self, now: float) -> Dict[str, int]:
+        """Return how much of each unit the sessions hold."""
+        return in_use(self._shares(now), self.plan.largest)
+
+    def acquire(self, now: float, wanted: Wanted, *, may_wait: bool) -> Union[Session, Ticket]:
+        """Grant a seat, give a ticket, or refuse. A repeated request returns the same session or ticket."""
+        key = f"{wanted.hardware_id} {wanted.request_id}"
+        earlier = self._by_request.get(key, "")
+        known = self._sessions.get(earlier)
         if known is not None and known.is_live(now):
             return known
-        if replaces is not None and self._holder_of(replaces) == hardware_id:
-            self._end(replaces, "SESSION_RELEASED")
-        others = {session.hardware_id for session in self.live(now)} - {hardware_id}
+        share, ticket = Share(wanted.hardware_id, self._cost(wanted.use)), self.ticket(now, earlier)
+        refusal = self._refusal(now, wanted, share, self._set_aside(now, before=ticket))
+        if refusal is None:
+            self._tickets = [other for other in self._tickets if other is not ticket]
+            session = self._grant(now, ticket.session_id if ticket else new_id("sid_"), wanted, share)
+            self._by_request[key] = session.session_id
+            return session
+        if not (may_wait and self.plan.has_queue):
+            raise refusal
+        if ticket is None:
+            ticket = Ticket(new_id("sid_"), wanted, share, now)
+            self._tickets.append(ticket)
+            self._by_request[key] = ticket.session_id
+        ticket.asked_at = now
+        return ticket
+
+    def queue(self, now: float) -> List[Ticket]:
+        """Return the tickets in their order. One that was not asked for during the ttl has lapsed."""
+        self._tickets = [one for one in self._tickets if one.polls or now < one.asked_at + self.plan.ttl_seconds]
+        return self._tickets
+
+    def ticket(self, now: float, session_id: str) -> Optional[Ticket]:
+        """Return the ticket with this secret, if it is in the queue."""
+        return next((ticket for ticket in self.queue(now) if ticket.session_id == session_id), None)
+
+    def place(self, now: float, ticket: Ticket) -> Dict[str, Any]:
+        """Return the members `position` and `ready` of an answer."""
+        refusal = self._refusal(now, ticket.wanted, ticket.share, self._set_aside(now, before=ticket))
+        return {"position": self._tickets.index(ticket) + 1, "ready": refusal is None}
+
+    def _set_aside(self, now: float, before: Optional[Ticket]) -> List[Share]:
+        """Return the shares of the earlier tickets that fit. A smaller request may pass those that do not."""
+        shares: List[Share] = []
+        for ticket in self.queue(now):
+            if ticket is before:
+                break
+            if self._refusal(now, ticket.wanted, ticket.share, shares) is None:
+                shares.append(ticket.share)
+        return shares
+
+    def _cost(self, use: Mapping[str, int]) -> Dict[str, int]:
+        plan = self.plan
+        if not use and plan.units and plan.default_use is None:
+            raise Problem("USE_REQUIRED", 403, "The request must name its units")
+        units: Dict[str, int] = {}
+        for name, count in (use or plan.default_use or {}).items():
+            unit, cost = plan.counted_features.get(name, (name, 1))
+            if unit not in plan.units:
+                errors = [{"field": "use", "problem": f"the plan has no unit {name}"}]
+                raise Problem("INVALID_REQUEST", 400, f"The plan has no unit {name}", errors=errors)
+            units[unit] = units.get(unit, 0) + count * cost
+        for unit, count in units.items():
+            if count > plan.units[unit]:
+                title = f"The request needs {count} {unit}, and the license has {plan.units[unit]}"
+                raise Problem("USE_TOO_LARGE", 403, title, unit=unit, wanted=count, limit=plan.units[unit])
+        return units
+
+    def _shares(self, now: float, without: Optional[str] = None) -> List[Share]:
+        return [Share(one.hardware_id, one.units) for one in self.live(now) if one.session_id != without]
+
+    def _replaced(self, wanted: Wanted) -> Optional[str]:
+        return wanted.replaces if wanted.replaces and self._holder_of(wanted.replaces) == wanted.hardware_id else None
+
+    def _refusal(self, now: float, wanted: Wanted, share: Share, set_aside: List[Share]) -> Optional[Problem]:
+        taken = [*self._shares(now, without=self._replaced(wanted)), *set_aside]
+        others = {one.hardware_id for one in taken} - {share.hardware_id}
         if len(others) >= self.plan.seats:
-            raise self._seat_limit(now, len(others))
+            return self._seat_limit(now, len(others))
+        before, after = in_use(taken, self.plan.largest), in_use([*taken, share], self.plan.largest)
+        for unit, count in share.units.items():
+            limit = self.plan.units.get(unit, 0)
+            if after[unit] > limit:
+                members = {"unit": unit, "wanted": count, "limit": limit, "in_use": before.get(unit, 0)}
+                return Problem("UNIT_LIMIT_REACHED", 409, f"Fewer than {count} {unit} are free", **members)
+        return None
+
+    def _grant(self, now: float, session_id: str, wanted: Wanted, share: Share) -> Session:
+        replaced = self._replaced(wanted)
+        if replaced is not None:
+            self._end(replaced, "SESSION_RELEASED")
         self._seq += 1
+        client, ends = MappingProxyType(dict(wanted.client)), now + self.plan.ttl_seconds
         session = Session(
-            new_id("sid_"),
-            new_id("ses_"),
-            hardware_id,
-            MappingProxyType(dict(client)),
-            now,
-            self._seq,
-            now + self.plan.ttl_seconds,
+            session_id, new_id("ses_"), wanted.hardware_id, client, now, self._seq, ends, wanted.use, share.units
         )
-        self._sessions[session.session_id] = session
-        self._by_request[f"{hardware_id} {request_id}"] = session.session_id
+        self._sessions[session_id] = session
         return session
 
     def heartbeat(self, now: float, session_id: str) -> Session:
@@ -137,7 +247,11 @@ class Ledger:
         return session
 
     def release(self, now: float, session_id: str) -> bool:
-        """End a session; return False if it had already ended."""
+        """End a session or a ticket; return False if it had already ended."""
+        ticket = self.ticket(now, session_id)
+        if ticket is not None:
+            self._tickets.remove(ticket)
+            return True
         session = self._sessions.get(session_id)
         if session is None or session_id in self._ended or not session.is_live(now):
             return False

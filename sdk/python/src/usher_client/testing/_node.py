@@ -40,7 +40,7 @@ class Answer:
         """Return the content type and the bytes."""
         if self.raw is not None:
             return self.raw
-        kind = "application/json" if self.status == 200 else "application/problem+json"
+        kind = "application/json" if self.status in (200, 202) else "application/problem+json"
         return kind, json.dumps(self.body).encode("utf-8")
 
 
@@ -99,6 +99,7 @@ def _bound(port: int) -> socket.socket:
 class _Server(ThreadingHTTPServer):
     daemon_threads = True
     block_on_close = False
+    request_queue_size = 512
 
     def __init__(self, bound: socket.socket, index: int, respond: Respond, tls: Optional[ssl.SSLContext]) -> None:
         super().__init__(bound.getsockname(), _Handler, bind_and_activate=False)

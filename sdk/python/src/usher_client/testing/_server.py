@@ -12,7 +12,7 @@ from collections import deque
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import TracebackType
-from typing import Any, Deque, Dict, Iterator, List, Mapping, Optional, Tuple, Type
+from typing import Any, Deque, Dict, Iterator, List, Mapping, Optional, Tuple, Type, Union
 
 from .._allowance import STRICT
 from .._api import aseat, seat
@@ -27,7 +27,7 @@ from .._trust import fingerprint_hash
 from ._activations import Activation, Activations, check_dates, dates
 from ._answers import STATUS, misunderstood, problem_answer, rfc3339
 from ._clock import ManualClock
-from ._ledger import Ledger, Plan, Problem, Session
+from ._ledger import Ledger, Plan, Problem, Session, Ticket, Wanted
 from ._node import Answer, Node, Request
 from ._tls import make_tls
 from ._users import Users
@@ -37,16 +37,19 @@ LICENSE_KEY = "CODITECT-FAKE0-TEST0-FAKE0-TEST0-FAKE0-2JXMW"
 TRIAL_KEY = "CODITECT-FAKE0-TEST0-FAKE0-TEST0-DEM00-0Q4PB"
 # A session token has room for this many bytes of entitlements.
 OLD_TOKEN_ENTITLEMENT_BYTES = 256
+# A poll that is held notices a moved clock or a changed plan within this time.
+_LOOK_UP_SECONDS = 0.05
 _FACTS = {"instance", "hostname", "app", "version", "os", "sdk"}
 _METHODS = {"licenses/heartbeat": ("PUT",), "licenses/release": ("POST", "DELETE")}
 _FIELDS = {
     "activations/check": {"permit", "hardware_id", "client"},
     "activations/deactivate": {"permit", "hardware_id"},
     "activations/list": {"license_key"},
-    "licenses/acquire": {"license_key", "hardware_id", "jwt_token", "request_id", "replaces", "client"},
+    "licenses/acquire": {"license_key", "hardware_id", "jwt_token", "request_id", "replaces", "client", "use"},
     "licenses/check": {"license_key"},
     "licenses/heartbeat": {"session_id"},
     "licenses/release": {"session_id"},
+    "licenses/wait": {"ticket", "position", "seconds"},
 }
 
 
@@ -78,17 +81,20 @@ class FakeUsher:
         certificate: Optional[Mapping[str, Any]] = None,
         users: bool = False,
         seat: str = "floating",
+        units: Optional[Mapping[str, int]] = None,
     ) -> None:
         """Create keys and listen. `certificate` overrides claims of the cluster's certificate.
 
         With `users`, an acquire needs the token of a user who has signed in with `login()`. With `seat="activation"`,
-        machines are activated. `plan` has the other terms, and `trial_key` starts a trial.
+        machines are activated. `units` are amounts such as `{"cores": 64}`. `plan` has the other terms, and
+        `trial_key` starts a trial.
         """
         self.clock: Clock = clock or SystemClock()
         self.plan = Plan(seats, ttl_seconds, heartbeat_seconds, offline, grace_seconds, entitlements or {}, product)
         if seat not in ("floating", "activation"):
             raise ValueError(f'seat is {seat!r}; give "floating" or "activation".')
         self.plan.seat = seat
+        self.plan.units = dict(units or {})
         self.license_key = LICENSE_KEY
         self.trial_key = TRIAL_KEY
         self.latency_seconds = 0.0
@@ -98,7 +104,8 @@ class FakeUsher:
         self._activations = Activations(self._ledger, self._vendor, self.now)
         self._users = Users(self.now)
         self._needs_user = users
-        self._guard = threading.RLock()
+        self._guard = threading.Condition()
+        self._is_closed = False
         self._refusals: Deque[_Refusal] = deque()
         self._lost_answers = 0
         self._foreign: Dict[int, Answer] = {}
@@ -182,6 +189,18 @@ class FakeUsher:
             return self._ledger.seats_in_use(self.now()) + len(self._activations.paid)
 
     @property
+    def units_in_use(self) -> Dict[str, int]:
+        """How much of each unit the sessions hold."""
+        with self._guard:
+            return self._ledger.units_in_use(self.now())
+
+    @property
+    def waiting(self) -> int:
+        """How many requests wait in the queue."""
+        with self._guard:
+            return len(self._ledger.queue(self.now()))
+
+    @property
     def activations(self) -> List[Activation]:
         """The activated machines, without those on trial."""
         with self._guard:
@@ -197,7 +216,7 @@ class FakeUsher:
     def refuse(self, code: str, *calls: str, times: Optional[int] = None, **members: Any) -> None:
         """Refuse `calls` with a problem of this `code`.
 
-        The calls are `acquire`, `heartbeat`, `release`, `check`, `deactivate` and `list`; all if none is named.
+        The calls are `acquire`, `heartbeat`, `release`, `wait`, `check`, `deactivate` and `list`; by default all.
         For the next `times` calls, or until `allow`. `members` go into the problem, such as `retry_after=3`
         or, for a code that only later servers know, `status=503`.
         """
@@ -266,6 +285,7 @@ class FakeUsher:
 
     def close(self) -> None:
         """Stop, and delete the state files."""
+        self._is_closed = True
         for node in self._nodes:
             node.close()
         self._directory.cleanup()
@@ -290,9 +310,12 @@ class FakeUsher:
             if request.node in self._foreign:
                 return self._foreign[request.node]
             try:
-                answer = Answer(200, self._serve(request))
+                body = self._serve(request)
+                answer = Answer(202 if "ticket" in body else 200, body)
             except Problem as problem:
                 answer = problem_answer(problem)
+            if not request.path.endswith("/wait"):
+                self._guard.notify_all()
             answer = self._replayed(answer)
             answer = replace(answer, headers={**answer.headers, "Usher-Time": rfc3339(self.now())})
             if self._lost_answers > 0:
@@ -337,7 +360,12 @@ class FakeUsher:
             }
         if call == "acquire":
             check_dates(self.plan, request)
-            return self._granted(self._acquire(request.body))
+            got = self._acquire(request.body, may_wait=request.headers.get("usher-wait") == "true")
+            if isinstance(got, Ticket):
+                return {"ticket": got.session_id, **self._ledger.place(self.now(), got)}
+            return self._granted(got)
+        if call == "wait":
+            return self._poll(request.body)
         session_id = str(request.body.get("session_id"))
         if call == "heartbeat":
             return self._granted(self._ledger.heartbeat(self.now(), session_id))
@@ -356,7 +384,7 @@ class FakeUsher:
         status = members.pop("status", None) or STATUS.get(refusal.code, 403)
         raise Problem(refusal.code, status, f"Configured to answer {refusal.code}", **members)
 
-    def _acquire(self, body: Mapping[str, Any]) -> Session:
+    def _acquire(self, body: Mapping[str, Any], *, may_wait: bool) -> Union[Session, Ticket]:
         if self._needs_user:
             self._users.check(body.get("jwt_token"))
         hardware_id = str(body.get("hardware_id", ""))
@@ -366,8 +394,26 @@ class FakeUsher:
         unfit = [name for name, value in client.items() if name not in _FACTS or not _is_fact(value)]
         if unfit:
             raise misunderstood(f"client.{unfit[0]}", "expected at most 128 characters without control characters")
-        replaces = body.get("replaces")
-        return self._ledger.acquire(self.now(), hardware_id, str(body.get("request_id")), replaces, client)
+        wanted = Wanted(hardware_id, str(body.get("request_id")), body.get("replaces"), client, body.get("use") or {})
+        return self._ledger.acquire(self.now(), wanted, may_wait=may_wait)
+
+    def _poll(self, body: Mapping[str, Any]) -> Dict[str, Any]:
+        """Hold the call until there is news, or until its seconds have passed on the server's or the real clock."""
+        seconds = body.get("seconds", 20)
+        ends, really_ends = self.now() + seconds, time.monotonic() + seconds
+        while True:
+            ticket = self._ledger.ticket(self.now(), str(body.get("ticket")))
+            if ticket is None or self._is_closed:
+                raise Problem("NOT_FOUND", 404, "No such ticket")
+            place = self._ledger.place(self.now(), ticket)
+            is_over = self.now() >= ends or time.monotonic() >= really_ends
+            ticket.asked_at = self.now()
+            if place["ready"] or place["position"] != body.get("position") or is_over:
+                return place
+            ticket.polls += 1
+            self._guard.wait(_LOOK_UP_SECONDS)
+            ticket.polls -= 1
+            ticket.asked_at = self.now()
 
     def _granted(self, session: Session) -> Dict[str, Any]:
         plan = self.plan
@@ -375,7 +421,7 @@ class FakeUsher:
         exp = iat + int(plan.token_seconds)
         gex = exp if plan.offline == STRICT else max(iat + plan.grace_seconds, exp)
         is_large = len(json.dumps(dict(plan.entitlements))) > OLD_TOKEN_ENTITLEMENT_BYTES
-        is_token_2 = bool(plan.late_seconds or plan.updates_until or is_large)
+        is_token_2 = bool(plan.late_seconds or plan.updates_until or is_large or session.units)
         token = self._vendor.token(
             {
                 "aud": plan.product,
@@ -392,6 +438,8 @@ class FakeUsher:
                 "fph": fingerprint_hash(session.hardware_id),
                 "ent": dict(plan.entitlements),
                 **(dates(plan.license_expires_at, plan.updates_until) if is_token_2 else {}),
+                **({"use": dict(session.use)} if session.use else {}),
+                **({"sum": True} if set(session.units) - set(plan.largest) else {}),
             },
             SESSION_2_TYP if is_token_2 else SESSION_TYP,
         )
@@ -406,6 +454,7 @@ class FakeUsher:
             "heartbeat_seconds": plan.heartbeat_seconds,
             "offline": {"mode": plan.offline, "grace_seconds": gex - iat, "until": rfc3339(gex)},
             "seats": {"limit": plan.seats, "in_use": self._ledger.seats_in_use(self.now())},
+            **({"units": dict(session.units)} if session.units else {}),
             "entitlements": dict(plan.entitlements),
             "plan": {"code": plan.code, "name": plan.name},
             "license": {"id": self._ledger.license_id, "expires_at": None if ends is None else rfc3339(ends)},

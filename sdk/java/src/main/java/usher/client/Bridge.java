@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntConsumer;
 
 /** Calls the native library, whose bridge/calls.rs lists the calls. Members alternate between names and values. */
 final class Bridge {
@@ -43,18 +44,35 @@ final class Bridge {
 
   /** A call that waits for the network or the user. */
   static Json callInterruptibly(String name, Object... members) throws UsherException, InterruptedException {
+    return callInterruptibly(position -> {}, name, members);
+  }
+
+  /** The same for a call that may wait in the queue. */
+  static Json callInterruptibly(IntConsumer onPosition, String name, Object... members)
+      throws UsherException, InterruptedException {
     Object[] all = Arrays.copyOf(members, members.length + 2);
     all[members.length] = "background";
     all[members.length + 1] = true;
     Object job = call(name, all).value();
     while (!Thread.interrupted()) {
       Json result = call("result", "handle", job, "within", SLICE_SECONDS);
-      if (result.value() != null) {
+      if (result.get("position").value() != null) {
+        guarded(() -> onPosition.accept((int) result.get("position").integer().getAsLong()));
+      } else if (result.value() != null) {
         return result.get("done");
       }
     }
     call("free", "handle", job);
     throw new InterruptedException();
+  }
+
+  /** Runs a listener of the application, and logs what it throws. */
+  static void guarded(Runnable listener) {
+    try {
+      listener.run();
+    } catch (Throwable failure) {
+      System.getLogger("usher.client").log(System.Logger.Level.WARNING, "A seat's listener has failed", failure);
+    }
   }
 
   static double seconds(Duration time) {

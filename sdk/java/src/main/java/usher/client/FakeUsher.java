@@ -36,9 +36,19 @@ public final class FakeUsher implements AutoCloseable {
     return control("seats_in_use", null);
   }
 
+  /** How many requests wait in the queue. */
+  public long waiting() {
+    return control("waiting", null);
+  }
+
   /** Sets the number of seats. */
   public void setSeats(int seats) {
     control("seats", seats);
+  }
+
+  /** Sets the amount of a unit, which adds up over sessions. */
+  public void setUnit(String name, long amount) {
+    control("unit", List.of(name, amount));
   }
 
   /** Adds a feature, from the next answer on. */

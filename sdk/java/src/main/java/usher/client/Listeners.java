@@ -41,11 +41,7 @@ final class Listeners {
 
   private void deliver(StateChange change) {
     for (Consumer<StateChange> listener : listeners) {
-      try {
-        listener.accept(change);
-      } catch (Throwable failure) {
-        System.getLogger("usher.client").log(System.Logger.Level.WARNING, "A seat's listener has failed", failure);
-      }
+      Bridge.guarded(() -> listener.accept(change));
     }
   }
 }

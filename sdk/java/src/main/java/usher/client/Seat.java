@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** A seat. It is held until you close it or the JVM ends. */
 public final class Seat implements AutoCloseable {
@@ -74,6 +75,12 @@ public final class Seat implements AutoCloseable {
   /** A text, such as an edition, if the license has it and a seat is held. */
   public Optional<String> text(String name) {
     return read("entitlements").get(name).text();
+  }
+
+  /** The units that the seat holds, with counted features at their cost; none while no seat is held. */
+  public Map<String, Long> units() {
+    Map<String, Object> held = read("units").members();
+    return held.keySet().stream().collect(Collectors.toUnmodifiableMap(unit -> unit, unit -> (Long) held.get(unit)));
   }
 
   /** The seat's license. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
 
 /**
  * The settings of a seat, and the calls that need no seat. What you leave out comes from the variable that its comment
@@ -17,6 +18,8 @@ import java.util.concurrent.TimeoutException;
  */
 public final class SeatBuilder {
   private final Map<String, String> named = new HashMap<>();
+  private Map<String, Integer> counts = Map.of();
+  private IntConsumer onPosition = position -> {};
   private Object fakeServer;
   private boolean releasesAtExit = true;
 
@@ -102,6 +105,28 @@ public final class SeatBuilder {
     return set("replace", machine);
   }
 
+  /** The units and counted features of this job, such as {@code Map.of("cores", 16)}. It gets all of them or none. */
+  public SeatBuilder use(Map<String, Integer> counts) {
+    this.counts = Map.copyOf(counts);
+    return this;
+  }
+
+  /** How long to wait in the queue if the license is full. After that, the error is {@code WAIT_TIMED_OUT}. */
+  public SeatBuilder waitUpTo(Duration time) {
+    return set("wait", Double.toString(Bridge.seconds(time)));
+  }
+
+  /** Gets each new position in the queue, from 1, on the thread that acquires. What it throws is logged. */
+  public SeatBuilder onPosition(IntConsumer listener) {
+    onPosition = Objects.requireNonNull(listener, "listener");
+    return this;
+  }
+
+  /** The project that the use is charged to. {@code USHER_PROJECT} */
+  public SeatBuilder project(String name) {
+    return set("project", name);
+  }
+
   /** Pass false if your own shutdown hook needs the seat, and closes it. Hooks run at the same time. */
   public SeatBuilder releaseAtExit(boolean releasesAtExit) {
     this.releasesAtExit = releasesAtExit;
@@ -119,20 +144,21 @@ public final class SeatBuilder {
    * a network, a borrowed seat is used, or the stored token while its grace lasts.
    */
   public Seat acquire() throws UsherException, InterruptedException {
-    return acquire(options());
+    return acquire(options(), onPosition);
   }
 
-  private static Seat acquire(Object options) throws UsherException, InterruptedException {
-    return new Seat(Bridge.callInterruptibly("acquire", "options", options));
+  private static Seat acquire(Object options, IntConsumer listener) throws UsherException, InterruptedException {
+    return new Seat(Bridge.callInterruptibly(listener, "acquire", "options", options));
   }
 
   /** The same on another thread. If you cancel the future, a seat that was granted meanwhile is released. */
   public CompletableFuture<Seat> acquireAsync() {
     Object options = options();
+    IntConsumer listener = onPosition;
     CompletableFuture<Seat> result = new CompletableFuture<>();
     Thread thread = Bridge.startDaemon("usher-acquire", () -> {
       try {
-        Seat seat = acquire(options);
+        Seat seat = acquire(options, listener);
         if (!result.complete(seat)) {
           seat.close();
         }
@@ -197,6 +223,7 @@ public final class SeatBuilder {
   private Object options() {
     Map<String, Object> options = new HashMap<>();
     options.put("named", Map.copyOf(named));
+    options.put("counts", counts);
     options.put("fake", fakeServer);
     options.put("outlives_exit", !releasesAtExit);
     return options;

@@ -94,6 +94,26 @@ public class UsherException extends Exception {
     return details.get("in_use").integer();
   }
 
+  /** The unit that the refusal is about. */
+  public Optional<String> unit() {
+    return details.get("unit").text();
+  }
+
+  /** How much of the unit the request needs. */
+  public OptionalLong wanted() {
+    return details.get("wanted").integer();
+  }
+
+  /** The number of the administrator's rule that decided, from 1. */
+  public OptionalLong rule() {
+    return details.get("rule").integer();
+  }
+
+  /** For {@code WAIT_TIMED_OUT}: the last position in the queue. */
+  public OptionalLong position() {
+    return details.get("position").integer();
+  }
+
   /** If all activations are in use: the machines that {@link SeatBuilder#replace} can name. */
   public List<Machine> machines() {
     return details.get("machines").items(Machine::new);
@@ -176,7 +196,7 @@ public class UsherException extends Exception {
     }
   }
 
-  /** The license's seats are assigned to named users, and this user has none. */
+  /** The license's seats are assigned to named users, and this user has none; or a rule denies the request. */
   public static final class SeatNotAssigned extends UsherException {
     private static final long serialVersionUID = 1;
 
@@ -185,7 +205,7 @@ public class UsherException extends Exception {
     }
   }
 
-  /** All seats are in use, or another limit of the license is reached. */
+  /** All seats or units are in use, or another limit of the license is reached. */
   public static final class LimitReached extends UsherException {
     private static final long serialVersionUID = 1;
 

@@ -2,6 +2,7 @@ package usher.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toMap;
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -16,16 +17,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /** The driver for the conformance cases. sdk/spec/README.md describes the commands. */
 final class Driver {
   private final SeatBuilder builder = Seat.builder();
   private BlockingQueue<StateChange> changes;
+  private BlockingQueue<Integer> positions;
+  private CompletableFuture<Seat> acquiring;
   private Future<?> starting;
   private volatile Seat seat;
   private Login login;
@@ -58,6 +63,9 @@ final class Driver {
         start();
         starting.get();
         return true;
+      case "cancel":
+        acquiring.cancel(true);
+        return true;
       case "release":
         seat.release(time(words[1]));
         return true;
@@ -73,6 +81,9 @@ final class Driver {
     switch (words[0]) {
       case "wait":
         return of("started", hasStarted(time(words[1])));
+      case "position":
+        Integer position = positions.poll(time(words[1]).toNanos(), TimeUnit.NANOSECONDS);
+        return position == null ? of() : of("position", position);
       case "state":
         return written(seat);
       case "event":
@@ -130,10 +141,18 @@ final class Driver {
     methods.put("trial_key", () -> builder.trialKey(value));
     methods.put("keep_key", () -> builder.keepKey(Boolean.parseBoolean(value)));
     methods.put("replace", () -> builder.replace(value));
+    methods.put("use", () -> builder.use(counts(value)));
+    methods.put("wait", () -> builder.waitUpTo(time(value)));
+    methods.put("project", () -> builder.project(value));
     if (value.matches("\\d{4}-\\d\\d-\\d\\d")) {
       methods.put("released", () -> builder.released(LocalDate.parse(value)));
     }
     methods.getOrDefault(name, () -> builder.set(name, value)).run();
+  }
+
+  private static Map<String, Integer> counts(String text) {
+    Pattern pair = Pattern.compile("([^,]+)=([^,]+)");
+    return pair.matcher(text).results().collect(toMap(one -> one.group(1), one -> Integer.valueOf(one.group(2))));
   }
 
   private void start() {
@@ -142,7 +161,9 @@ final class Driver {
     }
     BlockingQueue<StateChange> own = new LinkedBlockingQueue<>();
     changes = own;
-    starting = builder.acquireAsync().thenAccept(acquired -> {
+    positions = new LinkedBlockingQueue<>();
+    acquiring = builder.onPosition(positions::add).acquireAsync();
+    starting = acquiring.thenAccept(acquired -> {
       seat = acquired;
       acquired.addListener(own::add);
     });
@@ -195,13 +216,13 @@ final class Driver {
       UsherException one = (UsherException) value;
       return of("code", one.code(), "message", one.getMessage(), "retryable", one.isRetryable(), "limit", one.limit(),
           "in_use", one.inUse(), "retry_after", one.retryAfter().map(Bridge::seconds), "machines", one.machines(),
-          "explanation_url", one.explanationUrl().map(String::valueOf), "renewal_url",
-          one.renewalUrl().map(String::valueOf));
+          "unit", one.unit(), "wanted", one.wanted(), "rule", one.rule(), "position", one.position(), "explanation_url",
+          one.explanationUrl().map(String::valueOf), "renewal_url", one.renewalUrl().map(String::valueOf));
     } else if (value instanceof Seat) {
       Seat one = (Seat) value;
-      return of("state", one.state(), "reason", one.reason(), "entitlements", one.entitlements(), "session",
-          one.session(), "hardware_id", one.hardwareId(), "last_contact", one.lastContact(), "license", one.license(),
-          "activation", one.activation(), "trial", one.isTrial(), "days_left", one.daysLeft(), "overdue",
+      return of("state", one.state(), "reason", one.reason(), "entitlements", one.entitlements(), "units", one.units(),
+          "session", one.session(), "hardware_id", one.hardwareId(), "last_contact", one.lastContact(), "license",
+          one.license(), "activation", one.activation(), "trial", one.isTrial(), "days_left", one.daysLeft(), "overdue",
           one.isOverdue(), "updates_until", one.updatesUntil(), "offline_until", one.offlineUntil(), "renewal_url",
           one.renewalUrl().map(String::valueOf));
     }

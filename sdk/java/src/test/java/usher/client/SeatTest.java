@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,21 @@ final class SeatTest {
     seat.close();
     assertEquals(List.of(State.IDLE, false, 0L), List.of(seat.state(), seat.has("gpu"), server.seatsInUse()));
     assertThrows(UsherException.SeatLost.class, seat::check);
+  }
+
+  @Test
+  void aJobWaitsForItsUnitsEvenIfTheListenerThrows() throws Exception {
+    server.setUnit("cores", 4);
+    Seat running = builder.use(Map.of("cores", 4)).acquire();
+    List<Long> waiting = new ArrayList<>();
+    builder.use(Map.of("cores", 3)).waitUpTo(Duration.ofHours(1)).onPosition(position -> {
+      waiting.add(server.waiting());
+      running.close();
+      throw new AssertionError("thrown on purpose");
+    });
+    try (Seat seat = builder.acquire()) {
+      assertEquals(List.of(Map.of("cores", 3L), List.of(1L)), List.of(seat.units(), waiting));
+    }
   }
 
   @Test

@@ -1,0 +1,66 @@
+"""What an application says that it uses: units and counted features, its project, and the system user."""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from types import MappingProxyType
+from typing import Any, Mapping, Optional
+
+from ._errors import ConfigurationError, InvalidRequest, UsherError
+
+Use = Mapping[str, int]
+
+NOTHING: Use = MappingProxyType({})
+NAMES_MAX = 16
+COUNT_MAX = 1_000_000_000
+_USER_VARIABLES = ("LOGNAME", "USER", "USERNAME")
+
+
+def read_use(use: Optional[Mapping[Any, Any]]) -> Use:
+    """Return a checked copy of the argument `use`."""
+    named = dict(use or {})
+    if len(named) > NAMES_MAX:
+        raise ConfigurationError(f"use has {len(named)} names; it may have {NAMES_MAX}.")
+    for name, count in named.items():
+        if not isinstance(name, str) or not re.fullmatch(r"[a-z][a-z0-9_-]{0,31}", name):
+            raise ConfigurationError(
+                f"use names {name!r:.40}; a name has 1 to 32 of a-z, 0-9, _ and -, and starts with a letter."
+            )
+        if name == "seats":
+            raise ConfigurationError("use names seats; leave it out, because every session takes one seat.")
+        if not isinstance(count, int) or isinstance(count, bool) or not 1 <= count <= COUNT_MAX:
+            raise ConfigurationError(f"use: the count of {name} must be a whole number from 1 to {COUNT_MAX:,}.")
+    return MappingProxyType(named)
+
+
+def system_user(env: Mapping[str, str]) -> Optional[str]:
+    """Return the name of the account that runs this process, if it has one."""
+    named = next((env[name] for name in _USER_VARIABLES if env.get(name, "").strip()), None)
+    if named is not None or sys.platform == "win32":
+        return named
+    import pwd
+
+    try:
+        return pwd.getpwuid(os.getuid()).pw_name
+    except KeyError:
+        return None
+
+
+def explain_old_server(error: UsherError, problem: Mapping[str, Any]) -> UsherError:
+    """Return an error for the user if the server does not know the member `use`; else `error`."""
+    faults = problem.get("errors")
+    if not isinstance(faults, list) or not any(map(_is_unknown_member, faults)):
+        return error
+    return InvalidRequest(
+        "This application needs counted units, and the license server is too old to count them.",
+        http_status=error.http_status,
+        request_id=error.request_id,
+        remedy="Ask the operator of the license server to upgrade it to version 0.3.0 or later.",
+    )
+
+
+def _is_unknown_member(fault: object) -> bool:
+    """Servers before 0.3.0 list the members that they know. The refusal of an unknown unit does not."""
+    return isinstance(fault, dict) and fault.get("field") == "use" and "`license_key`" in str(fault.get("problem"))
