@@ -113,6 +113,26 @@ fn every_session_token_2_gets_the_verdict_of_its_vector() {
 }
 
 #[test]
+fn only_a_session_token_2_states_its_use() {
+    let file = &file()["session_2"];
+    let stated = |name: &str| {
+        let case = file["good"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .find(|case| case["name"] == name);
+        serde_json::to_string(&vectors::verify(file, case.unwrap()).unwrap().usage).unwrap()
+    };
+    assert_eq!(
+        stated("with_use"),
+        r#"{"use":{"cores":4294967295,"solver":1},"sum":true}"#
+    );
+    assert_eq!(stated("default_use_that_adds_up"), r#"{"sum":true}"#);
+    assert_eq!(stated("use_that_does_not_add_up"), r#"{"use":{"cores":16}}"#);
+    assert_eq!(stated("first_type_ignores_use"), "{}");
+}
+
+#[test]
 fn a_root_file_names_withdrawn_keys_only_if_there_are_any() {
     assert!(!roots().to_json().contains("withdrawn"));
     let roots = roots().with_withdrawn([cluster().kid()]);
