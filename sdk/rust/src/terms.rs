@@ -103,8 +103,22 @@ impl Seat {
 
     /// The units that the seat holds, with counted features at their cost; empty while no seat is held.
     pub fn units(&self) -> BTreeMap<String, u64> {
-        self.while_entitled(|terms| Some(terms.display.units.clone()))
-            .unwrap_or_default()
+        let standing = self.standing();
+        let Some(token) = standing
+            .token
+            .as_ref()
+            .filter(|_| self.state_of(&standing).is_entitled())
+        else {
+            return BTreeMap::new();
+        };
+        let (shown, named) = (&token.allowance.signed.display.units, &token.allowance.usage.named);
+        if shown.is_empty() {
+            return named
+                .iter()
+                .map(|(name, count)| (name.clone(), (*count).into()))
+                .collect();
+        }
+        shown.clone()
     }
 
     /// The seat's license.

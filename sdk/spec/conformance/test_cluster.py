@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import time
 
 from usher_kit import until
@@ -82,12 +81,13 @@ def test_the_doctor_finds_a_revoked_license(sdk: Sdk, machine: Machine, vendor: 
 
 
 def test_jobs_keep_their_places_when_the_leader_is_killed(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
-    sold = vendor.sell(machine, *CORES)
+    sold = vendor.sell(machine, *CORES, *QUICK_BEATS, "--counted-feature", "solver=24:cores")
     leader = vendor.cluster.leader()
     machine.options["url"] = ",".join(sorted(vendor.cluster.urls, key=lambda url: url != leader.url))
-    holder = machine.run(sdk, real_time=True, use="cores=48", project="Wing ö").acquire()
+    holder = machine.run(sdk, real_time=True, use="solver=2", project="wing ö").acquire()
     (session,) = vendor.cluster.must("GET", f"/sessions?license={sold['id']}")["items"]
-    assert (holder.seat["units"], session["project"]) == ({"cores": 48}, "Wing ö")
+    holder.wait_for_contact(holder.seat["last_contact"])
+    assert (holder.seat["units"], session["project"]) == ({"cores": 48}, "wing ö")
     first, second = (machine.run(sdk, real_time=True, use="cores=64") for _ in range(2))
     error = first.error("acquire")
     assert (error["code"], error["unit"], error["in_use"]) == ("UNIT_LIMIT_REACHED", "cores", 48)
@@ -110,10 +110,10 @@ def test_a_loan_with_units_serves_one_job(
 ) -> None:
     sold = vendor.sell(machine, *CORES, "--entitlement", "usher.borrow_days=7")
     one, other = (machine.run_offline(sdk, url=f"http://{closed}", use="cores=8") for sdk in (first, second))
-    until_tomorrow = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 24 * HOUR))
-    asked = {"request": one.do("borrow-request")["request"], "until": until_tomorrow, "use": {"cores": 16}}
-    file = machine.folder / "seat.loan"
-    file.write_text(json.dumps(vendor.cluster.must("POST", f"/licenses/{sold['id']}/borrow", asked)))
+    request, file = machine.folder / "request", machine.folder / "seat.loan"
+    request.write_text(one.do("borrow-request")["request"])
+    terms = ("--until", "2d", "--use", "cores=16")
+    vendor.cluster.command("license", "borrow", sold["id"], "--request", request, *terms, "--out", file)
     one.do("borrow-import", file)
     for use in ("", "cores=17"):
         assert "other units" in one.set(use=use).error("acquire")["message"]

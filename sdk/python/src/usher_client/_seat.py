@@ -86,7 +86,7 @@ class _Seat:
         allowance = self._standing.allowance
         if allowance is None or not self.state.entitled:
             return NOTHING
-        return MappingProxyType(dict(allowance.display.units or {}))
+        return MappingProxyType(dict(allowance.display.units or allowance.claims.use))
 
     @property
     def position(self) -> Optional[int]:
