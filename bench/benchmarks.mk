@@ -31,6 +31,11 @@ bench-flood: $(KIT) ## Flood three nodes with one customer's keys: FLOOD_SECONDS
 flood: build $(KIT) ## Check with a short flood and small budgets that one customer cannot harm another
 	$(PYTEST) bench/test_flood.py
 
+bench-pools: $(KIT) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: BINARY=path OUT=picture.svg
+	$(if $(BINARY),,$(RELEASE))
+	$(ISOLATED) $(PYTHON) -m tests.pools.jobs $(or $(BINARY),$(TARGET)/release/usher) $(if $(OUT),--picture $(OUT))
+	$(ISOLATED) $(PYTHON) -m tests.pools.speed $(or $(BINARY),$(TARGET)/release/usher)
+
 bench-backup: $(KIT) ## Benchmark a backup and a restore of a million live sessions: SESSIONS=n OUT=file
 	$(RELEASE)
 	$(PYTHON) bench/backups.py $(TARGET)/release/usher $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))

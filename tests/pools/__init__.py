@@ -1,0 +1,1 @@
+"""Shared pools on three real nodes, with SDK clients."""

@@ -1,0 +1,63 @@
+from __future__ import annotations
+
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+from usher_kit import REPOSITORY, Cluster, until
+
+from . import jobs
+from .picture import draw
+from .pool import CORES, sell
+
+# Prints what the SDK in the first argument gets, and keeps the seat.
+RELEASED_APPLICATION = """
+import os, sys
+sys.path.insert(0, sys.argv[1])
+import usher_client
+try:
+    usher_client.seat(sys.argv[2], url=sys.argv[3], root=sys.argv[4], hardware_id=sys.argv[5], state_dir="state").acquire()
+    print("granted", flush=True)
+except usher_client.SeatLimitReached:
+    print("full", flush=True)
+os._exit(0)
+"""
+
+
+def test_every_job_runs_and_keeps_its_place_while_the_leader_is_killed(binary: Path, tmp_path: Path) -> None:
+    with Cluster(binary, tmp_path / "cluster") as cluster:
+        record = jobs.run(cluster, jobs.plan(80, large=1, seed=1))
+    assert any(job.positions for job in record.jobs)
+    assert "80 jobs share 64 cores" in draw(record)
+
+
+@pytest.mark.parametrize("release", ["53e2513", "12de488"])
+def test_a_released_sdk_is_charged_the_default_use_and_takes_nothing_of_the_queue(
+    binary: Path, tmp_path: Path, release: str
+) -> None:
+    archive = subprocess.run(["git", "-C", REPOSITORY, "archive", release, "sdk/python/src"], capture_output=True)
+    if archive.returncode != 0:
+        pytest.skip(f"this clone does not have commit {release}")
+    subprocess.run(["tar", "--extract"], input=archive.stdout, cwd=tmp_path, check=True)
+    with Cluster(binary, tmp_path / "cluster") as cluster, ThreadPoolExecutor(1) as thread:
+        pool = sell(cluster, "hpc", f"--unit=cores={CORES}", "--default-use=cores=4")
+        cluster.must("PUT", f"/licenses/{pool.license}/rules", {"patience_seconds": 0, "rules": []})
+
+        def start(name: str) -> str:
+            arguments = ["sdk/python/src", pool.key, pool.urls[0], pool.root, f"machine-of-{name}"]
+            program = [sys.executable, "-c", RELEASED_APPLICATION, *arguments]
+            return subprocess.check_output(program, cwd=tmp_path, text=True).strip()
+
+        def cores(part: str) -> object:
+            return cluster.must("GET", f"/licenses/{pool.license}/units")["units"][1][part]
+
+        assert (start("first"), cores("in_use")) == ("granted", 4)
+        running = pool.seat("running", 30).acquire()
+        large = thread.submit(pool.seat("large", 60, wait=60).acquire)
+        until(lambda: cores("set_aside") == 30, "the idle cores are saved for the large job")
+        assert start("second") == "full"
+        running.release()
+        large.result().release()
+        assert start("second") == "granted"
