@@ -15,6 +15,8 @@ pub(super) const USAGE: u8 = 64;
 pub(crate) enum Failure {
     /// A call to the server failed.
     Call(CallError),
+    /// `usher run` found the license full. A later attempt can succeed.
+    Full(CallError),
     /// Something failed on this machine.
     Here(anyhow::Error),
     /// The arguments are invalid.
@@ -46,6 +48,7 @@ impl Failure {
     pub(super) const fn exit_code(&self) -> u8 {
         match self {
             Self::Usage(_) => USAGE,
+            Self::Full(_) => usher_run::EXIT_TEMPORARY,
             Self::Code(code) => *code,
             Self::Call(_) | Self::Here(_) => 1,
         }
@@ -75,7 +78,7 @@ impl Failure {
     /// What happened, why, and what to do next.
     fn in_words(&self) -> String {
         match self {
-            Self::Call(error) => error.to_string(),
+            Self::Call(error) | Self::Full(error) => error.to_string(),
             Self::Here(error) => {
                 let mut causes = error.chain().map(ToString::to_string).collect::<Vec<_>>();
                 // Errors of libraries often repeat their source in their own text.
@@ -89,7 +92,7 @@ impl Failure {
 
     fn for_programs(&self) -> Value {
         match self {
-            Self::Call(error) => error.to_json(),
+            Self::Call(error) | Self::Full(error) => error.to_json(),
             Self::Here(error) => {
                 json!({"code": "FAILED", "title": "The command failed", "detail": format!("{error:#}")})
             }

@@ -1,6 +1,7 @@
 //! `usher run -- CMD`. The command is in `sdk/run`, because it also ships alone; this reports its failures like all others.
 
 use anyhow::anyhow;
+use serde_json::json;
 use usher_run::Run;
 
 use super::Answered;
@@ -13,6 +14,15 @@ pub(super) fn run(command: &Run) -> Answered {
         Ok(code) => Err(Failure::Code(u8::try_from(code).unwrap_or(1))),
         Err(usher_run::Failure::Usage(what)) => Err(Failure::Usage(what)),
         Err(usher_run::Failure::Here(what)) => Err(anyhow!(what).into()),
+        Err(usher_run::Failure::NoSeat(error)) if command.is_temporary(&error) => {
+            // The end of a wait is the client's own error, so it has no problem document.
+            let problem = error.problem().unwrap_or_else(|| {
+                json!({"code": error.code(), "title": "The license is full", "detail": error.advice(), "position": error.position()}).to_string()
+            });
+            Err(Failure::Full(CallError::Answered(Box::new(Problem::read(
+                "", 409, &problem,
+            )))))
+        }
         Err(usher_run::Failure::NoSeat(error)) => Err(match error.http_status().zip(error.problem()) {
             Some((status, problem)) => CallError::Answered(Box::new(Problem::read("", status, &problem))).into(),
             None => anyhow!(error.advice()).into(),
