@@ -41,6 +41,10 @@ class Reader:
         return Dev(self.machine("activator"))
 
     @cached_property
+    def pool(self) -> Dev:
+        return Dev(self.machine("pool"))
+
+    @cached_property
     def api(self) -> Api:
         return Api(self.dev)
 
@@ -75,6 +79,8 @@ class Elsewhere(str):
 
 
 Action = Callable[[Reader], Callable[[Block], object]]
+
+POOL_PAGES = ("units", "queue", "rules", "schedulers")
 
 # The page, the language and the beginning of a block. The first rule that matches applies.
 RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
@@ -127,6 +133,9 @@ RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("docs/manage/activations.md", "sh", "", lambda reader: reader.activator.type),
     ("docs/manage/trials.md", "sh", "", lambda reader: reader.activator.type),
     ("docs/manage/license-dates.md", "sh", "", lambda reader: reader.activator.type),
+    ("docs/manage/schedulers.md", "sh", "sacctmgr", Elsewhere("it needs Slurm")),
+    ("docs/manage/schedulers.md", "sh", "#!/bin/sh", Elsewhere("a scheduler runs it")),
+    *((f"docs/manage/{page}.md", "sh", "", lambda reader: reader.pool.type) for page in POOL_PAGES),
     ("docs/manage/audit.md", "sh", "python", lambda reader: reader.with_scripts),
     ("docs/sell/sites.md", "sh", "", Elsewhere("`make sites` runs it")),
     ("docs/operate/kubernetes.md", "sh", "", Elsewhere("`make pods-test` runs it")),

@@ -1,6 +1,7 @@
 """Every block of the documentation works on real servers, and everything that its text names exists.
 
-The blocks of a page run in their order. Those of docs/internals/measuring.md use the cluster of docs/operate/operations.md.
+The blocks of a page run in their order. Those of docs/internals/measuring.md use the cluster of docs/operate/operations.md,
+and those about the queue, rules and schedulers the license of docs/manage/units.md.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from .asvs import wrong_assessment
 from .mentions import is_known
 from .rules import Elsewhere, Reader, rule_of
 
-FIRST = ["README.md", "docs/operate/operations.md", "docs/operate/install.md"]
+FIRST = ["README.md", "docs/operate/operations.md", "docs/operate/install.md", "docs/manage/units.md"]
 FILES = {
     str(file.relative_to(REPOSITORY))
     for pattern in ("*.md", "docs/**/*.md", "sdk/*/README.md")
