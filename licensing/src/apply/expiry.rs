@@ -78,6 +78,7 @@ impl Ledger {
     /// expired license are left to ticks and their own heartbeats, because its seats are not counted.
     pub(super) fn settle(&mut self, license: LicenseId) -> u32 {
         self.end_temporary(license);
+        self.end_additions(license);
         self.settle_over_seats(license);
         while let Some(holder) = self.ghosts.over_of(license, self.meta.at) {
             self.remove_ghost(license, holder);

@@ -82,6 +82,14 @@ impl Ledger {
         }
     }
 
+    /// The place of a request of which only the holder is known.
+    pub(super) fn place_of_holder(&self, license: LicenseId, holder: HolderKey) -> Place {
+        Place {
+            ghost: self.ghost_with(license, holder).unwrap_or(holder),
+            ..Place::of(holder)
+        }
+    }
+
     /// Stores the machine of a new session. If its holder had no mark, the other sessions get the mark too, so that it
     /// outlasts this one.
     pub(super) fn keep_mark(&mut self, license: LicenseId, place: Place) {

@@ -48,13 +48,14 @@ impl Ledger {
         }
     }
 
-    /// Whether a command would first end a session, a ghost or extra seats of the license, or change a ticket.
+    /// Whether a command would first end a session, a ghost, an addition or extra seats of the license, or change a ticket.
     pub(super) fn has_overdue(&self, license: LicenseId) -> bool {
         let at = self.meta.at;
         self.sessions.overdue_of(license, self.meta.session_time).is_some()
             || self.ghosts.over_of(license, at).is_some()
             || self.sharing.holdings.over_of(license, at).is_some()
             || self.sharing.queues.due_of(license, self.meta.session_time).is_some()
+            || self.has_ended_addition(license)
             || self.extra_seats(license).is_some_and(|extra| extra.until <= at)
     }
 }

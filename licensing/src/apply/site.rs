@@ -102,8 +102,9 @@ impl Ledger {
         }
         for allotment in &allotments {
             self.shrink_pools(allotment);
-            self.end_seats_beyond(allotment.limit, &allotment.pools);
+            // Units come first, because the sessions that they end free seats.
             self.fit_units(allotment, units.get(&allotment.id).cloned().unwrap_or_default());
+            self.end_seats_beyond(allotment.limit, &allotment.pools);
         }
         self.touch_queues(None);
         self.site.put(Site {
@@ -150,14 +151,18 @@ impl Ledger {
                 granted.plan.code
             )));
         }
-        let mut former = self
-            .site()
-            .into_iter()
-            .flat_map(|site| &site.allotments)
-            .filter(|old| old.id == granted.id);
-        if activation.is_some() && former.any(|old| old.pools.iter().any(|pool| self.loan_count(*pool) > 0)) {
+        let former = self.site().into_iter().flat_map(|site| &site.allotments);
+        let former = former.filter(|old| old.id == granted.id && activation.is_some());
+        let mut pools = former.flat_map(|old| &old.pools);
+        if pools.clone().any(|pool| self.loan_count(*pool) > 0) {
             return Err(not_allowed(
                 "the grant has activations, which cannot be borrowed; return all loans first",
+            ));
+        }
+        let stands = |pool: &LicenseId| !self.license(*pool).is_some_and(is_revoked);
+        if pools.any(|pool| stands(pool) && self.rules(*pool).is_some_and(|row| !row.rules.rules.is_empty())) {
+            return Err(not_allowed(
+                "the grant has activations, to which rules do not apply; remove the rules of its pools first",
             ));
         }
         Ok(())

@@ -43,7 +43,7 @@ impl Command {
                 *rules = Arc::new(Rules {
                     patience: rules.patience,
                     ..Rules::default()
-                })
+                });
             }
             Self::SetProvider(set) => match &mut set.provider {
                 Write::Create(create) => create.client_secret.iter_mut().for_each(|it| *it = Arc::default()),

@@ -90,7 +90,7 @@ pub struct Addition {
     pub no: AdditionNo,
     pub unit: Arc<str>,
     pub count: u32,
-    /// From this time on it does not count. The next change of the row removes it.
+    /// From this time on it does not count. It is removed when the row changes or the license has tickets.
     pub until: At,
 }
 

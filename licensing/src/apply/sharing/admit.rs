@@ -126,7 +126,35 @@ impl Ledger {
             !is_ahead && !has_turn && !self.continues_from_before(license, candidate, saver.saved_since)
         };
         let saver = self.sharing.queues.saving(license).filter(is_bound_by);
-        self.room(terms, no).check(candidate, saver.map(Into::into))
+        let room = self.room(terms, no);
+        room.check(candidate, saver.map(Into::into))?;
+        room.check_places(candidate.holder, || self.places_left(terms, candidate.holder))
+    }
+
+    /// How many new holders the seats and the limit on ghosts admit, of the license and of its site. A holder's own
+    /// ghost does not count.
+    pub(super) fn places_left(&self, terms: Terms<'_>, holder: HolderKey) -> u32 {
+        let license = terms.license.id;
+        let own = u32::from(
+            self.ghosts
+                .get(license, self.place_of_holder(license, holder).ghost)
+                .is_some(),
+        );
+        let left = |limit: u32, in_use: u32, ghosts: u32| {
+            let ghosts_max = terms.plan.terms.ghosts_max.unwrap_or(u32::MAX);
+            limit
+                .saturating_sub(in_use)
+                .saturating_sub((ghosts - own).saturating_sub(ghosts_max))
+        };
+        let allotment = self.site().and_then(|site| site.allotment_of(license));
+        let at_site = allotment.map_or(u32::MAX, |all| {
+            left(
+                all.limit,
+                all.sum(|pool| self.seats_in_use(pool)),
+                all.sum(|pool| self.ghosts.count(pool)),
+            )
+        });
+        left(terms.limit(), self.seats_in_use(license), self.ghosts.count(license)).min(at_site)
     }
 
     /// Whether a request extends or replaces a session from before a saving began. It may take what is saved, because

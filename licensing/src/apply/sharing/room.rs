@@ -2,7 +2,10 @@
 //!
 //! A counter's *commitment* is its use plus the unused part of its reservations. A charge fits if it raises neither the
 //! use nor the commitment above the amount, and no use under a rule above that rule's maximum. Shares that are set aside
-//! count as used. What is saved for a ticket counts as committed, so it never keeps anybody from their own reservation.
+//! count as used. What is saved for a ticket counts as committed, so it never keeps anybody from their own reservation,
+//! and it counts under the ticket's maxima.
+//!
+//! A share may never be taken, so it covers no other request, not even one of the same holder.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +15,7 @@ use crate::outcome::Rejection;
 use crate::sharing::queue::Ticket;
 use crate::sharing::rules::RuleKey;
 use crate::sharing::units::Counting;
-use crate::sharing::{Charge, Counter, Demand, Level};
+use crate::sharing::{Charge, Counter, Demand, Level, Tenure};
 use crate::state::{Bucket, Limit, Rulebook, Tallies, Terms};
 
 /// A demand with its holder.
@@ -39,7 +42,9 @@ impl<'a> From<&'a Ticket> for Candidate<'a> {
 enum Seated {
     /// All holders with a session. Not every session has a holding.
     Live,
-    Only(BTreeSet<HolderKey>),
+    /// The holders with a loan.
+    Borrowers(BTreeSet<HolderKey>),
+    Nobody,
 }
 
 /// The counters of a license, with some or all of their use.
@@ -53,8 +58,6 @@ pub(crate) struct Room<'a> {
     amounts: BTreeMap<Counter, i64>,
     /// What is set aside, beyond what is held.
     aside: BTreeMap<Bucket, i64>,
-    /// The largest charge that is set aside for a holder, where only that counts.
-    largest_aside: BTreeMap<(Bucket, HolderKey), u32>,
     /// The unused part of each counter's reservations.
     unused: BTreeMap<Counter, i64>,
 }
@@ -65,6 +68,16 @@ struct Saved {
     count: i64,
     /// The reservation that covers a part of it, and that part.
     covered: Option<(RuleKey, i64)>,
+}
+
+/// What a request without a reservation can get of each counter. It decides most tickets of a long queue cheaply.
+#[derive(Debug)]
+pub(crate) struct Spare(BTreeMap<Counter, i64>);
+
+impl Spare {
+    fn of(&self, counter: &Counter) -> i64 {
+        self.0.get(counter).copied().unwrap_or(0)
+    }
 }
 
 impl<'a> Room<'a> {
@@ -92,7 +105,7 @@ impl<'a> Room<'a> {
         let borrowed = ledger
             .loans_of(license, None)
             .filter_map(|loan| ledger.session(loan.session));
-        let seated = Seated::Only(borrowed.map(|session| session.holder).collect());
+        let seated = Seated::Borrowers(borrowed.map(|session| session.holder).collect());
         let sharing = &ledger.sharing;
         Self::new(
             ledger,
@@ -105,7 +118,7 @@ impl<'a> Room<'a> {
 
     /// The license without any use, under these rules.
     pub(crate) fn empty(ledger: &'a Ledger, terms: Terms<'a>, book: &'a Rulebook) -> Self {
-        Self::new(ledger, terms, book, Tallies::NONE, Seated::Only(BTreeSet::new()))
+        Self::new(ledger, terms, book, Tallies::NONE, Seated::Nobody)
     }
 
     fn new(ledger: &'a Ledger, terms: Terms<'a>, book: &'a Rulebook, held: &'a Tallies, seated: Seated) -> Self {
@@ -120,7 +133,6 @@ impl<'a> Room<'a> {
             seated,
             amounts: amounts.collect(),
             aside: BTreeMap::new(),
-            largest_aside: BTreeMap::new(),
             unused: BTreeMap::new(),
         };
         for (counter, rules) in &book.reservations {
@@ -136,15 +148,12 @@ impl<'a> Room<'a> {
             let charge = self.resolved(candidate.holder, charge);
             let unused = |room: &Self| charge.reserve.map_or(0, |rule| room.unused_of(rule, 0));
             let before = unused(self);
+            let total = self.growth(candidate, &charge, &Bucket::Total(charge.counter.clone()));
             for bucket in Bucket::of(&charge) {
-                let growth = self.growth(candidate, &charge, &bucket).max(0);
-                if charge.counting == Counting::Largest {
-                    let largest = self
-                        .largest_aside
-                        .entry((bucket.clone(), candidate.holder))
-                        .or_default();
-                    *largest = charge.count.max(*largest);
-                }
+                // What a swap only moves into a reservation is still used outside it.
+                let is_reservation = bucket.rule().is_some() && bucket.rule() == charge.reserve;
+                let most = if is_reservation { total } else { i64::MAX };
+                let growth = self.growth(candidate, &charge, &bucket).min(most).max(0);
                 *self.aside.entry(bucket).or_default() += growth;
             }
             let after = unused(self);
@@ -155,11 +164,67 @@ impl<'a> Room<'a> {
     /// Rejects a candidate that does not fit beside what is saved for the ticket `first`. A maximum is reported before an amount.
     pub(crate) fn check(&self, candidate: Candidate<'_>, first: Option<Candidate<'_>>) -> Result<(), Rejection> {
         let charges = || candidate.demand.charges.iter();
-        charges().try_for_each(|charge| self.check_maxima(candidate, charge))?;
+        charges().try_for_each(|charge| self.check_maxima(candidate, charge, first))?;
         charges().try_for_each(|charge| {
             let saved = self.saved(first, &charge.counter);
             self.check_amount(candidate, &self.resolved(candidate.holder, charge), saved)
         })
+    }
+
+    /// Rejects a new holder if the `places` that other limits leave are all set aside.
+    pub(crate) fn check_places(&self, holder: HolderKey, places: impl FnOnce() -> u32) -> Result<(), Rejection> {
+        let seats = Bucket::Total(Counter::Seats);
+        let aside = self.aside.get(&seats).copied().unwrap_or(0);
+        if aside == 0 || self.is_seated(holder) || aside < places().into() {
+            return Ok(());
+        }
+        let (amount, in_use) = (self.amount(&Counter::Seats), self.held(&seats));
+        Err(Rejection::UnitLimitReached {
+            counter: Counter::Seats,
+            wanted: 1,
+            limit: clamp(amount),
+            in_use: clamp(in_use),
+            kept: clamp(amount - in_use),
+        })
+    }
+
+    /// What is free beside what is saved for the ticket `first`.
+    pub(crate) fn spare(&self, first: Option<Candidate<'_>>) -> Spare {
+        let free = |(counter, amount): (&Counter, &i64)| {
+            let committed = self.commitment(counter, self.saved(first, counter));
+            (counter.clone(), (amount - committed).max(0))
+        };
+        Spare(self.amounts.iter().map(free).collect())
+    }
+
+    /// Whether a candidate certainly does not fit. If not, only [`Self::check`] can tell.
+    pub(crate) fn lacks(&self, spare: &Spare, candidate: Candidate<'_>) -> bool {
+        let counts_in_full = |charge: &Charge| match (&charge.counter, charge.counting) {
+            (_, Counting::Sum) => true,
+            (Counter::Seats, _) => !self.is_seated(candidate.holder),
+            (unit, _) => self
+                .held
+                .share(&Bucket::Total(unit.clone()), candidate.holder)
+                .is_empty(),
+        };
+        let is_short = |charge: &Charge| {
+            let missing = i64::from(charge.count) - spare.of(&charge.counter);
+            missing > 0 && charge.reserve.is_none_or(|rule| missing > self.unused_of(rule, 0)) && counts_in_full(charge)
+        };
+        candidate.replaces.is_none() && candidate.demand.charges.iter().any(is_short)
+    }
+
+    /// Whether a candidate fits a room without any use.
+    pub(crate) fn is_possible(&self, spare: &Spare, candidate: Candidate<'_>) -> bool {
+        let is_small = |charge: &Charge| {
+            let mut maxima = charge
+                .maximum
+                .into_iter()
+                .chain(charge.each.as_ref().map(|(rule, _)| *rule));
+            i64::from(charge.count) <= spare.of(&charge.counter)
+                && maxima.all(|rule| self.limit(rule).is_none_or(|limit| charge.count <= limit.count))
+        };
+        candidate.demand.charges.iter().all(is_small) || self.check(candidate, None).is_ok()
     }
 
     /// A counter as users see it.
@@ -191,12 +256,22 @@ impl<'a> Room<'a> {
         charge
     }
 
-    fn check_maxima(&self, candidate: Candidate<'_>, charge: &Charge) -> Result<(), Rejection> {
+    fn check_maxima(
+        &self,
+        candidate: Candidate<'_>,
+        charge: &Charge,
+        first: Option<Candidate<'_>>,
+    ) -> Result<(), Rejection> {
         for bucket in Bucket::maxima_of(charge) {
             let Some(Limit { count, position }) = bucket.rule().and_then(|rule| self.limit(rule)) else {
                 continue;
             };
-            let (used, growth) = (self.used(&bucket), self.growth(candidate, charge, &bucket));
+            let saved =
+                first.and_then(|first| Some(self.growth(first, first.demand.charge(&charge.counter)?, &bucket)));
+            let (used, growth) = (
+                self.used(&bucket) + saved.unwrap_or(0).max(0),
+                self.growth(candidate, charge, &bucket),
+            );
             if growth > 0 && used + growth > count.into() {
                 return Err(Rejection::RuleLimitReached {
                     rule: position,
@@ -263,8 +338,7 @@ impl<'a> Room<'a> {
         let holder = candidate.holder;
         let mut others = self.held.share(bucket, holder).iter().rev().map(|(count, _)| *count);
         let has_seat = *bucket == Bucket::Total(Counter::Seats) && self.is_seated(holder);
-        let aside = self.largest_aside.get(&(bucket.clone(), holder)).copied().unwrap_or(0);
-        let floor = aside.max(u32::from(has_seat));
+        let floor = u32::from(has_seat);
         let largest = others.next().unwrap_or(0);
         let staying = if count(leaving, Counting::Largest) == largest {
             others.next().unwrap_or(0)
@@ -278,8 +352,13 @@ impl<'a> Room<'a> {
 
     /// The charge that ends with a grant, if this room counts it.
     fn leaving(&self, candidate: Candidate<'_>, counter: &Counter) -> Option<&'a Charge> {
-        let no = candidate.replaces.filter(|_| matches!(self.seated, Seated::Live))?;
-        self.ledger.holding(no)?.demand.charge(counter)
+        let holding = self.ledger.holding(candidate.replaces?)?;
+        let is_counted = match self.seated {
+            Seated::Live => true,
+            Seated::Borrowers(_) => holding.tenure != Tenure::Session,
+            Seated::Nobody => false,
+        };
+        holding.demand.charge(counter).filter(|_| is_counted)
     }
 
     fn saved(&self, first: Option<Candidate<'_>>, counter: &Counter) -> Saved {
@@ -311,7 +390,7 @@ impl<'a> Room<'a> {
     fn held(&self, bucket: &Bucket) -> i64 {
         let held = match (bucket, &self.seated) {
             (Bucket::Total(Counter::Seats), Seated::Live) => self.ledger.seats_in_use(self.terms.license.id).into(),
-            (Bucket::Total(Counter::Seats), Seated::Only(holders)) => holders.len() as u64,
+            (Bucket::Total(Counter::Seats), Seated::Borrowers(holders)) => holders.len() as u64,
             _ => self.held.used(bucket),
         };
         i64::try_from(held).unwrap_or(i64::MAX)
@@ -320,7 +399,8 @@ impl<'a> Room<'a> {
     fn is_seated(&self, holder: HolderKey) -> bool {
         match &self.seated {
             Seated::Live => !self.ledger.sessions.of_holder(self.terms.license.id, holder).is_empty(),
-            Seated::Only(holders) => holders.contains(&holder),
+            Seated::Borrowers(holders) => holders.contains(&holder),
+            Seated::Nobody => false,
         }
     }
 

@@ -4,9 +4,9 @@
 //! new request is judged, so nobody passes a ticket that fits.
 
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 
 use crate::apply::acquire::Claim;
-use crate::apply::machine::Place;
 use crate::apply::sharing::{Candidate, Room};
 use crate::apply::usable::check_usable;
 use crate::command::Actor;
@@ -67,35 +67,40 @@ impl Ledger {
     /// The tickets whose turn changes; `None` for one that can never fit.
     fn next_turns(&self, terms: Terms<'_>) -> Vec<(TicketNo, Option<Turn>)> {
         let license = terms.license.id;
-        let mut room = self.room(terms, None);
+        let (mut room, kept) = self.kept_shares(terms);
         let empty = LazyCell::new(|| Room::empty(self, terms, self.sharing.rulebooks.of(license)));
+        let most = LazyCell::new(|| empty.spare(None));
         let reach = LazyCell::new(|| Room::within_reach(self, terms));
         let mut saver: Option<(Candidate<'_>, Seq)> = None;
+        let (mut spare, mut beside_saver) = (room.spare(None), room.spare(None));
         let mut changes = Vec::new();
-        let waits = |ticket: &&Ticket| matches!(ticket.turn, Turn::Waiting | Turn::Saving);
+        let waits = |ticket: &&Ticket| ticket.turn != Turn::Missed && !kept.contains(&ticket.no);
         for ticket in self.sharing.queues.of(license).filter(waits) {
             let candidate = Candidate::from(ticket);
             let binding = saver.filter(|(_, since)| !self.continues_from_before(license, candidate, Some(*since)));
+            let is_next_saver = saver.is_none() && ticket.patient_until.is_none();
             let may_save = || {
-                saver.is_none()
-                    && ticket.patient_until.is_none()
-                    && self.check_ticket_holder(terms, ticket).is_ok()
-                    && reach.check(candidate, None).is_ok()
+                is_next_saver && self.check_ticket_holder(terms, ticket).is_ok() && reach.check(candidate, None).is_ok()
             };
-            let turn = match room.check(candidate, binding.map(|(saver, _)| saver)) {
-                Ok(()) if self.check_ticket_seat(terms, ticket).is_ok() => {
+            let is_short =
+                !is_next_saver && room.lacks(if binding.is_some() { &beside_saver } else { &spare }, candidate);
+            let turn = match (!is_short).then(|| room.check(candidate, binding.map(|(saver, _)| saver))) {
+                Some(Ok(())) if self.check_ticket_seat(terms, &room, ticket).is_ok() => {
                     room.set_aside(candidate);
                     Some(Turn::Ready {
                         until: self.meta.session_time.after(TURN),
                     })
                 }
-                Err(_) if empty.check(candidate, None).is_err() => None,
-                Err(Rejection::UnitLimitReached { .. }) if may_save() => {
+                None | Some(Err(_)) if !empty.is_possible(&most, candidate) => None,
+                Some(Err(Rejection::UnitLimitReached { .. })) if may_save() => {
                     saver = Some((candidate, ticket.saved_since.unwrap_or(self.meta.seq)));
                     Some(Turn::Saving)
                 }
-                Ok(()) | Err(_) => Some(Turn::Waiting),
+                None | Some(_) => Some(Turn::Waiting),
             };
+            if matches!(turn, Some(Turn::Ready { .. } | Turn::Saving)) {
+                (spare, beside_saver) = (room.spare(None), room.spare(saver.map(|(saver, _)| saver)));
+            }
             if turn != Some(ticket.turn) {
                 changes.push((ticket.no, turn));
             }
@@ -103,11 +108,24 @@ impl Ledger {
         changes
     }
 
+    /// The license with the shares that still fit, and their tickets. After a reduction, the last in order wait again.
+    fn kept_shares<'a>(&'a self, terms: Terms<'a>) -> (Room<'a>, BTreeSet<TicketNo>) {
+        let (mut room, mut kept) = (Room::now(self, terms), BTreeSet::new());
+        for ticket in self.sharing.queues.ready(terms.license.id) {
+            if room.check(ticket.into(), None).is_ok() && self.check_ticket_seat(terms, &room, ticket).is_ok() {
+                room.set_aside(ticket.into());
+                kept.insert(ticket.no);
+            }
+        }
+        (room, kept)
+    }
+
     /// The checks of a plain seat, for a ticket.
-    pub(crate) fn check_ticket_seat(&self, terms: Terms<'_>, ticket: &Ticket) -> Result<(), Rejection> {
+    fn check_ticket_seat(&self, terms: Terms<'_>, room: &Room<'_>, ticket: &Ticket) -> Result<(), Rejection> {
         let (claim, sessions) = self.claim_of(ticket);
         self.check_holder_limit(terms, claim, sessions)?;
-        self.check_room(terms, claim, sessions)
+        self.check_room(terms, claim, sessions)?;
+        room.check_places(ticket.holder, || self.places_left(terms, ticket.holder))
     }
 
     fn check_ticket_holder(&self, terms: Terms<'_>, ticket: &Ticket) -> Result<(), Rejection> {
@@ -118,7 +136,7 @@ impl Ledger {
     /// A ticket's claim, and the number of its holder's sessions.
     fn claim_of(&self, ticket: &Ticket) -> (Claim, usize) {
         let claim = Claim {
-            place: Place::of(ticket.holder),
+            place: self.place_of_holder(ticket.license, ticket.holder),
             replaced: ticket.replaces.filter(|no| self.session(*no).is_some()),
         };
         (claim, self.sessions.of_holder(ticket.license, ticket.holder).len())

@@ -103,15 +103,14 @@ impl Ledger {
         self.end_units_beyond(allotment);
     }
 
-    /// Ends the sessions whose units exceed the grant. Loans stay first, then the oldest.
+    /// Ends the sessions and ghosts whose units exceed the grant. Loans stay first, then the oldest sessions. A ghost
+    /// must fit too, because a new session can take over its units.
     fn end_units_beyond(&mut self, allotment: &Allotment) {
         let holdings = allotment.pools.iter().flat_map(|pool| self.holdings_of(*pool));
-        let mut live: Vec<_> = holdings
-            .filter(|it| !matches!(it.tenure, Tenure::Ghost { .. }))
-            .collect();
-        live.sort_by_key(|holding| (holding.tenure != Tenure::Loan, holding.session));
+        let mut holdings: Vec<_> = holdings.collect();
+        holdings.sort_by_key(|it| (it.tenure != Tenure::Loan, it.tenure != Tenure::Session, it.session));
         let (mut staying, mut beyond) = (BTreeMap::<LicenseId, Tallies>::new(), Vec::new());
-        for holding in live {
+        for holding in holdings {
             let charges = || holding.demand.unit_charges();
             let tallies = staying.entry(holding.license).or_default();
             charges().for_each(|charge| tallies.add(holding.holder, charge));
@@ -129,6 +128,7 @@ impl Ledger {
             }
         }
         for no in beyond {
+            self.end_ghost_holding(no);
             self.end_session(
                 Actor::System,
                 no,

@@ -70,7 +70,7 @@ impl Ledger {
         let license = self.settled_ticket(no).ok_or(not_found(Kind::Ticket))?.license;
         let now = self.meta.session_time;
         let deadline = now.after(self.catalogue.known_terms(license).plan.terms.ttl);
-        // The dates of a license and of its additions pass without a command. One ticket is enough to notice that.
+        // A license ends without a command. One ticket is enough to notice that.
         let mut is_news = self
             .sharing
             .queues

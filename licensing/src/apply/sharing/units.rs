@@ -163,6 +163,20 @@ impl Ledger {
         row
     }
 
+    /// Whether a license with tickets has an addition whose end its queue has not seen.
+    pub(crate) fn has_ended_addition(&self, license: LicenseId) -> bool {
+        let row = self.sharing.licenses.get(license).filter(|_| self.waiting(license) > 0);
+        row.is_some_and(|row| row.additions.iter().any(|addition| addition.until <= self.meta.at))
+    }
+
+    /// Removes such additions, so that the queue is served once with the smaller amounts.
+    pub(crate) fn end_additions(&mut self, license: LicenseId) {
+        if self.has_ended_addition(license) {
+            self.put_units(self.current_units(license));
+            self.touch_queue(license);
+        }
+    }
+
     pub(super) fn put_units(&mut self, row: LicenseUnits) {
         if row.own.is_empty() && row.additions.is_empty() {
             self.sharing.licenses.remove(row.license);

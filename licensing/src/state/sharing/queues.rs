@@ -30,7 +30,7 @@ struct Queue {
     order: Vec<Rank>,
     by_holder: BTreeSet<(HolderKey, TicketNo)>,
     due: BTreeSet<(SessionTime, TicketNo)>,
-    ready: BTreeSet<TicketNo>,
+    ready: BTreeSet<Rank>,
     saving: BTreeSet<TicketNo>,
 }
 
@@ -61,10 +61,10 @@ impl Queues {
         found.into_iter().flatten().map(|(_, no)| *no)
     }
 
-    /// The tickets of a license whose share is set aside.
+    /// The tickets of a license whose share is set aside, in their order.
     pub(crate) fn ready(&self, license: LicenseId) -> impl Iterator<Item = &Ticket> {
         let ready = self.queue(license).into_iter().flat_map(|queue| &queue.ready);
-        ready.filter_map(|no| self.rows.get(*no))
+        ready.filter_map(|(_, no)| self.rows.get(*no))
     }
 
     /// The ticket of a license for which what is freed is saved.
@@ -156,7 +156,7 @@ impl Index {
             .insert(queue.order.partition_point(|other| *other < rank), rank);
         queue.by_holder.insert((ticket.holder, no));
         queue.due.insert((ticket.due(), no));
-        queue.ready.extend(ticket.is_ready().then_some(no));
+        queue.ready.extend(ticket.is_ready().then_some(rank));
         queue.saving.extend((ticket.turn == Turn::Saving).then_some(no));
     }
 
@@ -172,7 +172,7 @@ impl Index {
         }
         queue.by_holder.remove(&(ticket.holder, no));
         queue.due.remove(&(ticket.due(), no));
-        queue.ready.remove(&no);
+        queue.ready.remove(&ticket.rank());
         queue.saving.remove(&no);
         if queue.order.is_empty() {
             self.licenses.remove(&ticket.license);
