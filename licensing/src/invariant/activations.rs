@@ -93,7 +93,8 @@ fn may_end(step: Step<'_>, row: &Activation) -> bool {
             Command::UpdateLicense(_)
             | Command::SetLicense(_)
             | Command::InstallGrant(_)
-            | Command::InstallGrantWith(_),
+            | Command::InstallGrantWith(_)
+            | Command::InstallGrantWithUnits(_),
             _,
         ) => after.activation_terms_of(license).is_none(),
         (command, _) => {

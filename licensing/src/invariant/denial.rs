@@ -8,6 +8,7 @@ use crate::invariant::activations::{self, allowance_of_moves, is_stopped};
 use crate::invariant::broken::{Verdict, require};
 use crate::invariant::dates::is_usable;
 use crate::invariant::machines::may_join;
+use crate::invariant::sharing::is_true_of_shares;
 use crate::invariant::site::is_true_of_allotment;
 use crate::invariant::step::{Step, assigned};
 use crate::ledger::Ledger;
@@ -27,7 +28,10 @@ pub fn honest_denial(step: Step<'_>) -> Verdict {
             is_true_of_machine(after, asked, rejection)
         }
         (Some(asked), _) => {
-            is_true(after, asked, rejection) || is_true_of_allotment(after, asked.ask.license, rejection)
+            (is_true(after, asked, rejection) || is_true_of_allotment(after, asked.ask.license, rejection))
+                && after
+                    .asker(command)
+                    .is_some_and(|holder| is_true_of_shares(after, asked, holder, rejection))
         }
         (None, Command::CheckPermit(check)) => is_true_of_permit(after, check, rejection),
         (None, Command::EndActivation(end)) => is_true_of_moves(after, end.license, end.by, rejection),

@@ -3,6 +3,7 @@
 use crate::command::Command;
 use crate::id::LicenseId;
 use crate::invariant::broken::{Verdict, require};
+use crate::invariant::sharing::is_beyond_granted_units;
 use crate::invariant::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::Outcome;
@@ -11,8 +12,10 @@ use crate::time::Span;
 /// NeverOversold: the token of a loan belongs to a borrowed session of its machine, and lasts no longer than the license
 /// allows. No other machine has borrowed the same seat.
 pub fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
-    let (Command::Borrow(borrow), Outcome::Granted(allowance)) = (&step.proposal.command, &step.applied.outcome) else {
-        return Ok(());
+    let (borrow, allowance) = match (&step.proposal.command, &step.applied.outcome) {
+        (Command::Borrow(borrow), Outcome::Granted(allowance)) => (&**borrow, allowance),
+        (Command::BorrowWith(with), Outcome::Granted(allowance)) => (&with.borrow, allowance),
+        _ => return Ok(()),
     };
     let limit = Span::from_secs(step.after.borrow_days(allowance.license) * 86_400);
     let holder = step.after.session(allowance.session).map(|session| session.holder);
@@ -39,8 +42,8 @@ pub fn loans_outlast_their_tokens(step: Step<'_>) -> Verdict {
         let holds = match (step.after.session(before.no), &step.proposal.command) {
             (Some(after), _) => after.deadline == before.deadline && step.after.loan(before.no).is_some(),
             (None, Command::EndLoan { session, .. }) => *session == before.no,
-            (None, Command::InstallGrant(_) | Command::InstallGrantWith(_)) => {
-                has_only_loans(step.after, before.license)
+            (None, command) if command.installs_grant() => {
+                has_only_loans(step.after, before.license) || is_beyond_granted_units(step, before.license, before.no)
             }
             (None, _) => before.deadline <= step.after.session_time() && before.grace_until <= step.after.at(),
         };

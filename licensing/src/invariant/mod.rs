@@ -12,6 +12,7 @@ mod denial;
 mod kept;
 mod loans;
 mod machines;
+mod sharing;
 mod site;
 mod step;
 mod temporary;
@@ -25,6 +26,11 @@ pub use denial::honest_denial;
 pub use kept::kept_as_said;
 pub use loans::{loans_hold_a_seat, loans_outlast_their_tokens};
 pub use machines::{marks_are_kept, one_mark_per_holder};
+pub use sharing::{
+    commitments_within_amount, first_ticket_not_overtaken, ghosts_keep_their_units, maxima_hold,
+    no_fitting_ticket_waits, refusal_changes_no_count, set_aside_is_kept, tickets_keep_their_place,
+    units_never_oversold,
+};
 pub use site::{served_in_one_place, within_grant};
 pub use step::{Before, Step};
 pub use temporary::{ends_on_its_date, leak_is_closed};
@@ -51,6 +57,7 @@ pub fn check_ledger(ledger: &Ledger) -> Verdict {
     live_or_ended(ledger)?;
     usage_shows_held_seats(ledger)?;
     logins_are_of_enabled_people(ledger)?;
+    customer_providers_sign_nobody_in(ledger)?;
     within_grant(ledger)?;
     indexes_follow_rows(ledger)?;
     digest_follows_rows(ledger)
@@ -60,6 +67,7 @@ pub fn check_ledger(ledger: &Ledger) -> Verdict {
 pub fn check_step(step: Step<'_>) -> Verdict {
     clock_monotone(step)?;
     never_oversold(step)?;
+    sharing::check_sharing(step)?;
     served_in_one_place(step.after, &step.before.used_at_sites)?;
     loans_hold_a_seat(step)?;
     marks_are_kept(step)?;
@@ -180,6 +188,19 @@ pub fn logins_are_of_enabled_people(ledger: &Ledger) -> Verdict {
             may && count <= LOGINS_PER_PERSON_MAX,
             || format!("{person} has {count} logins and is {:?}", ledger.person(person)),
         )?;
+    }
+    Ok(())
+}
+
+/// The provider of one customer cannot start a sign-in, and none of its accounts is linked to a person.
+pub fn customer_providers_sign_nobody_in(ledger: &Ledger) -> Verdict {
+    let providers = ledger.identities.providers.iter();
+    for provider in providers.filter(|provider| ledger.provider_customer(provider.id).is_some()) {
+        let is_linked = ledger.identities.links.iter().any(|link| link.provider == provider.id);
+        let holds = provider.terms.client_id.is_none() && !is_linked;
+        require("CustomerProvidersSignNobodyIn", holds, || {
+            format!("{} signs people in", provider.id)
+        })?;
     }
     Ok(())
 }

@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 use crate::catalogue::{License, LicenseStatus};
 use crate::id::LicenseId;
 use crate::invariant::broken::{Verdict, require};
+use crate::invariant::sharing::units_within_grant;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::site::AT_SITE;
 use crate::version::ClusterVersion;
 
 /// WithinGrant: at a site, every license that is active or holds a seat is a pool of an allotment, with its plan and
-/// entitlements and no later end. The pools together neither have nor use more seats than the allotment.
+/// entitlements and no later end. The pools together neither have nor use more seats or units than the allotment.
 ///
 /// Activations outlast a smaller grant. NeverOversold and SignedWithinTerms keep those within it.
 pub fn within_grant(ledger: &Ledger) -> Verdict {
@@ -47,7 +48,7 @@ pub fn within_grant(ledger: &Ledger) -> Verdict {
             format!("the pools have {offered} and use {in_use} seats of {allotment:?}")
         })?;
     }
-    Ok(())
+    units_within_grant(ledger)
 }
 
 /// The holders of a license that have a live session.

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::activation::{Activation, Turnover};
 use crate::answer::Answer;
-use crate::command::Proposal;
+use crate::command::{Command, Proposal};
 use crate::dates::Dates;
 use crate::id::{ActivationNo, HolderKey, LicenseId, RequestId, Seq, SessionNo};
+use crate::invariant::sharing::Shares;
 use crate::invariant::site::{catalogue_changes, used_at_sites};
 use crate::ledger::{Ledger, Seats};
 use crate::machine::SessionMachine;
@@ -14,6 +15,7 @@ use crate::outcome::Applied;
 use crate::person::Person;
 use crate::retention::Retention;
 use crate::session::Session;
+use crate::sharing::Tenure;
 use crate::temporary::{ExtraSeats, PreviousKey};
 use crate::time::{At, SessionTime};
 
@@ -41,6 +43,9 @@ pub struct Before {
     pub(super) used_at_sites: BTreeMap<LicenseId, u32>,
     pub(super) extra_seats: Vec<ExtraSeats>,
     pub(super) previous_keys: Vec<PreviousKey>,
+    pub(super) shares: BTreeMap<LicenseId, Shares>,
+    /// When the ghosts, additions and extra seats of each license end.
+    pub(super) ends: Vec<(LicenseId, At)>,
 }
 
 /// The dates and the kind of a license before a step.
@@ -99,7 +104,40 @@ impl Before {
             used_at_sites: used_at_sites(ledger),
             extra_seats: ledger.catalogue.temporary.seats.iter().copied().collect(),
             previous_keys: ledger.catalogue.temporary.keys.iter().cloned().collect(),
+            shares: Shares::of_all(ledger),
+            ends: ends(ledger),
         }
+    }
+}
+
+fn ends(ledger: &Ledger) -> Vec<(LicenseId, At)> {
+    let seats = ledger
+        .ghosts
+        .rows
+        .iter()
+        .map(|ghost| (ghost.license, ghost.grace_until));
+    let units = ledger.sharing.holdings.rows.iter().filter_map(|row| match row.tenure {
+        Tenure::Ghost { until } => Some((row.license, until)),
+        Tenure::Session | Tenure::Loan => None,
+    });
+    let additions = ledger.sharing.licenses.iter();
+    let additions = additions.flat_map(|row| row.additions.iter().map(|addition| (row.license, addition.until)));
+    let extra = ledger
+        .catalogue
+        .temporary
+        .seats
+        .iter()
+        .map(|row| (row.license, row.until));
+    seats.chain(units).chain(additions).chain(extra).collect()
+}
+
+impl Command {
+    /// Whether it is any of the commands that install a site's grant.
+    pub(super) const fn installs_grant(&self) -> bool {
+        matches!(
+            self,
+            Self::InstallGrant(_) | Self::InstallGrantWith(_) | Self::InstallGrantWithUnits(_)
+        )
     }
 }
 

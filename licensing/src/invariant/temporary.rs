@@ -43,7 +43,7 @@ pub(super) fn ended_by_themselves(step: Step<'_>) -> Vec<At> {
             Some(LicenseChange::Update(update)) if update.key.is_some() => (None, Some(update.id)),
             _ => (None, None),
         },
-        Some(Command::InstallGrant(_) | Command::InstallGrantWith(_)) => return Vec::new(),
+        Some(command) if command.installs_grant() => return Vec::new(),
         _ => (None, None),
     };
     let after = &step.after.catalogue.temporary;

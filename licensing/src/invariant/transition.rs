@@ -4,6 +4,7 @@ use crate::command::{Command, LicenseChange};
 use crate::invariant::activations::{self, is_beyond_seats, is_stopped};
 use crate::invariant::broken::{Verdict, require};
 use crate::invariant::dates::{is_usable, terms_started};
+use crate::invariant::sharing::{is_beyond_granted_units, tickets_left};
 use crate::invariant::site::{catalogue_changes, holders};
 use crate::invariant::step::Step;
 use crate::invariant::temporary::{ended_by_themselves, seats_now};
@@ -113,11 +114,12 @@ pub fn never_expired_early(step: Step<'_>) -> Verdict {
             (Some(EndCause::Revoked { .. }), Command::ReplaceKey(replace)) => {
                 (replace.license, replace.old) == (session.license, OldKey::EndsWithSessions)
             }
-            (Some(EndCause::Revoked { .. }), Command::InstallGrant(_) | Command::InstallGrantWith(_)) => {
+            (Some(EndCause::Revoked { .. }), command) if command.installs_grant() => {
                 let allotment = step.after.site().and_then(|site| site.allotment_of(session.license));
                 let has_seat = below.is_some_and(|row| !is_beyond_seats(step.after, row))
                     && is_usable(step.after, session.license);
                 allotment.is_none_or(|full| !has_seat && full.sum(|pool| holders(step.after, pool)) == full.limit)
+                    || is_beyond_granted_units(step, session.license, *no)
             }
             (Some(EndCause::Replaced), command) => {
                 command.acquire().is_some_and(|asked| asked.ask.replaces == Some(*no))
@@ -224,30 +226,35 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
     let dropped = |history: &History| kept_from.of(*history) != before.retention.kept_from.of(*history);
     let said = match (&proposal.command, &applied.outcome) {
         (Command::Tick, Outcome::Done) => History::ALL.into_iter().filter(dropped).count(),
-        (Command::Heartbeat { .. } | Command::NoteUse { .. } | Command::CheckPermit(_), _)
-        | (_, Outcome::Rejected(Rejection::DocumentChanged) | Outcome::Permitted(_)) => 0,
+        (
+            Command::Heartbeat { .. } | Command::NoteUse { .. } | Command::CheckPermit(_) | Command::KeepTicket { .. },
+            _,
+        )
+        | (_, Outcome::Rejected(Rejection::DocumentChanged) | Outcome::Permitted(_) | Outcome::Queued(_)) => 0,
         (Command::WriteDocuments(write), Outcome::Done) => {
             let is_set = matches!(write.license, Some(LicenseChange::Set(_)));
             usize::from(write.license.is_some()) + usize::from(is_set) + usize::from(write.note.is_some())
         }
-        // The user of the session, or the loan, has a separate leaf.
+        // The user of the session, or the loan, has a separate leaf. So has what it is charged.
         (command, Outcome::Granted(allowance)) => {
             let is_anonymous = command.acquire().is_some_and(|asked| asked.user.is_none());
-            (2 - usize::from(is_anonymous)) * usize::from(allowance.session.get() == applied.seq.get())
+            let is_charged = after.holding(allowance.session).is_some();
+            (2 - usize::from(is_anonymous) + usize::from(is_charged))
+                * usize::from(allowance.session.get() == applied.seq.get())
         }
         (_, Outcome::Rejected(_)) => 1,
         // So has the plan or license itself.
-        (Command::SetPlan(_) | Command::SetLicense(_), _) => 2,
-        (Command::InstallGrant(_) | Command::InstallGrantWith(_), _) => {
-            1 + catalogue_changes(after) - before.catalogue_changes
-        }
+        (Command::SetPlan(_) | Command::SetPlanUnits(_) | Command::SetLicense(_), _) => 2,
+        (command, _) if command.installs_grant() => 1 + catalogue_changes(after) - before.catalogue_changes,
         // A new link to an account has a separate leaf too.
         (Command::SignInByProvider(_), _) => 1 + after.identities.links.iter().count().saturating_sub(before.links),
         (
             Command::Release { .. }
             | Command::RevokeSession { .. }
             | Command::EndLoan { .. }
-            | Command::EndActivation(_),
+            | Command::EndActivation(_)
+            | Command::LeaveQueue { .. }
+            | Command::RestartTurns,
             _,
         ) => 0,
         _ => 1,
@@ -257,7 +264,7 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
         0
     } else {
         let of_activations = activations::begun(step).count() + activations::ended(step).count();
-        ended + said + ended_by_themselves(step).len() + of_activations + terms_started(step)
+        ended + said + ended_by_themselves(step).len() + of_activations + terms_started(step) + tickets_left(step)
     };
     require("AuditComplete", leaves == expected, || {
         format!(

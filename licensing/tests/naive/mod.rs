@@ -3,6 +3,7 @@
 
 mod machines;
 mod temporary;
+pub(crate) mod units;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

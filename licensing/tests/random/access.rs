@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use licensing::cluster::Scope;
 use licensing::command::{
-    AcceptInvitation, AllowUserToken, Command, CreateIdentityProvider, CreatePerson, NewInvitation, SignIn,
-    SignInByProvider, UpdateIdentityProvider, UpdatePerson, UserTokenStep,
+    AcceptInvitation, AllowUserToken, Command, CreateIdentityProvider, CreatePerson, NewInvitation, SetProvider,
+    SignIn, SignInByProvider, UpdateIdentityProvider, UpdatePerson, UserTokenStep, Write,
 };
 use licensing::id::{ApiTokenId, CustomerId, LoginId, PersonId, ProviderId, SecretHash, SubjectHash};
 use licensing::identity::{ProviderKind, ProviderTerms};
@@ -108,6 +108,31 @@ pub(crate) const PROVIDERS: &[Maker] = &[
             terms: provider_terms(dice),
             client_secret: None,
         })
+    }),
+    Maker(2, |dice| {
+        let customer = dice.maybe(|dice| CustomerId::from_bytes(dice.id(2)));
+        let terms = ProviderTerms {
+            client_id: None,
+            self_registration: false,
+            accept_on_acquire: true,
+            audience: Some("app".into()),
+            ..provider_terms(dice)
+        };
+        let create = CreateIdentityProvider {
+            id: provider(dice),
+            name: dice.text("Provider ", 3),
+            kind: ProviderKind::Oidc,
+            issuer: "https://id.example".into(),
+            terms,
+            client_secret: None,
+        };
+        let update = dice.maybe(provider_update);
+        Command::SetProvider(Box::new(SetProvider {
+            provider: update.map_or(Write::Create(create), Write::Update),
+            trust_email: dice.maybe(|dice| dice.one_in(2)),
+            customer,
+            groups_claim: dice.maybe(|_| "groups".into()),
+        }))
     }),
     Maker(1, |dice| Command::UpdateIdentityProvider(provider_update(dice))),
     Maker(1, |dice| Command::UpdateProviderTrust {

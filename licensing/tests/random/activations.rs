@@ -100,7 +100,7 @@ pub(crate) const STAFF: &[Maker] = &[
     }),
 ];
 
-const EPOCHS: &[Maker] = &[Maker(1, |dice| {
+pub(super) const EPOCHS: &[Maker] = &[Maker(1, |dice| {
     let to = At::from_ms(dice.now.ms() - 1_000 * u64::from(dice.below(60)));
     Command::BeginEpochFrom(BeginEpoch {
         number: dice.ledger.seq().epoch() + 1,
@@ -115,7 +115,7 @@ const EPOCHS: &[Maker] = &[Maker(1, |dice| {
 })];
 
 /// Plans 0 and 3 are granted with activations, and plan 1 without.
-const GRANTS: &[Maker] = &[Maker(1, |dice| {
+pub(super) const GRANTS: &[Maker] = &[Maker(1, |dice| {
     let serial = dice.ledger.site().map_or(0, |site| site.serial.to_le_bytes()[0]) + 1;
     let plans = [[0, 1], [0, 1], [0, 1], [1, 0], [3, 1]][usize::from(dice.byte(5))];
     let terms = plans.map(|plan| (plan, by_machine(licenses::terms(dice))));

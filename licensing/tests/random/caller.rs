@@ -210,7 +210,7 @@ impl Caller {
 }
 
 /// The acquire as whoever a token vouches for.
-fn by(ask: Acquire, holder: u8, vouched: Vouched) -> Acquirer {
+pub(super) fn by(ask: Acquire, holder: u8, vouched: Vouched) -> Acquirer {
     let address = holder % ADDRESSES;
     let by_user = AcquireByUser {
         ask,
@@ -233,7 +233,7 @@ fn by(ask: Acquire, holder: u8, vouched: Vouched) -> Acquirer {
     }
 }
 
-fn marked(mark: u8, user: u8, instance: Option<u8>) -> Detail {
+pub(super) fn marked(mark: u8, user: u8, instance: Option<u8>) -> Detail {
     let key = |byte| HolderKey::from_bytes([byte; 16]);
     Detail::Mark(Mark {
         by_machine: key(0x70 + mark),

@@ -71,10 +71,12 @@ pub(crate) const CATALOGUE: &[Maker] = &[
     }),
     Maker(2, |dice| {
         let (license, if_version) = read_license(dice);
+        let customers = dice.ledger.customers(None).map(|customer| customer.id);
+        let other = dice.one_of(customers.filter(|id| *id != customer_id()));
         Command::MoveLicense {
             license,
             if_version,
-            customer: CustomerId::from_bytes(dice.id(3)),
+            customer: other.unwrap_or_else(|| CustomerId::from_bytes(dice.id(3))),
         }
     }),
 ];

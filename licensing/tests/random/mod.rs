@@ -12,11 +12,13 @@ mod caller;
 pub(crate) mod cluster;
 mod dice;
 pub(crate) mod licenses;
+pub(crate) mod sharing;
 
 use std::ops::Range;
 use std::sync::Arc;
 
-use dice::{Maker, Rolls};
+use dice::Maker;
+pub(crate) use dice::{Dice, Rolls};
 use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
 use licensing::command::{Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal};
 use licensing::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
@@ -123,7 +125,7 @@ pub(crate) struct Run {
 
 /// A run with every kind of command, from any cluster version.
 pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
-    prop_oneof![3 => floating_run(events.clone()), 1 => activations::run(events)]
+    prop_oneof![6 => floating_run(events.clone()), 2 => activations::run(events.clone()), 1 => sharing::run(events)]
 }
 
 /// A run whose first licenses have floating seats.

@@ -12,7 +12,7 @@ use licensing::id::{FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, Se
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::row::Row;
-use licensing::site::{GrantedExtras, GrantedTerms, InstallGrant, InstallGrantWith, Named};
+use licensing::site::{GrantedExtras, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits, Named};
 
 use super::{World, bytes, change_terms, default_terms, hash, named};
 use crate::script::words::{Words, date, span};
@@ -85,7 +85,7 @@ impl World {
             },
             key_prefix: "KEY".into(),
             plan: Named {
-                new_id: PlanId::from_bytes([9; 16]),
+                new_id: PlanId::from_bytes(bytes(&format!("new {plan}"))),
                 code: plan.into(),
                 name: plan.into(),
             },
@@ -104,7 +104,14 @@ impl World {
                 updates_until: None,
             }],
         };
-        let outcome = self.propose(Actor::System, words, Command::InstallGrantWith(with.into()));
+        let command = match super::sharing::unit_terms(words) {
+            Some(units) => Command::InstallGrantWithUnits(Box::new(InstallGrantWithUnits {
+                grant: with,
+                units: [(id, units)].into(),
+            })),
+            None => Command::InstallGrantWith(with.into()),
+        };
+        let outcome = self.propose(Actor::System, words, command);
         self.outcome(&outcome)
     }
 

@@ -164,8 +164,18 @@ pub(super) fn with_use(command: Command, words: &Words) -> Command {
     }
 }
 
-/// A plan with the units in `units=` and `largest=`, the costs of `features=` in its first unit, and `default=`.
+/// A plan with its units, if the words name any.
 pub(super) fn with_units(command: Command, words: &Words) -> Command {
+    let (plan, units) = match (command, unit_terms(words)) {
+        (Command::CreatePlan(create), Some(units)) => (Write::Create(create), units),
+        (Command::UpdatePlan(update), Some(units)) => (Write::Update(update), units),
+        (command, _) => return command,
+    };
+    Command::SetPlanUnits(Box::new(SetPlanUnits { plan, units }))
+}
+
+/// The units in `units=` and `largest=`, the costs of `features=` in the first of them, and `default=`.
+pub(super) fn unit_terms(words: &Words) -> Option<UnitTerms> {
     let of = |word, counting| {
         let amounts = counts(words.value(word)).into_iter();
         amounts.map(move |(name, amount)| (name, Unit { amount, counting }))
@@ -173,19 +183,14 @@ pub(super) fn with_units(command: Command, words: &Words) -> Command {
     let units: BTreeMap<_, _> = of("units", Counting::Sum)
         .chain(of("largest", Counting::Largest))
         .collect();
-    let (plan, unit) = match (command, units.keys().next()) {
-        (Command::CreatePlan(create), Some(unit)) => (Write::Create(create), unit.clone()),
-        (Command::UpdatePlan(update), Some(unit)) => (Write::Update(update), unit.clone()),
-        (command, _) => return command,
-    };
+    let unit = units.keys().next()?.clone();
     let feature = |(name, cost)| {
         let unit = unit.clone();
         (name, Feature { unit, cost })
     };
-    let units = UnitTerms {
+    Some(UnitTerms {
         units,
         features: counts(words.value("features")).into_iter().map(feature).collect(),
         default_use: words.value("default").map(|text| counts(Some(text))),
-    };
-    Command::SetPlanUnits(Box::new(SetPlanUnits { plan, units }))
+    })
 }

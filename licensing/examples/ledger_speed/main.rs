@@ -1,6 +1,7 @@
 //! How fast the ledger is and how much memory it takes:
 //! `cargo run --release -p licensing --example ledger_speed [SESSIONS]`.
 //! With `activations` in place of the number: the memory of a million activations, and what they cost other calls.
+//! With `queue`: what 1,000 tickets and 1,000 rules cost the calls of their own license and of others.
 //!
 //! One thread, no disk and no network: what is measured is `apply` alone.
 
@@ -10,6 +11,8 @@
     clippy::disallowed_methods,
     reason = "a measurement may print and panic"
 )]
+
+mod queue;
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -36,6 +39,9 @@ const START: u64 = 1_760_000_000_000;
 fn main() {
     if std::env::args().nth(1).as_deref() == Some("activations") {
         return activations(1_000_000);
+    }
+    if std::env::args().nth(1).as_deref() == Some("queue") {
+        return queue::measure();
     }
     let sessions: u64 = std::env::args().nth(1).map_or(1_000_000, |text| text.parse().unwrap());
     println!("{sessions} sessions, {SEATS} of each license");

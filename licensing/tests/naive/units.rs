@@ -1,0 +1,176 @@
+//! Units and rules of one license with enough seats and no queue, as plainly as they can be said.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use licensing::id::SessionNo;
+use licensing::sharing::Counts;
+use licensing::sharing::facts::{Facts, Subject};
+use licensing::sharing::rules::{Effect, Per, Rule, Rules};
+use licensing::sharing::units::{Counting, UnitTerms};
+use licensing::time::At;
+
+/// A session or its ghost.
+#[derive(Debug, Clone)]
+pub(crate) struct Job {
+    pub(crate) no: SessionNo,
+    pub(crate) holder: u8,
+    pub(crate) facts: Facts,
+    /// Until when it keeps its units, unless it is released or replaced.
+    pub(crate) until: At,
+    /// For each counter, its cost and the position of its reservation.
+    pub(crate) costs: BTreeMap<String, (u32, Option<usize>)>,
+}
+
+pub(crate) struct Pool {
+    pub(crate) terms: UnitTerms,
+    pub(crate) rules: Rules,
+    pub(crate) jobs: Vec<Job>,
+}
+
+impl Pool {
+    /// Adds a job, or returns the code of its refusal.
+    pub(crate) fn acquire(
+        &mut self,
+        mut job: Job,
+        named: &Counts,
+        replaces: Option<SessionNo>,
+    ) -> Result<(), &'static str> {
+        let named = Some(named).filter(|named| !named.is_empty());
+        for (name, count) in named.or(self.terms.default_use.as_ref()).ok_or("USE_REQUIRED")? {
+            let (unit, cost) = self
+                .terms
+                .features
+                .get(name)
+                .map_or((name, 1), |it| (&it.unit, it.cost));
+            job.costs.entry(unit.to_string()).or_default().0 += count * cost;
+        }
+        for (unit, (_, reservation)) in &mut job.costs {
+            let access = self.first(unit, &job.facts, |it| matches!(it, Effect::Allow | Effect::Deny));
+            if access.is_some_and(|place| self.rules.rules[place].effect == Effect::Deny) {
+                return Err("DENIED_BY_RULE");
+            }
+            *reservation = self.first(unit, &job.facts, |it| matches!(it, Effect::Reserve(_)));
+        }
+        let alone = self.refusal(&[], std::slice::from_ref(&job));
+        for (unit, (_, reservation)) in job.costs.iter_mut().filter(|(unit, _)| self.is_largest(unit)) {
+            let mut own = self.jobs.iter().filter(|other| other.holder == job.holder);
+            *reservation = own
+                .find_map(|other| other.costs.get(unit))
+                .map_or(*reservation, |it| it.1);
+        }
+        let mut after = self.jobs.clone();
+        after.retain(|other| (Some(other.no), other.holder) != (replaces, job.holder));
+        after.push(job);
+        if let Some(code) = self.refusal(&self.jobs, &after) {
+            return Err(alone.map_or(code, |_| "USE_TOO_LARGE"));
+        }
+        self.jobs = after;
+        Ok(())
+    }
+
+    /// The use of a unit by some jobs.
+    pub(crate) fn used(&self, jobs: &[Job], unit: &str, counts: impl Fn(&Job) -> bool) -> u32 {
+        let jobs: Vec<_> = jobs
+            .iter()
+            .filter(|job| job.costs.contains_key(unit) && counts(job))
+            .collect();
+        let of_holder = |holder: u8| {
+            let costs = jobs
+                .iter()
+                .filter(|job| job.holder == holder)
+                .map(|job| job.costs[unit].0);
+            if self.is_largest(unit) {
+                costs.max().unwrap_or(0)
+            } else {
+                costs.sum()
+            }
+        };
+        let holders: BTreeSet<_> = jobs.iter().map(|job| job.holder).collect();
+        holders.into_iter().map(of_holder).sum()
+    }
+
+    /// Why the last job of `after` is refused, if it is.
+    fn refusal(&self, before: &[Job], after: &[Job]) -> Option<&'static str> {
+        let new = after.last().unwrap();
+        let exceeds = |most: u32, count: &dyn Fn(&[Job]) -> u32| count(after) > most.max(count(before));
+        for unit in new.costs.keys() {
+            let kinds: [fn(Effect) -> bool; 2] = [
+                |it| matches!(it, Effect::Maximum(_)),
+                |it| matches!(it, Effect::MaximumEach(..)),
+            ];
+            for kind in kinds {
+                let Some(place) = self.first(unit, &new.facts, kind) else {
+                    continue;
+                };
+                let effect = self.rules.rules[place].effect;
+                let counts = |job: &Job| {
+                    self.first(unit, &job.facts, kind) == Some(place) && each(effect, job) == each(effect, new)
+                };
+                if exceeds(effect.count().unwrap(), &|jobs| self.used(jobs, unit, counts)) {
+                    return Some("RULE_LIMIT_REACHED");
+                }
+            }
+        }
+        let is_short = |unit: &String| exceeds(self.terms.units[&**unit].amount, &|jobs| self.committed(jobs, unit));
+        new.costs.keys().any(is_short).then_some("UNIT_LIMIT_REACHED")
+    }
+
+    /// The use outside reservations, plus the larger of used and reserved for each of them.
+    fn committed(&self, jobs: &[Job], unit: &str) -> u32 {
+        let under = |place| self.used(jobs, unit, |job| job.costs[unit].1 == place);
+        let rules = self.rules.rules.iter().enumerate();
+        let reserved = rules.map(|(place, rule)| match rule.effect {
+            Effect::Reserve(count) if rule.counter.name() == unit => count.max(under(Some(place))),
+            _ => 0,
+        });
+        under(None) + reserved.sum::<u32>()
+    }
+
+    fn is_largest(&self, unit: &str) -> bool {
+        self.terms.units[unit].counting == Counting::Largest
+    }
+
+    /// The first rule of a kind that matches.
+    fn first(&self, unit: &str, facts: &Facts, is_of_kind: fn(Effect) -> bool) -> Option<usize> {
+        let matches = |rule: &Rule| {
+            let in_doubt = matches!(rule.effect, Effect::Deny | Effect::Maximum(_) | Effect::MaximumEach(..));
+            rule.subjects
+                .as_ref()
+                .is_none_or(|subjects| self.is_any(subjects, facts, in_doubt))
+        };
+        let mut rules = self.rules.rules.iter();
+        rules.position(|rule| rule.counter.name() == unit && is_of_kind(rule.effect) && matches(rule))
+    }
+
+    fn is_any(&self, subjects: &[Subject], facts: &Facts, in_doubt: bool) -> bool {
+        let is = |fact: Option<&str>, pattern: &str| match (fact, pattern.strip_suffix('*')) {
+            (Some(fact), Some(start)) => fact.starts_with(start),
+            (Some(fact), None) => fact == pattern,
+            (None, _) => in_doubt,
+        };
+        subjects.iter().any(|subject| match subject {
+            Subject::User(user) => is(facts.user.as_deref(), user),
+            Subject::SystemUser(user) => is(facts.system_user.as_deref(), user),
+            Subject::Host(host) => is(facts.host.as_deref(), host),
+            Subject::Project(project) => is(facts.project.as_deref(), project),
+            Subject::Network(network) => facts
+                .address
+                .map_or(in_doubt, |own| (own ^ network.address) >> (128 - network.prefix) == 0),
+            Subject::Group(name) => match &self.rules.groups.iter().find(|it| it.name == *name).unwrap().members {
+                Some(members) => self.is_any(members, facts, in_doubt),
+                None => facts.groups.as_ref().map_or(in_doubt, |claimed| claimed.contains(name)),
+            },
+        })
+    }
+}
+
+/// Whom a maximum for each counts a job for.
+fn each(effect: Effect, job: &Job) -> Option<&str> {
+    match effect {
+        Effect::MaximumEach(_, Per::User) => job.facts.user.as_deref(),
+        Effect::MaximumEach(_, Per::SystemUser) => job.facts.system_user.as_deref(),
+        Effect::MaximumEach(_, Per::Host) => job.facts.host.as_deref(),
+        Effect::MaximumEach(_, Per::Project) => job.facts.project.as_deref(),
+        _ => None,
+    }
+}

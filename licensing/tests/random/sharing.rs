@@ -1,0 +1,345 @@
+//! Commands about units, rules and queues. Amounts are small and times short, so that limits and the patience are reached.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use licensing::catalogue::{HolderPolicy, PlanTerms};
+use licensing::command::{
+    Acquire, BorrowWith, ChangeUnits, Command, Detail, SetPlanUnits, UnitChange, UpdatePlan, Write,
+};
+use licensing::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo, TicketNo};
+use licensing::ledger::Ledger;
+use licensing::sharing::facts::{Facts, Network, Subject};
+use licensing::sharing::queue::{Ticket, Turn};
+use licensing::sharing::rules::{Effect, Group, Per, Rule, Rules};
+use licensing::sharing::units::{Counting, Feature, Unit, UnitTerms};
+use licensing::sharing::{Counter, Counts};
+use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
+use licensing::time::Span;
+use proptest::prelude::*;
+
+use super::caller::{by, marked};
+use super::dice::{Dice, Maker, Rolls};
+use super::{
+    Event, LICENSES, PLANS, Run, START, Vouched, activations, cluster, commands, lending_catalogue, license_id,
+    licenses, marked_event, plan_id, terms,
+};
+
+/// The first byte of the session hashes made here. The bytes after it describe the request, so that it can be repeated.
+const REPEATABLE: u8 = 0xdd;
+
+pub(crate) const ACQUIRES: &[Maker] = &[Maker(1, |dice| {
+    let (license, machine) = (busy_license(dice), dice.byte(5));
+    let mut hash: [u8; 32] = [REPEATABLE; 32];
+    let (cores, solvers, project, mark) = (dice.byte(7), dice.byte(6), dice.byte(4), dice.byte(12));
+    hash[1..7].copy_from_slice(&[machine, cores, solvers, project, mark, dice.byte(3)]);
+    hash[7..23].copy_from_slice(&dice.fresh::<16>());
+    let own = dice.ledger.holdings_of(license);
+    let own = own.filter(|row| row.demand.requester.host == Some(host(machine)));
+    let replaces = dice.one_of(own).map(|row| row.session).filter(|_| dice.one_in(3));
+    acquire(license, hash, replaces)
+})];
+
+const CLIENTS: &[Maker] = &[
+    // A client whose turn has come, or sometimes any other, repeats its acquire.
+    Maker(10, |dice| {
+        let is_any = dice.one_in(5);
+        let found = ticket(dice, |ticket| is_any || ticket.is_ready());
+        found.map_or(Command::Tick, |it| {
+            acquire(it.license, *it.hash.as_bytes(), it.replaces)
+        })
+    }),
+    Maker(5, |dice| {
+        let has_missed = dice.one_in(2);
+        let ticket = ticket_no(dice, |ticket| !has_missed || ticket.turn == Turn::Missed);
+        Command::KeepTicket { ticket }
+    }),
+    Maker(1, |dice| Command::LeaveQueue {
+        ticket: ticket_no(dice, |_| true),
+    }),
+    Maker(1, |_| Command::RestartTurns),
+    Maker(10, |dice| {
+        let holdings = dice.ledger.holdings_of(busy_license(dice));
+        Command::Release {
+            session: dice.one_of(holdings).map(|row| row.session).unwrap_or_default(),
+        }
+    }),
+    Maker(2, |dice| {
+        let Command::Borrow(mut borrow) = licenses::LOANS[0].1(dice) else {
+            unreachable!("it is a loan")
+        };
+        borrow.license = busy_license(dice);
+        Command::BorrowWith(Box::new(BorrowWith {
+            named: named(dice.byte(4), dice.byte(6)),
+            facts: facts(borrow.fingerprint.as_bytes()[0], dice.byte(4)),
+            borrow: *borrow,
+        }))
+    }),
+];
+
+pub(crate) const UNITS: &[Maker] = &[
+    Maker(1, |dice| {
+        let plan = dice.byte(PLANS);
+        let units = if dice.one_in(6) {
+            UnitTerms::default()
+        } else {
+            unit_terms(dice)
+        };
+        set_units(plan, units)
+    }),
+    Maker(4, |dice| {
+        let (license, unit) = (busy_license(dice), unit(dice));
+        let additions = dice.ledger.current_units(license).additions;
+        let change = match (dice.byte(5), dice.one_of(additions)) {
+            (0, Some(addition)) => UnitChange::EndAddition(addition.no),
+            (1 | 2, _) => UnitChange::Own([(unit, (!dice.one_in(4)).then(|| dice.byte(10).into()))].into()),
+            _ => UnitChange::Add {
+                unit,
+                count: 1 + u32::from(dice.byte(4)),
+                until: dice.within(15),
+            },
+        };
+        Command::ChangeUnits(Box::new(ChangeUnits {
+            license,
+            if_version: None,
+            change,
+        }))
+    }),
+];
+
+const RULES: &[Maker] = &[Maker(1, |dice| {
+    let license = busy_license(dice);
+    set_rules(dice, license)
+})];
+
+const GRANTS: &[Maker] = &[Maker(1, |dice| {
+    let serial = dice.ledger.site().map_or(0, |site| site.serial.to_le_bytes()[0]) + 1;
+    let plans = [[0, 1], [0, 1], [0, 1], [1, 0], [3, 1]][usize::from(dice.byte(5))];
+    let terms = plans.map(|plan| (plan, roomy(licenses::terms(dice))));
+    let Command::InstallGrant(grant) = licenses::grant(serial, terms, dice.within(2_000).after(Span::from_secs(600)))
+    else {
+        unreachable!("it is a grant")
+    };
+    let mut units = unit_terms(dice);
+    units
+        .units
+        .values_mut()
+        .for_each(|unit| unit.amount *= 1 + u32::from(dice.byte(2)));
+    Command::InstallGrantWithUnits(Box::new(InstallGrantWithUnits {
+        units: [(grant.licenses[0].id, units)].into(),
+        grant: InstallGrantWith {
+            grant,
+            extras: Vec::new(),
+        },
+    }))
+})];
+
+/// A run in which licenses 0 and 2 have units, and license 1 only seats. Most requests are for license 0.
+pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
+    let event = prop_oneof![
+        100 => commands(&[ACQUIRES]),
+        110 => commands(&[CLIENTS]),
+        20 => (1_u8..3, 0_u64..2_001).prop_map(|(count, ms)| Event::Ticks { count, ms }),
+        3 => Just(Event::Ticks { count: 5, ms: 2_000 }),
+        40 => marked_event(),
+        10 => commands(&[UNITS]),
+        6 => commands(&[RULES]),
+        4 => commands(&[licenses::TEMPORARY, licenses::LOANS]),
+        2 => commands(&[licenses::CATALOGUE, licenses::DOCUMENTS, activations::STAFF]),
+        2 => commands(&[activations::EPOCHS]),
+        2 => commands(&[GRANTS, GRANTS, GRANTS, activations::GRANTS]),
+    ];
+    let events = prop::collection::vec(event, events);
+    ([terms(), terms()], any::<[Rolls; 3]>(), events).prop_map(|(terms, rolls, mut events)| {
+        let ledger = &Ledger::new();
+        let dice = |place: usize| Dice {
+            ledger,
+            now: START,
+            rolls: rolls[place].iter(),
+        };
+        let mut start = vec![cluster::found(), cluster::raise(3)];
+        start.extend(lending_catalogue(terms.map(roomy)));
+        start.push(set_units(0, unit_terms(&mut dice(0))));
+        start.extend([1, 2].map(|place| set_rules(&mut dice(place), license_id(u8::from(place == 2)))));
+        start.extend((0..3).map(|address| Command::AssignSeat {
+            license: license_id(0),
+            holder: HolderKey::from_bytes([0x60 + address; 16]),
+            email: super::email(address),
+        }));
+        // Ten minutes of ticks would empty every queue.
+        events.retain(|event| !matches!(event, Event::Ticks { count: 250, .. }));
+        Run { start, events }
+    })
+}
+
+/// Terms with enough seats that units run out too.
+fn roomy(terms: PlanTerms) -> PlanTerms {
+    let holder = match terms.holder {
+        HolderPolicy::UserAndFingerprint => HolderPolicy::Fingerprint,
+        other => other,
+    };
+    PlanTerms {
+        seats: terms.seats + 1,
+        sessions_per_holder_max: terms.sessions_per_holder_max + 1,
+        ttl: Span::from_ms(terms.ttl.ms() + 8_000),
+        holder,
+        ..terms
+    }
+}
+
+fn busy_license(dice: &mut Dice<'_>) -> LicenseId {
+    license_id(dice.byte(LICENSES + 5).saturating_sub(5))
+}
+
+fn ticket<'a>(dice: &mut Dice<'a>, is_wanted: impl Fn(&Ticket) -> bool) -> Option<&'a Ticket> {
+    let ledger = dice.ledger;
+    let tickets = ledger
+        .licenses_with_tickets()
+        .flat_map(|license| ledger.tickets_of(license));
+    dice.one_of(tickets.filter(|ticket| is_wanted(ticket)))
+}
+
+fn ticket_no(dice: &mut Dice<'_>, is_wanted: impl Fn(&Ticket) -> bool) -> TicketNo {
+    ticket(dice, is_wanted).map(|ticket| ticket.no).unwrap_or_default()
+}
+
+/// The acquire that a session hash describes.
+fn acquire(license: LicenseId, hash: [u8; 32], replaces: Option<SessionNo>) -> Command {
+    let [_, machine, cores, solvers, project, mark, patience, ..] = hash;
+    let ask = Acquire {
+        license,
+        session: SessionHash::from_bytes(hash),
+        by_fingerprint: HolderKey::from_bytes([machine; 16]),
+        by_instance: None,
+        fingerprint: FingerprintHash::from_bytes([machine; 32]),
+        replaces,
+        client: None,
+    };
+    // License 1 begins without units.
+    let named = Some(named(cores, solvers)).filter(|_| license != license_id(1));
+    let details = [
+        named.map(Detail::Use),
+        Some(Detail::Facts(facts(machine, project).into())),
+        (mark < 2).then(|| marked((machine + mark) % 4, machine, None)),
+        (patience > 0).then_some(Detail::MayWait),
+    ];
+    by(ask, machine, Vouched::Address).with(details.into_iter().flatten().collect())
+}
+
+pub(crate) fn named(cores: u8, solvers: u8) -> Counts {
+    let counts = [("cores", cores), ("solver", solvers.saturating_sub(3))].into_iter();
+    let counts = counts.filter(|(_, count)| *count > 0);
+    counts.map(|(name, count)| (name.into(), count.into())).collect()
+}
+
+fn host(machine: u8) -> Arc<str> {
+    format!("host{machine}").into()
+}
+
+pub(crate) fn facts(machine: u8, project: u8) -> Facts {
+    Facts {
+        user: (machine > 0).then(|| super::email(machine % 2)),
+        groups: (machine > 0).then(|| (machine > 2).then(|| "claimed".into()).into_iter().collect()),
+        address: Some(machine.into()),
+        system_user: None,
+        host: Some(host(machine)),
+        project: (project > 0).then(|| format!("project{}", project % 2).into()),
+    }
+}
+
+fn unit(dice: &mut Dice<'_>) -> Arc<str> {
+    if dice.one_in(3) { "credits" } else { "cores" }.into()
+}
+
+pub(crate) fn unit_terms(dice: &mut Dice<'_>) -> UnitTerms {
+    let mut unit = |name: &str, largest_one_in| {
+        let (amount, is_largest) = (5 + u32::from(dice.byte(6)), dice.one_in(largest_one_in));
+        let counting = if is_largest { Counting::Largest } else { Counting::Sum };
+        (name.into(), Unit { amount, counting })
+    };
+    let units = [unit("cores", 3), unit("credits", 2)].into();
+    let solver = Feature {
+        unit: "credits".into(),
+        cost: 2,
+    };
+    UnitTerms {
+        units,
+        features: [("solver".into(), solver)].into(),
+        default_use: (!dice.one_in(4)).then(|| named(dice.byte(3), 0)),
+    }
+}
+
+pub(crate) fn set_units(plan: u8, units: UnitTerms) -> Command {
+    let plan = Write::Update(UpdatePlan {
+        id: plan_id(plan),
+        if_version: None,
+        name: None,
+        terms: None,
+    });
+    Command::SetPlanUnits(Box::new(SetPlanUnits { plan, units }))
+}
+
+fn set_rules(dice: &mut Dice<'_>, license: LicenseId) -> Command {
+    // Often the rules stay and get one more, so that sessions are still counted under them.
+    let kept = dice.ledger.rules(license).filter(|_| dice.one_in(2));
+    let mut rules = kept.map_or_else(Vec::new, |row| row.rules.rules.iter().take(4).cloned().collect());
+    let count = if kept.is_some() { 1 } else { dice.byte(5) };
+    rules.extend((0..count).map(|_| rule(dice, license != license_id(1))));
+    Command::SetRules {
+        license,
+        if_version: None,
+        rules: Arc::new(Rules {
+            patience: Span::from_secs(dice.below(6).saturating_sub(2).into()),
+            groups: groups(),
+            rules,
+        }),
+    }
+}
+
+pub(crate) fn groups() -> Vec<Group> {
+    let group = |name: &str, members| Group {
+        name: name.into(),
+        members,
+    };
+    let listed = vec![Subject::Host(host(0)), Subject::User("user1@*".into())];
+    vec![group("listed", Some(listed)), group("claimed", None)]
+}
+
+pub(crate) fn rule(dice: &mut Dice<'_>, has_units: bool) -> Rule {
+    let counter = if has_units && !dice.one_in(4) {
+        Counter::Unit(unit(dice))
+    } else {
+        Counter::Seats
+    };
+    let (count, per) = (u32::from(dice.byte(12)), [Per::User, Per::Host, Per::Project]);
+    let (reserved, most) = if counter == Counter::Seats {
+        (1, 1 + count % 2)
+    } else {
+        (1 + count % 3, 3 + count % 4)
+    };
+    let effect = match dice.byte(16) {
+        0 => Effect::Allow,
+        1 => Effect::Deny,
+        2 => Effect::Borrow(count % 2),
+        3 => Effect::Priority(-1),
+        4 => Effect::Priority(1),
+        5..8 => Effect::Maximum(most),
+        8..10 => Effect::MaximumEach(most, per[count as usize % 3]),
+        _ => Effect::Reserve(reserved),
+    };
+    let subject = match dice.byte(8) {
+        0 => None,
+        1 => Some(Subject::Group("listed".into())),
+        2 => Some(Subject::Group("claimed".into())),
+        3 => Some(Subject::Network(Network {
+            address: 2,
+            prefix: 127,
+        })),
+        project => Some(Subject::Project(format!("project{}", project % 2).into())),
+    };
+    Rule {
+        effect,
+        counter,
+        subjects: subject.map(|subject| vec![subject]),
+    }
+}

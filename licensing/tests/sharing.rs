@@ -1,0 +1,197 @@
+//! Units, rules and queues under random commands.
+
+use std::collections::BTreeMap;
+
+use licensing::audit::{AuditEvent, AuditLeaf};
+use licensing::command::{Actor, Command, Entry, Proposal};
+use licensing::invariant::check_ledger;
+use licensing::ledger::{Ledger, Preview};
+use licensing::outcome::{Outcome, Rejection};
+use licensing::sharing::queue::Turn;
+use licensing::sharing::{Counter, Level, Tenure};
+use licensing::time::At;
+use proptest::prelude::*;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::TestRunner;
+
+use crate::examples::variant_name;
+use crate::random::{Caller, Run, START, apply_checked, config, proposal, sharing};
+
+/// How often each kind of answer and of state occurred.
+#[derive(Debug, Default)]
+struct Seen(BTreeMap<String, u32>);
+
+impl Seen {
+    fn note(&mut self, what: &str, occurred: bool) {
+        if occurred {
+            *self.0.entry(what.to_owned()).or_default() += 1;
+        }
+    }
+
+    fn run(&mut self, run: Run) {
+        let (mut ledger, mut caller) = (Ledger::new(), Caller::new());
+        for command in run.start {
+            apply_checked(&mut ledger, START, &proposal(Actor::System, command));
+        }
+        for (number, event) in run.events.into_iter().enumerate() {
+            for (at, proposal) in caller.proposals(event, &ledger).into_iter().take(8) {
+                let preview = preview(&mut ledger, at, &proposal);
+                let applied = apply_checked(&mut ledger, at, &proposal);
+                caller.hear(&applied);
+                self.check_preview(&preview, &applied.outcome);
+                self.note_step(&mut ledger, &proposal.command, &applied.outcome);
+            }
+            if number % 8 == 0 {
+                check_ledger(&ledger).unwrap();
+                check_levels(&ledger);
+            }
+        }
+        check_ledger(&ledger).unwrap();
+    }
+
+    /// Checks that a node which answers from the preview says what the ledger would.
+    fn check_preview(&mut self, preview: &Preview, outcome: &Outcome) {
+        match (preview, outcome) {
+            // The figures of the second may still count extra seats that have just ended.
+            (_, Outcome::Rejected(Rejection::RequestTooLate | Rejection::SeatNotAssigned { .. }))
+            | (Preview::Undecided | Preview::Heartbeat(_), _) => {}
+            (Preview::Refusal(rejection), _) => {
+                assert_eq!(*outcome, Outcome::Rejected(rejection.clone()));
+                self.note(&format!("previewed {}", variant_name(rejection)), true);
+            }
+        }
+    }
+
+    fn note_step(&mut self, ledger: &mut Ledger, command: &Command, outcome: &Outcome) {
+        let is_site = ledger.site().is_some();
+        for record in ledger.take_changes().audit {
+            match AuditLeaf::decode(&record.leaf).unwrap().into_parts().0.event {
+                AuditEvent::LeftQueue { cause, .. } => self.note(&variant_name(&cause), true),
+                AuditEvent::Ended { .. } => {
+                    self.note("ended by a grant", matches!(command, Command::InstallGrantWithUnits(_)));
+                }
+                AuditEvent::Charged {
+                    license, no, waited, ..
+                } => {
+                    let (holding, seats) = (ledger.holding(no).unwrap(), ledger.seats(license).unwrap());
+                    let mut tickets = ledger.tickets_of(license);
+                    self.note("granted beside a saving", tickets.any(|it| it.turn == Turn::Saving));
+                    self.note("granted after waiting", waited.is_some());
+                    self.note("granted at a site", is_site && holding.demand.charges.len() > 1);
+                    self.note("granted as overage", seats.overage > 0 && seats.in_use == seats.limit);
+                    self.note(
+                        "granted to a named seat",
+                        ledger.assignment(license, holding.holder).is_some(),
+                    );
+                    self.note(
+                        "borrowed",
+                        holding.tenure == Tenure::Loan && holding.demand.charges.len() > 1,
+                    );
+                    self.note(
+                        "used a reservation",
+                        holding.demand.charges.iter().any(|it| it.reserve.is_some()),
+                    );
+                }
+                _ => {}
+            }
+        }
+        if let Outcome::Rejected(rejection) = outcome {
+            self.note(&variant_name(rejection), true);
+        }
+        let is_set_back = matches!(command, Command::BeginEpochFrom(begin) if begin.cause.set_back_to().is_some());
+        for license in ledger.licenses_with_tickets() {
+            self.note("waited through a set-back", is_set_back);
+            let mut holdings = ledger.holdings_of(license);
+            self.note(
+                "waited beside a ghost",
+                holdings.any(|it| matches!(it.tenure, Tenure::Ghost { .. })),
+            );
+            for ticket in ledger.tickets_of(license) {
+                self.note(&variant_name(&ticket.turn), true);
+                self.note("waited to swap", ticket.replaces.is_some());
+                self.note("waited with priority", ticket.demand.priority > 0);
+            }
+        }
+    }
+}
+
+/// The preview of an acquire, after the ledger's time has reached the entry's.
+fn preview(ledger: &mut Ledger, at: At, proposal: &Proposal) -> Preview {
+    if ledger.asker(&proposal.command).is_some() {
+        ledger.apply(&Entry::at(at, Vec::new()));
+    }
+    ledger.preview(proposal)
+}
+
+/// The parts of a level add up to its amount, unless more than that is in use.
+fn check_levels(ledger: &Ledger) {
+    for license in ledger.licenses(None) {
+        for (counter, level) in ledger.levels(license.id) {
+            let Level {
+                amount,
+                in_use,
+                reserved,
+                set_aside,
+                free,
+            } = level;
+            assert_eq!(
+                in_use + reserved + set_aside + free,
+                amount.max(in_use),
+                "{counter}: {level:?}"
+            );
+            assert!(counter == Counter::Seats || in_use == ledger.units_in_use(license.id, &counter));
+            assert!(set_aside == 0 || ledger.waiting(license.id) > 0, "{counter}: {level:?}");
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(config(96))]
+
+    #[test]
+    fn the_laws_of_sharing_hold_for_any_commands(run in sharing::run(1..250)) {
+        Seen::default().run(run);
+    }
+}
+
+/// A property that is only ever tried on trivial runs proves nothing.
+#[test]
+fn the_random_commands_reach_every_state_of_sharing() {
+    let (mut runner, mut seen) = (TestRunner::deterministic(), Seen::default());
+    for _ in 0..48 {
+        seen.run(sharing::run(200..201).new_tree(&mut runner).unwrap().current());
+    }
+    let expected = [
+        "UnitLimitReached",
+        "RuleLimitReached",
+        "DeniedByRule",
+        "UseTooLarge",
+        "UseRequired",
+        "QueueFull",
+        "previewed UnitLimitReached",
+        "previewed RuleLimitReached",
+        "previewed QueueFull",
+        "Waiting",
+        "Saving",
+        "Ready",
+        "Missed",
+        "GaveUp",
+        "Lapsed",
+        "Refused",
+        "granted beside a saving",
+        "granted after waiting",
+        "granted at a site",
+        "granted as overage",
+        "granted to a named seat",
+        "borrowed",
+        "used a reservation",
+        "ended by a grant",
+        "waited through a set-back",
+        "waited beside a ghost",
+        "waited to swap",
+        "waited with priority",
+    ];
+    for what in expected {
+        assert!(seen.0.get(what).is_some_and(|count| *count >= 3), "{what} in {seen:?}");
+    }
+}
