@@ -40,6 +40,7 @@ bootstraps: build ## Run seeds in which three empty nodes are started, wiped and
 	$(SIMULATE) --bootstrap many $(FROM) $(SEEDS) --jobs $(JOBS)
 
 planted: $(VENV)/.installed ## Plant deliberate bugs and count the seeds until each is found (one hour)
+	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --ledger $(if $(TABLE),--table $(TABLE))
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --jobs $(JOBS) $(if $(TABLE),--table $(TABLE))
 
 processes: build chaos-tools $(KIT) ## Run short fault tests on real processes

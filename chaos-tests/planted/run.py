@@ -1,13 +1,15 @@
 """Plants bugs in a copy of the sources, and counts the seeds of the simulation until each is found.
 
-    python3 chaos-tests/planted/run.py TARGET [--check] [--only NAME]... [--seeds N] [--jobs N] [--table FILE]
+    python3 chaos-tests/planted/run.py TARGET [--check] [--ledger] [--only NAME]... [--seeds N] [--jobs N] [--table FILE]
 
 TARGET is cargo's target folder. One build contains all bugs; an environment variable enables one of them.
+With --ledger, the property tests of the ledger search for the bugs that have `found_by = "ledger"`.
 """
 
 from __future__ import annotations
 
 import argparse
+import json
 import os
 import pathlib
 import re
@@ -69,9 +71,13 @@ def copy_tree(tree: pathlib.Path, sources: dict[str, str]) -> None:
             copy.unlink()
 
 
-def build(target: pathlib.Path, tree: pathlib.Path) -> pathlib.Path:
+def cargo_environment(target: pathlib.Path) -> dict[str, str]:
     # The flag is named here because cargo would find it twice: in the copy's folder and in ours above it.
-    environment = dict(os.environ, CARGO_TARGET_DIR=str(target), RUSTFLAGS="--cfg tokio_unstable")
+    return dict(os.environ, CARGO_TARGET_DIR=str(target), RUSTFLAGS="--cfg tokio_unstable")
+
+
+def build(target: pathlib.Path, tree: pathlib.Path) -> pathlib.Path:
+    environment = cargo_environment(target)
     # The debug assertions of the ledger and of openraft would stop a node before clients notice the bug. They are off,
     # so that the checkers have to find it.
     unasserted = [
@@ -102,6 +108,28 @@ def run(simulate: pathlib.Path, bug: str | None, seeds: int, jobs: int) -> tuple
     return int(counted[1]), broken
 
 
+def build_ledger_tests(target: pathlib.Path, tree: pathlib.Path) -> pathlib.Path:
+    arguments = ["--quiet", "--no-run", "--package=licensing", "--test=ledger"]
+    command = ["cargo", "test", *arguments, "--message-format=json-render-diagnostics"]
+    built = subprocess.run(command, cwd=tree, env=cargo_environment(target), check=True, stdout=subprocess.PIPE)
+    programs = [json.loads(line).get("executable") for line in built.stdout.splitlines()]
+    return pathlib.Path(next(filter(None, programs)))
+
+
+def run_ledger_tests(tests: pathlib.Path, bug: str | None, seeds: int) -> tuple[int, list[str]]:
+    """The number of random runs, and the errors."""
+    environment = dict(os.environ, RUST_BACKTRACE="0", PROPTEST_CASES=str(seeds), PROPTEST_MAX_SHRINK_ITERS="0")
+    if bug is not None:
+        environment["USHER_PLANTED"] = bug
+    ran = subprocess.run([tests, "the_laws_of_sharing_hold"], env=environment, capture_output=True, text=True)
+    if ran.returncode == 0:
+        return seeds, []
+    counted, named = re.search(r"successes: (\d+)", ran.stdout), re.search(r'law: "(\w+)"', ran.stdout)
+    if counted is None:
+        sys.exit(f"cannot parse the output of the tests:\n{ran.stdout}{ran.stderr}")
+    return int(counted[1]) + 1, [f"{named[1]}:" if named else "a test fails"]
+
+
 def law(broken: str) -> str:
     """What found the bug, in a few words."""
     if named := re.match(r"([A-Z][A-Za-z]+):", broken):
@@ -113,9 +141,9 @@ def law(broken: str) -> str:
     return "a panic stops a node" if "process ended" in broken else broken[:60]
 
 
-def write_table(file: pathlib.Path, rows: list[str]) -> None:
+def write_table(file: pathlib.Path, counted: str, rows: list[str]) -> None:
     """Replaces the existing table."""
-    head = "| bug | what is wrong | caught by | seeds |"
+    head = f"| bug | what is wrong | caught by | {counted} |"
     before, found, rest = file.read_text().partition(head)
     if not found:
         sys.exit(f"{file}: there is no table that begins with {head}")
@@ -128,6 +156,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("target", type=pathlib.Path)
     parser.add_argument("--check", action="store_true", help="only check that the place of each bug exists")
+    parser.add_argument("--ledger", action="store_true", help="run the property tests instead of the simulation")
     parser.add_argument("--only", action="append", default=[], metavar="NAME")
     parser.add_argument("--seeds", type=int, default=200, help="stop looking for a bug after this many seeds")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
@@ -139,22 +168,26 @@ def main() -> None:
         return
     tree = (asked.target / "planted/tree").resolve()
     copy_tree(tree, sources)
-    simulate = build(asked.target.resolve(), tree)
-    seeds, broken = run(simulate, None, 10, asked.jobs)
+    program = (build_ledger_tests if asked.ledger else build)(asked.target.resolve(), tree)
+
+    def search(bug: str | None, seeds: int) -> tuple[int, list[str]]:
+        return run_ledger_tests(program, bug, seeds) if asked.ledger else run(program, bug, seeds, asked.jobs)
+
+    seeds, broken = search(None, 10)
     if broken:
         sys.exit(f"without any bug, {seeds} seeds failed: {broken[0]}")
     rows, missed = [], 0
     for bug in bugs:
         name = bug["name"]
-        if "part_of" in bug or (asked.only and name not in asked.only):
+        if "part_of" in bug or ("found_by" in bug) != asked.ledger or (asked.only and name not in asked.only):
             continue
-        seeds, broken = run(simulate, name, asked.seeds, asked.jobs)
+        seeds, broken = search(name, asked.seeds)
         caught = ", ".join(sorted({law(line) for line in broken})) or "NOT FOUND"
         missed += not broken
         rows.append(f"| {name} | {bug['what']} | {caught} | {seeds} |")
         print(f"{name}: {caught} after {seeds} seeds", flush=True)
     if asked.table:
-        write_table(asked.table, rows)
+        write_table(asked.table, "runs" if asked.ledger else "seeds", rows)
     if missed:
         sys.exit(f"{missed} of {len(rows)} bugs were not found")
 
