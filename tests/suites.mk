@@ -88,7 +88,10 @@ bench-audit: $(VENV)/.installed ## Measure the verification of an audit export: 
 	PYTHONPATH=packaging/scripts $(PYTHON) -m tests.verifiers.speed $(TARGET)/release/usher $(or $(RECORDS),10000000)
 
 sites: build $(KIT) ## Test a vendor and its sites in separate networks: grants, renewals, copies
-	$(PYTEST) tests/sites $(CHOSEN)
+	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites $(CHOSEN)
+
+pools: build $(KIT) ## Run jobs that share cores while the leader is killed, and released SDKs beside them
+	$(PYTEST) tests/pools $(CHOSEN)
 
 moving: build $(KIT) ## Import what a real LibreOffice saves in three locales, and workbooks at the limits
 	@if ! command -v soffice > /dev/null && $(CAN_INSTALL); then \

@@ -109,8 +109,10 @@ class World:
         self._all: list[Installation] = []
         self.offline = self.cluster("offline", 9)
 
-    def cluster(self, name: str, subnet: int = 2, network: Network | None = None) -> Installation:
-        self._all.append(Installation(self._usher, self._folder / name, network or Network(), subnet))
+    def cluster(
+        self, name: str, subnet: int = 2, network: Network | None = None, usher: Path | None = None
+    ) -> Installation:
+        self._all.append(Installation(usher or self._usher, self._folder / name, network or Network(), subnet))
         return self._all[-1]
 
     def close(self) -> None:
@@ -120,14 +122,14 @@ class World:
         for network in {installation.network for installation in self._all}:
             network.close()
 
-    def site(self, name: str = "site") -> Installation:
-        site = self.cluster(name)
+    def site(self, name: str = "site", usher: Path | None = None) -> Installation:
+        site = self.cluster(name, usher=usher)
         site.found("usher init --root vendor-root.json")
         return site
 
-    def vendor(self, certified: bool = True) -> tuple[Installation, str]:
+    def vendor(self, certified: bool = True, usher: Path | None = None) -> tuple[Installation, str]:
         """The vendor's cluster, and a license of 4 seats with an overage of 1."""
-        vendor = self.cluster("vendor", 1)
+        vendor = self.cluster("vendor", 1, usher=usher)
         vendor.found("usher init --root vendor-root.json")
         if certified:
             own = vendor.usher("key show")

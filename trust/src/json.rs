@@ -162,6 +162,14 @@ impl Json {
         self.text()?.parse().ok()
     }
 
+    /// The boolean, if it is one.
+    pub(crate) fn boolean(self) -> Option<bool> {
+        match self {
+            Self::Bool(holds) => Some(holds),
+            _ => None,
+        }
+    }
+
     /// A point in time.
     pub(crate) fn time(self) -> Option<UnixSeconds> {
         self.whole().map(UnixSeconds::new)

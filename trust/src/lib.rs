@@ -60,9 +60,10 @@ pub use roots::{RootSet, RootSetError};
 pub use session::{EntitlementValue, LicenseDates, OfflineMode, SessionClaims, SessionFault};
 pub use session_use::SessionUse;
 pub use site::{
-    AuditHash, Continuation, GRANT_LICENSES_MAX, GrantClaims, GrantedActivation, GrantedLicense, Holder, LicenseUsage,
-    RequestClaims, SiteFileError, SiteState, UsageClaims, UsedHour, VerifiedGrant, issue_grant, read_grant_unverified,
-    sign_request, sign_usage, site_file_kind, verify_grant, verify_request, verify_usage,
+    AuditHash, Continuation, GRANT_LICENSES_MAX, GrantClaims, GrantedActivation, GrantedFeature, GrantedLicense,
+    GrantedUnit, GrantedUnits, Holder, LicenseUsage, RequestClaims, SiteFileError, SiteState, UsageClaims, UsedHour,
+    VerifiedGrant, issue_grant, read_grant_unverified, sign_request, sign_usage, site_file_kind, verify_grant,
+    verify_request, verify_usage,
 };
 pub use time::{CLOCK_TOLERANCE, PathLength, Seconds, Seq, UnixSeconds};
 pub use user::{UserClaims, UserTokenError, sign_user, verify_user};

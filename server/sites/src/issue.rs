@@ -49,7 +49,7 @@ impl Issuer<'_> {
             "the vendor's certificate has expired; renew it with `usher key certify --sites`"
         );
         let until = until.min(point(self.claims.limits.expires_at));
-        let claim = |(mut license, extras): Granted| {
+        let claim = |(mut license, extras, units): Granted| {
             let name = format!("{}:{}", license.product.code, license.plan.code);
             license.ends_at = license.ends_at.min(until);
             ensure!(
@@ -59,8 +59,9 @@ impl Issuer<'_> {
             license
                 .validate()
                 .and_then(|()| extras.validate(&license.terms))
+                .and_then(|()| units.validate())
                 .context(name)?;
-            Ok(to_claims(&license, &extras)?)
+            Ok(to_claims(&(license, extras, units))?)
         };
         let licenses = licenses.into_iter().map(claim).collect::<Result<Vec<_>>>()?;
         // The site is ahead if the vendor's records were restored from a backup.

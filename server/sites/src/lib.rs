@@ -14,6 +14,7 @@ mod record;
 mod request;
 pub mod spare_seats;
 mod terms;
+mod units;
 pub mod view;
 
 pub use file_text::file_text;

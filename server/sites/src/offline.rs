@@ -1,8 +1,10 @@
 //! Issues a grant with the root key, without a cluster. The site's last grant takes the place of the vendor's records.
 
-use anyhow::{Context, Result, bail};
-use licensing::catalogue::Entitlements;
+use anyhow::{Context, Result, bail, ensure};
+use licensing::catalogue::{Entitlements, OfflineMode};
 use licensing::id::{LicenseId, PlanId, ProductId};
+use licensing::ledger::Ledger;
+use licensing::sharing::units::UnitTerms;
 use licensing::site::{GrantedExtras, GrantedTerms, Named};
 use licensing::time::At;
 use serde::Deserialize;
@@ -10,10 +12,12 @@ use trust::{
     GrantClaims, IssuerClaims, IssuerLimits, PathLength, RootSet, SigningKey, issue_certificate, read_grant_unverified,
     verify_grant,
 };
+use usher_api::http::counts::CountsBody;
 use usher_api::http::resource::Edit;
 use usher_api::http::time::{Timestamp, end};
 use usher_licenses::catalogue::entitlements::{EntitlementsBody, check_reserved};
 use usher_licenses::catalogue::plan_terms::{Holder, OfflineModeName, TermsChange};
+use usher_licenses::catalogue::plan_units::{ByName, NewCountedFeature, PlanUnit, UnitsChange};
 use usher_licenses::catalogue::seat_kind::{SeatKind, SeatKindChange};
 use usher_licenses::{request_with_seat_kind, request_with_terms};
 use usher_node::documents::id_of;
@@ -77,6 +81,13 @@ impl Line {
             activation: activation.map_err(|error| anyhow::Error::msg(error.problem("").detail))?,
             updates_until: self.updates_until.map(|Timestamp(at)| at),
         };
+        let (mut terms, units) = (self.terms().make(), self.units().apply(&UnitTerms::default()));
+        if !units.units.is_empty() {
+            ensure!(extras.activation.is_none(), Ledger::units_with_activations());
+            if self.offline.is_none() {
+                terms.offline = OfflineMode::Strict;
+            }
+        }
         let granted = GrantedTerms {
             id,
             product: Named {
@@ -90,10 +101,10 @@ impl Line {
                 code: plan.into(),
                 name: self.plan_name.as_deref().unwrap_or(plan).into(),
             },
-            terms: self.terms().make(),
+            terms,
             ends_at: self.expires_at.map_or(NEVER, |Timestamp(at)| at),
         };
-        Ok((granted, extras))
+        Ok((granted, extras, units))
     }
 }
 
@@ -145,7 +156,7 @@ impl Order<'_> {
             line.granted(LicenseId::from_bytes(*id.as_bytes()))
         };
         let licenses = licenses.iter().map(granted).collect::<Result<Vec<_>>>()?;
-        for (license, _) in &licenses {
+        for (license, ..) in &licenses {
             check_reserved(&license.terms.entitlements, &Entitlements::new()).map_err(anyhow::Error::msg)?;
         }
         Ok(Contents {

@@ -1,13 +1,18 @@
-//! Granted seats that no pool has. A smaller grant shrinks the pools, and a larger one does not grow them again.
+//! Granted seats and units that no pool has. A smaller grant shrinks the pools, and a larger one does not grow them again.
 
 use licensing::catalogue::LicenseStatus;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::site::Allotment;
 
-/// A notice for each granted license whose pools leave seats unused.
+/// A notice for each granted license whose pools leave seats unused, and for each such unit.
 pub(crate) fn notices(ledger: &Ledger) -> Vec<String> {
-    allotments(ledger).filter_map(|it| notice(ledger, it)).collect()
+    let of = |allotment| {
+        notice(ledger, allotment)
+            .into_iter()
+            .chain(unit_notices(ledger, allotment))
+    };
+    allotments(ledger).flat_map(of).collect()
 }
 
 /// Those of them that are hardly intended, because a pool has no seat at all.
@@ -33,6 +38,24 @@ fn notice(ledger: &Ledger, allotment: &Allotment) -> Option<String> {
             "{empty}The pools of {product}:{plan} have only {pooled} of its {granted} granted seats. Assign the rest with \
              `usher license update POOL --seats N`."
         )
+    })
+}
+
+fn unit_notices<'a>(ledger: &'a Ledger, allotment: &'a Allotment) -> impl Iterator<Item = String> {
+    let units = ledger
+        .unit_terms(allotment.plan)
+        .into_iter()
+        .flat_map(|terms| &terms.units);
+    units.filter_map(|(name, unit)| {
+        let plan = ledger.plan(allotment.plan).filter(|_| !allotment.pools.is_empty())?;
+        let (product, plan) = (&ledger.product(plan.product)?.code, &plan.code);
+        let (pooled, granted) = (allotment.sum(|pool| ledger.pooled_units(pool, name)), unit.amount);
+        (pooled < granted).then(|| {
+            format!(
+                "The pools of {product}:{plan} have only {pooled} of its {granted} granted {name}. Assign the rest with \
+                 `usher license units`."
+            )
+        })
     })
 }
 

@@ -4,16 +4,19 @@ use licensing::activation::ActivationTerms;
 use licensing::catalogue::{Entitlement, HolderPolicy, License, OfflineMode, PlanTerms};
 use licensing::id::{PlanId, ProductId};
 use licensing::ledger::Ledger;
+use licensing::sharing::units::UnitTerms;
 use licensing::site::{GrantedExtras, GrantedTerms, Named};
 use licensing::time::{At, Span};
 use trust::{EntitlementValue, GrantedActivation, GrantedLicense, Holder, NameError};
 use usher_node::signer::{entitlement, offline, point, seconds};
 
+use crate::units;
+
 /// The end of a license that has none, before it is limited to the grant.
 pub(crate) const NEVER: At = At::from_ms(u64::MAX);
 
 /// A license to grant.
-pub(crate) type Granted = (GrantedTerms, GrantedExtras);
+pub(crate) type Granted = (GrantedTerms, GrantedExtras, UnitTerms);
 
 /// The terms of a vendor's license. Extra seats and the late period are not part of them.
 pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<Granted> {
@@ -43,10 +46,10 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<Granted> 
         terms,
         ends_at: license.expires_at.unwrap_or(NEVER),
     };
-    Some((granted, extras))
+    Some((granted, extras, units::of_license(ledger, license)))
 }
 
-pub(crate) fn to_claims(granted: &GrantedTerms, extras: &GrantedExtras) -> Result<GrantedLicense, NameError> {
+pub(crate) fn to_claims((granted, extras, units): &Granted) -> Result<GrantedLicense, NameError> {
     let terms = &granted.terms;
     Ok(GrantedLicense {
         id: granted.id.to_string().parse()?,
@@ -86,6 +89,7 @@ pub(crate) fn to_claims(granted: &GrantedTerms, extras: &GrantedExtras) -> Resul
             list_machines: terms.lists_machines,
         }),
         updates_until: extras.updates_until.map(seconds),
+        units: units::to_claims(units),
     })
 }
 

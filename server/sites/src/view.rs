@@ -6,11 +6,13 @@ use serde_json::{Value, json};
 use trust::{Artefact, GrantClaims, GrantedLicense, LicenseUsage, SiteState, UsageClaims, UsedHour};
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::plan_terms::Terms;
+use usher_licenses::catalogue::plan_units::PlanUnits;
 use usher_node::signer::point;
 use usher_reports::history::site_usage::start_of;
 use utoipa::ToSchema;
 
 use crate::terms::{extras, plan_terms};
+use crate::units;
 use usher_licenses::catalogue::seat_kind::ActivationSettings;
 
 pub(crate) const UNKNOWN_FILE: &str = "it is not a request, grant or usage file, or it is incomplete";
@@ -54,6 +56,8 @@ pub(crate) struct LicenseInGrant {
     name: String,
     expires_at: Timestamp,
     terms: Terms,
+    #[serde(flatten)]
+    units: PlanUnits,
     /// The settings of activations. Missing if the seats are floating.
     #[serde(skip_serializing_if = "Option::is_none")]
     activation: Option<ActivationSettings>,
@@ -97,6 +101,11 @@ impl SiteGrant {
             name: format!("{} {}", license.product_name, license.plan_name),
             expires_at: Timestamp(point(license.expires_at)),
             terms: Terms::of(&plan_terms(license)),
+            units: license
+                .units
+                .as_ref()
+                .map(|claims| PlanUnits::of(&units::from_claims(claims)))
+                .unwrap_or_default(),
             activation: extras(license)
                 .and_then(|extras| extras.activation)
                 .as_ref()

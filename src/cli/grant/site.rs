@@ -10,7 +10,7 @@ use super::files::{Destination, Input};
 use super::tables;
 use crate::cli::output::Output;
 use crate::cli::resource::{cell, set, text};
-use crate::cli::{Answered, parse};
+use crate::cli::{Answered, parse, unit_flags};
 use crate::client::{Call, CallError, Client, Target};
 
 #[derive(Debug, Subcommand)]
@@ -37,6 +37,7 @@ Example:
     #[command(after_help = "\
 Examples:
   usher grant pool Engineering --plan cad:pro --seats 6
+  usher grant pool Simulation --plan cad:hpc --seats 20 --unit cores=48
   usher license update lic_… --seats 4          changes a pool")]
     Pool {
         /// The pool's name, such as that of a department
@@ -49,6 +50,10 @@ Examples:
         /// The pool's seats [default: all, also after renewals]
         #[arg(long, value_name = "N")]
         seats: Option<u32>,
+
+        /// The pool's amount of a granted unit; can be repeated [default: what the other pools leave]
+        #[arg(long = "unit", value_name = "NAME=N", value_parser = unit_flags::count)]
+        units: Vec<(String, Value)>,
     },
     /// Site: create a request for a renewal, or fetch the renewal from the vendor and install it
     #[command(after_help = "\
@@ -122,8 +127,18 @@ impl Verb {
                     .await?,
             ),
             Self::Status => show(client.call(Call::get("/grant")).await?),
-            Self::Pool { name, plan, seats } => {
-                let body = json!({"name": name, "plan": plan, "seats": seats});
+            Self::Pool {
+                name,
+                plan,
+                seats,
+                units,
+            } => {
+                let mut body = json!({"name": name, "plan": plan, "seats": seats});
+                set(
+                    &mut body,
+                    "units",
+                    Some(unit_flags::by_name("--unit", units)?).filter(|units| !units.is_empty()),
+                );
                 let pool = client.call(Call::post("/grant/pools", &body)).await?;
                 let lines = [("id", cell(&pool, "/id")), ("license key", cell(&pool, "/license_key"))];
                 Ok(output.answer(&pool, |page| page.details(&lines) + "\nThe key is shown only once.\n")?)

@@ -23,6 +23,20 @@ const POOLS: &[Column] = &[
     ("ID", |item| cell(item, "/id")),
 ];
 
+const UNITS: &[Column] = &[
+    ("PLAN", |item| cell(item, "/plan")),
+    ("UNIT", |item| cell(item, "/unit")),
+    ("AMOUNT", |item| number(item, "/amount")),
+    ("COUNTING", |item| cell(item, "/counting")),
+];
+
+const POOL_UNITS: &[Column] = &[
+    ("POOL", |item| cell(item, "/name")),
+    ("UNIT", |item| cell(item, "/unit")),
+    ("AMOUNT", |item| number(item, "/amount")),
+    ("IN USE", |item| number(item, "/in_use")),
+];
+
 const TOTALS: &[Column] = &[
     ("LICENSE", |item| cell(item, "/id")),
     ("SEATS", |item| number(item, "/seats")),
@@ -74,7 +88,8 @@ pub(super) fn installed(page: Page, installed: &Value) -> String {
     if installed["grant"].is_null() {
         return "This cluster has no grant. To run it as a site, start with `usher grant request`.\n".to_owned();
     }
-    let mut pools = table(page, POOLS, &installed["pools"]);
+    let mut pools =
+        table(page, POOLS, &installed["pools"]) + &table(page, POOL_UNITS, &units(&installed["pools"], "name"));
     if pools.is_empty() {
         pools += "\nNo pools yet. `usher grant pool` creates one, with a license key.\n";
     }
@@ -92,7 +107,22 @@ fn grant(page: Page, grant: &Value) -> String {
         ("serial", cell(grant, "/serial")),
         ("expires", minute(grant, "/expires_at")),
     ];
-    page.details(&lines) + &table(page, LICENSES, &grant["licenses"])
+    page.details(&lines)
+        + &table(page, LICENSES, &grant["licenses"])
+        + &table(page, UNITS, &units(&grant["licenses"], "plan"))
+}
+
+/// A row for each unit of some licenses or pools, with the member that names its owner.
+fn units(owners: &Value, member: &str) -> Value {
+    let mut rows = Vec::new();
+    for owner in owners.as_array().into_iter().flatten() {
+        for (name, unit) in owner["units"].as_object().into_iter().flatten() {
+            let mut row = unit.clone();
+            (row["unit"], row[member]) = (name.as_str().into(), owner[member].clone());
+            rows.push(row);
+        }
+    }
+    rows.into()
 }
 
 /// A table after an empty line; nothing without items.

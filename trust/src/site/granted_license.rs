@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::claims::{exactly, number, text, time};
+use super::granted_units::GrantedUnits;
 use crate::json::{Json, JsonError, Members};
 use crate::name::{LicenseId, PlanCode, ProductCode};
 use crate::session::{EntitlementValue, OfflineMode, read_entitlements, read_offline_mode};
@@ -51,12 +52,15 @@ pub struct GrantedLicense {
     /// `ent`: the entitlements.
     #[serde(rename = "ent")]
     pub entitlements: BTreeMap<String, EntitlementValue>,
-    /// Only if its seats are activations. Sites before 0.3.0 refuse a grant with this claim or the next.
+    /// Only if its seats are activations. Sites before 0.3.0 refuse a grant with this claim or a later one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub activation: Option<GrantedActivation>,
     /// `upd`: builds that were released later are refused.
     #[serde(rename = "upd", skip_serializing_if = "Option::is_none")]
     pub updates_until: Option<UnixSeconds>,
+    /// Only if it has counted units.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub units: Option<GrantedUnits>,
 }
 
 /// The settings of activations in a grant. No permit of a site is endless.
@@ -84,18 +88,14 @@ pub struct GrantedActivation {
 impl GrantedActivation {
     fn read(value: Json) -> Result<Self, JsonError> {
         exactly(Members::of(value, "activation")?, |claims| {
-            let boolean = |value| match value {
-                Json::Bool(holds) => Some(holds),
-                _ => None,
-            };
             Ok(Self {
                 offline_for_ms: number(claims, "offline_for_ms")?,
                 check_every_ms: number(claims, "check_every_ms")?,
                 free_after_ms: claims.optional("free_after_ms", "a whole number", Json::whole)?,
                 moves: claims.optional("moves", "a whole number of at most 32 bits", Json::whole)?,
                 moves_period_ms: number(claims, "moves_period_ms")?,
-                chosen_fingerprints: claims.require("chosen_fingerprints", "`true` or `false`", boolean)?,
-                list_machines: claims.optional("list_machines", "`true` or `false`", boolean)?,
+                chosen_fingerprints: claims.require("chosen_fingerprints", "`true` or `false`", Json::boolean)?,
+                list_machines: claims.optional("list_machines", "`true` or `false`", Json::boolean)?,
             })
         })
     }
@@ -152,6 +152,7 @@ impl GrantedLicense {
             entitlements: read_entitlements(claims)?,
             activation: claims.take("activation").map(GrantedActivation::read).transpose()?,
             updates_until: claims.optional("upd", UnixSeconds::EXPECTED, Json::time)?,
+            units: claims.take("units").map(GrantedUnits::read).transpose()?,
         })
     }
 

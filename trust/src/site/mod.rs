@@ -6,6 +6,7 @@ mod claims;
 mod error;
 mod grant;
 mod granted_license;
+mod granted_units;
 mod request;
 mod self_signed;
 mod usage;
@@ -14,6 +15,7 @@ pub use claims::{AuditHash, SiteState};
 pub use error::SiteFileError;
 pub use grant::{GRANT_LICENSES_MAX, GrantClaims, VerifiedGrant, issue_grant, read_grant_unverified, verify_grant};
 pub use granted_license::{GrantedActivation, GrantedLicense, Holder};
+pub use granted_units::{GrantedFeature, GrantedUnit, GrantedUnits};
 pub use request::{Continuation, RequestClaims, sign_request, verify_request};
 pub use usage::{LicenseUsage, UsageClaims, UsedHour, sign_usage, verify_usage};
 

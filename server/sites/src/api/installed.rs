@@ -1,10 +1,12 @@
 //! A site's own grant: requesting, installing and showing it.
 
+use std::collections::BTreeMap;
+
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::command::Command;
 use licensing::ledger::Ledger;
-use licensing::site::{InstallGrant, InstallGrantWith};
+use licensing::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits};
 use licensing::version::ClusterVersion;
 use serde::Serialize;
 use trust::{GrantClaims, SiteFileError, VerifyError};
@@ -20,7 +22,7 @@ use utoipa::ToSchema;
 use super::file::{SiteFile, impossible, invalid};
 use super::pools::{Pool, pools, reductions};
 use crate::view::SiteGrant;
-use crate::{expiry, request, spare_seats, terms};
+use crate::{expiry, request, spare_seats, terms, units};
 
 /// The grant under which this cluster runs.
 #[derive(Serialize, ToSchema)]
@@ -31,7 +33,7 @@ pub(crate) struct InstalledGrant {
     pools: Vec<Pool>,
     /// What to do, from 30 days before the end of the grant or of one of its licenses.
     warning: Option<String>,
-    /// The pools that this call has reduced, and granted seats that no pool has.
+    /// The pools that this call has reduced, and granted seats and units that no pool has.
     notices: Vec<String>,
     /// Whether the cluster has neither a grant nor a certificate, so that it cannot sign yet.
     uncertified: bool,
@@ -99,30 +101,43 @@ pub(super) async fn install_grant(
     }
     let before = api.cluster().ledger(pools);
     if request::installed(api.cluster()).as_ref() != Some(&claims) {
-        let licenses = claims
-            .licenses
-            .iter()
-            .map(|license| terms::from_claims(license, api.draw()));
-        let licenses = licenses
-            .collect::<Option<_>>()
-            .ok_or_else(|| invalid("a license has a malformed id"))?;
-        let grant = InstallGrant {
-            serial: claims.serial,
-            file: file.into(),
-            licenses,
-        };
-        let extras: Vec<_> = claims.licenses.iter().filter_map(terms::extras).collect();
-        let command = if extras.is_empty() {
-            Command::InstallGrant(grant)
-        } else {
-            api.require_version(ClusterVersion::V3, "file")?;
-            Command::InstallGrantWith(Box::new(InstallGrantWith { grant, extras }))
-        };
+        let command = install(&api, &claims, &file)?;
         caller.change(&api, &body.bytes, command).await?;
     }
     let mut installed = shown(&api);
     installed.0.notices.extend(reductions(&before, &installed.0.pools));
     Ok(installed)
+}
+
+/// The oldest command that can install a grant.
+fn install(api: &Api, claims: &GrantClaims, file: &str) -> Result<Command, ApiError> {
+    let (mut licenses, mut units) = (Vec::new(), BTreeMap::new());
+    for license in &claims.licenses {
+        let granted = terms::from_claims(license, api.draw()).ok_or_else(|| invalid("a license has a malformed id"))?;
+        units.extend(
+            license
+                .units
+                .as_ref()
+                .map(|claims| (granted.id, units::from_claims(claims))),
+        );
+        licenses.push(granted);
+    }
+    let grant = InstallGrant {
+        serial: claims.serial,
+        file: file.into(),
+        licenses,
+    };
+    let extras: Vec<_> = claims.licenses.iter().filter_map(terms::extras).collect();
+    if extras.is_empty() && units.is_empty() {
+        return Ok(Command::InstallGrant(grant));
+    }
+    api.require_version(ClusterVersion::V3, "file")?;
+    let grant = InstallGrantWith { grant, extras };
+    Ok(if units.is_empty() {
+        Command::InstallGrantWith(Box::new(grant))
+    } else {
+        Command::InstallGrantWithUnits(Box::new(InstallGrantWithUnits { grant, units }))
+    })
 }
 
 /// The claims of a valid grant under this cluster's root.

@@ -5,6 +5,7 @@ use axum::extract::State;
 use licensing::catalogue::{License, LicenseStatus};
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
+use licensing::sharing::Tenure;
 use licensing::time::At;
 use serde::Deserialize;
 use usher_api::Api;
@@ -274,7 +275,16 @@ impl<'a> Case<'a> {
                     "{id} has seats in use on this cluster; revoke its sessions, and end its loans and activations first"
                 )));
             }
-            if let Some(end) = ledger.ghosts_of(*id).map(|ghost| ghost.grace_until).max() {
+            let with_units = ledger.holdings_of(*id).filter_map(|holding| match holding.tenure {
+                Tenure::Ghost { until } => Some(until),
+                Tenure::Session | Tenure::Loan => None,
+            });
+            if let Some(end) = ledger
+                .ghosts_of(*id)
+                .map(|ghost| ghost.grace_until)
+                .chain(with_units)
+                .max()
+            {
                 return Err(impossible(format!(
                     "machines that lost contact with this cluster may use {id} until {}; issue the grant after that, or \
                      grant a new license",

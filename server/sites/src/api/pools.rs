@@ -1,19 +1,25 @@
 //! Pools: the licenses of a site. A pool's name is that of its customer, so a department can have members and a portal.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use axum::extract::State;
 use licensing::catalogue::{Entitlements, LicenseStatus};
-use licensing::command::{Command, CreateCustomer, CreateLicense};
-use licensing::id::{CustomerId, LicenseId};
+use licensing::command::{ChangeUnits, Command, CreateCustomer, CreateLicense, UnitChange};
+use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
+use licensing::outcome::Outcome;
+use licensing::sharing::{Counter, Counts};
 use pasted::LicenseKey;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::http::counts::by_name;
 use usher_api::http::extract::Json;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
-use usher_api::http::text::{Handle, Name};
+use usher_api::http::text::{Handle, Name, UnitName};
 use usher_licenses::catalogue::plans::plan_of_request;
 use usher_licenses::licenses::list::{LicenseWithKey, existing};
 use usher_node::documents::id_of;
@@ -35,6 +41,17 @@ pub(crate) struct Pool {
     /// The seats that it takes from the grant.
     seats: u32,
     in_use: u32,
+    /// What it takes of the granted units. Missing without units.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[schema(required = false)]
+    units: BTreeMap<String, PoolUnit>,
+}
+
+/// A pool's share of a granted unit.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct PoolUnit {
+    amount: u32,
+    in_use: u32,
 }
 
 /// A new pool.
@@ -48,6 +65,10 @@ pub(crate) struct NewPool {
     /// Its seats. Default: all seats of the granted license, also after renewals.
     #[schema(maximum = 10_000_000)]
     seats: Option<u32>,
+    /// Its amounts of the granted units. Default for each unit: what the other pools leave.
+    #[serde(default, deserialize_with = "by_name")]
+    #[schema(required = false, value_type = BTreeMap<UnitName, u32>)]
+    units: Counts,
 }
 
 /// The pools that are not revoked, by name.
@@ -57,12 +78,24 @@ pub(super) fn pools(ledger: &Ledger) -> Vec<Pool> {
             .license(*id)
             .filter(|license| !matches!(license.status, LicenseStatus::Revoked { .. }))?;
         let plan = ledger.plan(license.plan)?;
+        let unit = |name: &Arc<str>| {
+            let (amount, in_use) = (
+                ledger.pooled_units(*id, name),
+                ledger.units_in_use(*id, &Counter::named(name)),
+            );
+            (name.to_string(), PoolUnit { amount, in_use })
+        };
+        let names = ledger
+            .unit_terms(plan.id)
+            .into_iter()
+            .flat_map(|terms| terms.units.keys());
         Some(Pool {
             id: Id(*id),
             name: ledger.customer(license.customer)?.name.to_string(),
             plan: format!("{}:{}", ledger.product(plan.product)?.code, plan.code),
             seats: ledger.pooled_seats(*id),
             in_use: ledger.seats_in_use(*id),
+            units: names.map(unit).collect(),
         })
     };
     let allotments = ledger.site().into_iter().flat_map(|site| &site.allotments);
@@ -74,14 +107,26 @@ pub(super) fn pools(ledger: &Ledger) -> Vec<Pool> {
     pools
 }
 
-/// A notice for each pool that has fewer seats than before.
+/// A notice for each pool that has fewer seats, or less of a unit, than before.
 pub(super) fn reductions(before: &[Pool], after: &[Pool]) -> Vec<String> {
-    let reduction = |pool: &Pool| {
-        let had = before.iter().find(|old| old.id.0 == pool.id.0)?.seats;
-        let Pool { name, seats, .. } = pool;
-        (*seats < had).then(|| format!("The grant has reduced the seats of the pool {name} from {had} to {seats}."))
-    };
-    after.iter().filter_map(reduction).collect()
+    let mut notices = Vec::new();
+    for pool in after {
+        let Some(old) = before.iter().find(|old| old.id.0 == pool.id.0) else {
+            continue;
+        };
+        let units = pool
+            .units
+            .iter()
+            .filter_map(|(name, unit)| Some((&**name, old.units.get(name)?.amount, unit.amount)));
+        let all = [(Counter::SEATS, old.seats, pool.seats)].into_iter().chain(units);
+        notices.extend(all.filter(|(_, had, has)| has < had).map(|(what, had, has)| {
+            format!(
+                "The grant has reduced the {what} of the pool {} from {had} to {has}.",
+                pool.name
+            )
+        }));
+    }
+    notices
 }
 
 /// Create a pool: a license with a share of the granted seats. Change it like any other license.
@@ -95,7 +140,12 @@ pub(super) async fn create_pool(
     caller: Caller,
     body: Json<NewPool>,
 ) -> Result<Resource<LicenseWithKey>, ApiError> {
-    let NewPool { name, plan, seats } = body.value;
+    let NewPool {
+        name,
+        plan,
+        seats,
+        units,
+    } = body.value;
     let (plan, prefix) = api.cluster().ledger(|ledger| {
         ledger.site().ok_or_else(|| impossible(NO_GRANT))?;
         let plan = plan_of_request(ledger, &plan)?;
@@ -119,9 +169,60 @@ pub(super) async fn create_pool(
     });
     // A refused pool must not leave its customer behind.
     api.cluster().ledger(|ledger| ledger.check_grant(&command))?;
+    api.cluster().ledger(|ledger| check_units(ledger, plan, id, &units))?;
     ensure_customer(&api, &caller, customer, &name).await?;
     caller.change(&api, &body.bytes, command).await?;
+    if !units.is_empty() {
+        set_units(&api, &caller, id, units).await?;
+    }
     Ok(existing(&api, id, &key)?.created(&format!("/licenses/{id}")))
+}
+
+/// Rejects amounts that a new pool cannot get, before it is created.
+fn check_units(ledger: &Ledger, plan: PlanId, pool: LicenseId, units: &Counts) -> Result<(), ApiError> {
+    let mut allotments = ledger.site().into_iter().flat_map(|site| &site.allotments);
+    let allotment = allotments.find(|allotment| allotment.plan == plan);
+    for (name, amount) in units {
+        let granted = ledger.unit_terms(plan).and_then(|terms| terms.units.get(name));
+        let Some((allotment, granted)) = allotment.zip(granted) else {
+            return Err(ApiError::field(
+                "units",
+                format!("the grant has no unit `{name}` for this plan; `usher grant status` lists them"),
+            ));
+        };
+        // The pool exists if the call is repeated.
+        let others = allotment.sum(|other| {
+            if other == pool {
+                0
+            } else {
+                ledger.pooled_units(other, name)
+            }
+        });
+        let (granted, most) = (granted.amount, granted.amount.saturating_sub(others));
+        if *amount > most {
+            let problem = format!(
+                "the grant allows {granted} {name} and other pools have {others}, so this pool can have at most {most}"
+            );
+            return Err(ApiError::field(format!("units.{name}"), problem));
+        }
+    }
+    Ok(())
+}
+
+/// Reduces a new pool, which has what the other pools leave, to its amounts.
+async fn set_units(api: &Api, caller: &Caller, license: LicenseId, units: Counts) -> Result<(), ApiError> {
+    let own = units.into_iter().map(|(name, amount)| (name, Some(amount)));
+    let command = Command::ChangeUnits(Box::new(ChangeUnits {
+        license,
+        if_version: None,
+        change: UnitChange::Own(own.collect()),
+    }));
+    let applied = api.propose(caller.one_of_many(api, command)).await?;
+    if let Outcome::Rejected(rejection) = applied.outcome {
+        return Err(rejection.into());
+    }
+    api.cluster().wait_for_command(applied.seq).await?;
+    Ok(())
 }
 
 /// Creates the customer that all pools of this name share, if it is missing.

@@ -1,0 +1,87 @@
+//! The counted units of a license in a grant.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use super::claims::{Reader, exactly, number, text};
+use crate::json::{Json, JsonError, Members};
+
+/// The units of a license in a grant.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct GrantedUnits {
+    /// The units by name.
+    pub amounts: BTreeMap<String, GrantedUnit>,
+    /// The counted features by name.
+    pub features: BTreeMap<String, GrantedFeature>,
+    /// What a request is charged if it names nothing; `None` if it is refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub default_use: Option<BTreeMap<String, u32>>,
+}
+
+/// A unit in a grant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct GrantedUnit {
+    /// The amount for all pools together.
+    pub amount: u32,
+    /// `sum`: whether the uses of a holder add up. Otherwise only the largest counts.
+    #[serde(rename = "sum")]
+    pub adds_up: bool,
+}
+
+/// A counted feature in a grant.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct GrantedFeature {
+    /// The unit that it uses.
+    pub unit: String,
+    /// How much of it.
+    pub cost: u32,
+}
+
+impl GrantedUnits {
+    pub(super) fn read(value: Json) -> Result<Self, JsonError> {
+        exactly(Members::of(value, "units")?, |claims| {
+            Ok(Self {
+                amounts: by_name(claims, "amounts", |unit| {
+                    Ok(GrantedUnit {
+                        amount: number(unit, "amount")?,
+                        adds_up: unit.require("sum", "`true` or `false`", Json::boolean)?,
+                    })
+                })?,
+                features: by_name(claims, "features", |feature| {
+                    Ok(GrantedFeature {
+                        unit: text(feature, "unit")?,
+                        cost: number(feature, "cost")?,
+                    })
+                })?,
+                default_use: claims.optional("default_use", "an object of whole numbers of 32 bits", counts)?,
+            })
+        })
+    }
+}
+
+fn members(value: Json) -> Option<BTreeMap<String, Json>> {
+    match value {
+        Json::Object(members) => Some(members),
+        _ => None,
+    }
+}
+
+fn counts(value: Json) -> Option<BTreeMap<String, u32>> {
+    let members = members(value)?.into_iter();
+    members.map(|(name, count)| Some((name, count.whole()?))).collect()
+}
+
+/// Reads an object whose members are objects of one kind.
+fn by_name<T>(claims: &mut Members, claim: &str, read: Reader<T>) -> Result<BTreeMap<String, T>, JsonError> {
+    let path = claims.path(claim);
+    let member = |(name, value): (String, Json)| {
+        let value = exactly(Members::of(value, &format!("{path}.{name}"))?, read)?;
+        Ok((name, value))
+    };
+    claims
+        .require(claim, "an object", members)?
+        .into_iter()
+        .map(member)
+        .collect()
+}
