@@ -25,6 +25,8 @@ Examples:
       --client-secret-file secret
   usher identity-provider create Acme --kind oidc --issuer https://id.acme.example --client-id usher
   usher identity-provider update Acme --accept-on-acquire yes --audience coditect
+  usher identity-provider create Plant --kind oidc --issuer https://id.plant.example \\
+      --customer EXAMPLE-1 --accept-on-acquire yes --audience coditect --groups-claim groups
   usher identity-provider list
 
 At the provider, register the redirect URL that `usher identity-provider show` prints.")]
@@ -129,6 +131,10 @@ struct Create {
     #[arg(long)]
     trust_email: bool,
 
+    /// Accept its tokens only on the licenses of this customer, by id or reference. Such a provider signs nobody in
+    #[arg(long, conflicts_with = "client_id")]
+    customer: Option<String>,
+
     #[command(flatten)]
     given: Given,
 }
@@ -153,6 +159,10 @@ struct Update {
     /// Remove the keys of --keys-file; the server then fetches them from the provider
     #[arg(long, conflicts_with = "keys_file")]
     no_keys: bool,
+
+    /// Stop reading groups from its tokens
+    #[arg(long, conflicts_with = "groups_claim")]
+    no_groups_claim: bool,
 
     #[command(flatten)]
     given: Given,
@@ -189,6 +199,10 @@ struct Given {
     #[arg(long)]
     audience: Option<String>,
 
+    /// The claim of these tokens that lists the user's groups, for the rules of licenses
+    #[arg(long, value_name = "CLAIM")]
+    groups_claim: Option<String>,
+
     /// A file with the provider's keys as a JSON Web Key Set, if the server cannot fetch them
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
     keys_file: Option<PathBuf>,
@@ -209,6 +223,7 @@ impl Given {
         set(body, "self_registration", self.self_registration.map(Switch::is_on));
         set(body, "accept_on_acquire", self.accept_on_acquire.map(Switch::is_on));
         set(body, "audience", self.audience);
+        set(body, "groups_claim", self.groups_claim);
         set(body, "keys", self.keys_file.as_deref().map(keys).transpose()?);
         Ok(())
     }
@@ -229,7 +244,10 @@ const KIND: Kind = Kind {
         ("KIND", |item| cell(item, "/kind")),
         ("ISSUER", |item| cell(item, "/issuer")),
         ("SIGN-IN", |item| yes(item["client_id"].is_string())),
-        ("ON ACQUIRE", |item| yes(item["accept_on_acquire"] == true)),
+        ("ON ACQUIRE", |item| match item["customer_name"].as_str() {
+            Some(customer) if item["accept_on_acquire"] == true => Cell::new(format!("for {customer}")),
+            _ => yes(item["accept_on_acquire"] == true),
+        }),
         ("ID", |item| cell(item, "/id")),
     ],
     lines: &[
@@ -246,6 +264,8 @@ const KIND: Kind = Kind {
         ("self-registration", |item| yes(item["self_registration"] == true)),
         ("on acquire", |item| yes(item["accept_on_acquire"] == true)),
         ("audience", |item| cell(item, "/audience")),
+        ("only for", |item| cell(item, "/customer_name")),
+        ("groups claim", |item| cell(item, "/groups_claim")),
         ("trust e-mail", |item| yes(item["trust_email"] == true)),
         ("keys", |item| {
             Cell::new(if item["keys"].is_object() {
@@ -271,6 +291,7 @@ impl Noun {
             Verb::Create(create) => {
                 let mut body = json!({"name": create.name, "kind": create.kind.name()});
                 set(&mut body, "issuer", create.issuer);
+                set(&mut body, "customer", create.customer);
                 set(&mut body, "trust_email", create.trust_email.then_some(true));
                 create.given.set_on(&mut body)?;
                 let created = KIND.create(&client, &body).await?;
@@ -299,6 +320,7 @@ impl Noun {
                 update.given.set_on(&mut body)?;
                 clear(&mut body, "client_secret", update.no_client_secret);
                 clear(&mut body, "keys", update.no_keys);
+                clear(&mut body, "groups_claim", update.no_groups_claim);
                 KIND.update(&client, &update.provider, &body).await?
             }
             Verb::Delete { provider } => {

@@ -156,7 +156,7 @@ fn may_use(ledger: &Ledger, person: &Person, license: LicenseId) -> bool {
 ///
 /// People of other customers are ignored, because that customer's administrators can give them any address.
 ///
-/// A customer controls the keys of its own provider, whatever issuer that names. Its accounts are therefore never people,
+/// A customer controls the keys of its provider, whatever issuer that names. Its accounts are therefore never people,
 /// and the provider's id takes the place of the issuer, so that they share no holder with the accounts of others.
 fn user(
     api: &Api,

@@ -1,0 +1,175 @@
+//! Identity providers for one customer, and groups from a provider's claim.
+
+use licensing::version::ClusterVersion;
+use serde_json::{Value, json};
+
+use crate::provider::{Key, with};
+use crate::support::{Answer, Options, TestServer, text};
+use crate::users::World;
+
+/// A provider of the world's customer that names the issuer of the world's provider, but has a key of the customer.
+async fn add_own(world: &World, key: &Key) -> Value {
+    let body = json!({
+        "name": "Own", "kind": "oidc", "issuer": world.provider.issuer, "accept_on_acquire": true, "audience": "coditect",
+        "keys": {"keys": [key.jwk()]}, "customer": "crm-1", "trust_email": true,
+    });
+    world.server.post("/identity-providers", body).await.expect(201)
+}
+
+#[tokio::test]
+async fn a_customers_provider_is_accepted_only_on_its_licenses_and_shares_no_holder() {
+    let (world, key) = (World::new("user", json!({})).await, Key::new("own"));
+    let (server, own) = (&world.server, add_own(&world, &key).await);
+    assert_eq!(
+        (text(&own["customer"]), text(&own["customer_name"])),
+        (world.sold.customer.clone(), "Acme".to_owned())
+    );
+    server.person("ann@example.com", "Ann", "member", Some("crm-1")).await;
+    let token = key.sign(&world.claims("ann"));
+    world.acquire_as("laptop", "ann").await.expect(200);
+    world.acquire("laptop", Some(&token)).await.expect(200);
+    let sessions = server.get("/sessions").await.expect(200)["items"].clone();
+    assert_ne!(sessions[0]["holder"], sessions[1]["holder"]);
+    let users = [&sessions[0]["user"], &sessions[1]["user"]];
+    let user = users.iter().find(|user| user["issuer"] == own["id"]).unwrap();
+    assert_eq!(
+        (&user["email"], &user["person"]),
+        (&json!("ann@example.com"), &Value::Null)
+    );
+
+    let other = server.post("/customers", json!({"name": "Other"})).await.expect(201);
+    let move_to = json!({"customer": other["id"]});
+    server
+        .post(&format!("/licenses/{}/move", world.sold.license), move_to)
+        .await
+        .expect(200);
+    world
+        .acquire("laptop", Some(&token))
+        .await
+        .problem(401, "TOKEN_INVALID");
+}
+
+#[tokio::test]
+async fn a_customers_provider_signs_nobody_in() {
+    let world = World::new("user", json!({})).await;
+    let (server, own) = (&world.server, add_own(&world, &Key::new("own")).await);
+    let new = json!({"name": "Second", "kind": "oidc", "issuer": "https://id.acme.example", "customer": "crm-1"});
+    for (answer, field) in [
+        (
+            server
+                .patch("/identity-providers/Own", json!({"client_id": "usher"}))
+                .await,
+            "client_id",
+        ),
+        (
+            server
+                .patch(
+                    "/identity-providers/Own",
+                    json!({"client_id": "usher", "groups_claim": "groups"}),
+                )
+                .await,
+            "client_id",
+        ),
+        (
+            server
+                .patch("/identity-providers/Own", json!({"self_registration": true}))
+                .await,
+            "self_registration",
+        ),
+        (
+            server.patch("/identity-providers/Own", json!({"customer": null})).await,
+            "customer",
+        ),
+        (
+            server
+                .post("/identity-providers", with(new.clone(), &json!({"client_id": "usher"})))
+                .await,
+            "client_id",
+        ),
+        (
+            server
+                .post("/identity-providers", with(new, &json!({"customer": "nobody"})))
+                .await,
+            "customer",
+        ),
+    ] {
+        assert_eq!(answer.problem(400, "INVALID_REQUEST")["errors"][0]["field"], field);
+    }
+    assert_eq!(server.get("/sign-in/providers").await.expect(200)["items"], json!([]));
+    let start = server.url(&format!("/sign-in/start?provider={}", text(&own["id"])));
+    Answer::of(server.client.get(start)).await.problem(404, "NOT_FOUND");
+
+    let changed = server
+        .patch("/identity-providers/Own", json!({"groups_claim": "groups"}))
+        .await
+        .expect(200);
+    assert_eq!(
+        (&changed["customer"], &changed["groups_claim"]),
+        (&own["customer"], &json!("groups"))
+    );
+    server.server.node().cluster().latest_history().await.unwrap();
+    let records = server
+        .get("/audit?event=changed&command=set_provider_scope")
+        .await
+        .expect(200)["items"]
+        .clone();
+    assert!(records[0]["changes"].to_string().contains("crm-1"), "{records}");
+    assert_eq!(
+        records[1]["changes"],
+        json!([{"field": "groups_claim", "before": null, "after": "groups"}])
+    );
+}
+
+#[tokio::test]
+async fn rules_get_the_groups_of_the_claim_and_a_token_without_them_evades_no_denial() {
+    let world = World::new("user", json!({"groups_claim": "groups"})).await;
+    let rules = json!({
+        "groups": [{"name": "interns", "members": null}], "rules": [{"effect": "deny", "match": {"groups": ["interns"]}}],
+    });
+    let path = format!("/licenses/{}/rules", world.sold.license);
+    Answer::of(world.server.request("PUT", &path).json(&rules))
+        .await
+        .expect(200);
+    let status = async |claims: Value| {
+        let token = world.key.sign(&with(world.claims("ann"), &claims));
+        world.acquire("laptop", Some(&token)).await.status
+    };
+    assert_eq!(status(json!({"groups": ["Staff"]})).await, 200);
+    assert_eq!(status(json!({"groups": ["Staff", "Interns"]})).await, 403);
+    assert_eq!(status(json!({"_claim_names": {"groups": "src1"}})).await, 403);
+
+    let renamed = world
+        .server
+        .patch("/identity-providers/Acme", json!({"name": "Staff"}))
+        .await;
+    assert_eq!(renamed.expect(200)["groups_claim"], "groups");
+    let cleared = world
+        .server
+        .patch("/identity-providers/Staff", json!({"groups_claim": null}))
+        .await;
+    assert_eq!(cleared.expect(200).get("groups_claim"), None);
+    assert_eq!(status(json!({"groups": ["Staff"]})).await, 403);
+}
+
+#[tokio::test]
+async fn both_wait_for_the_upgrade() {
+    let server = TestServer::with(Options {
+        cluster_version: ClusterVersion::V2,
+        ..Options::default()
+    })
+    .await;
+    server.sell(json!({})).await;
+    let new = json!({"name": "Acme", "kind": "oidc", "issuer": "https://id.acme.example", "accept_on_acquire": true, "audience": "coditect"});
+    for more in [json!({"customer": "crm-1"}), json!({"groups_claim": "groups"})] {
+        let refused = server.post("/identity-providers", with(new.clone(), &more)).await.body;
+        assert!(
+            refused.to_string().contains("after the upgrade is finished"),
+            "{refused}"
+        );
+    }
+    server.post("/identity-providers", new).await.expect(201);
+    server
+        .patch("/identity-providers/Acme", json!({"groups_claim": null}))
+        .await
+        .expect(200);
+}
