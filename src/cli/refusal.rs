@@ -108,6 +108,15 @@ enum Reason {
     /// The license's seats are assigned to people, and this user had none
     #[value(alias = "seat-not-assigned")]
     SeatNotAssigned,
+    /// Not enough of a unit was free
+    #[value(alias = "unit-limit-reached")]
+    UnitLimitReached,
+    /// A maximum of the license's rules was reached
+    #[value(alias = "rule-limit-reached")]
+    RuleLimitReached,
+    /// A rule of the license denied it
+    #[value(alias = "denied-by-rule")]
+    DeniedByRule,
     /// Anything else
     Other,
 }
@@ -120,7 +129,7 @@ const KIND: Kind = Kind {
         ("AT", |item| minute(item, "/at")),
         ("CUSTOMER", |item| cell(item, "/customer_name")),
         ("PLAN", |item| Cell::new(plan(item))),
-        ("REASON", |item| cell(item, "/reason")),
+        ("REASON", |item| Cell::new(reason(item))),
         ("WHO", |item| Cell::new(who(item))),
         ("TRIES", |item| number(item, "/tries")),
     ],
@@ -132,6 +141,21 @@ const KIND: Kind = Kind {
 
 fn plan(item: &Value) -> String {
     format!("{} {}", text(item, "/product"), text(item, "/plan"))
+}
+
+/// The reason, with its unit and its rule.
+fn reason(item: &Value) -> String {
+    let rule = item["rule"].as_u64().map(|rule| format!("rule {rule}"));
+    let about: Vec<_> = item["unit"]
+        .as_str()
+        .map(str::to_owned)
+        .into_iter()
+        .chain(rule)
+        .collect();
+    match text(item, "/reason") {
+        reason if about.is_empty() => reason,
+        reason => format!("{reason} ({})", about.join(", ")),
+    }
 }
 
 /// Who requested the seat: the e-mail address if known, or else the machine or the holder.
@@ -192,11 +216,12 @@ fn explained(item: &Value) -> Vec<(&'static str, Cell)> {
         "" => Cell::new(""),
         limit => Cell::new(format!("{} of {limit}", text(item, in_use))),
     };
+    let is_denied = item["reason"] == "denied_by_rule";
     let first = minute(item, "/first_at");
     let is_only = first.as_text() == minute(item, "/at").as_text();
     let mut lines = vec![
         ("refusal", of(["/id", "/refusal"])),
-        ("reason", cell(item, "/reason").styled(Style::Warning)),
+        ("reason", Cell::new(reason(item)).styled(Style::Warning)),
         ("refused", minute(item, "/at")),
         ("for the first time", if is_only { Cell::new("") } else { first }),
         ("tries", cell(item, "/tries")),
@@ -206,7 +231,16 @@ fn explained(item: &Value) -> Vec<(&'static str, Cell)> {
         ("holder", cell(item, "/holder")),
         ("email", cell(item, "/email")),
         ("host", cell(item, "/host")),
-        ("in use then", share("/in_use", "/limit")),
+        ("needed", cell(item, "/wanted")),
+        (
+            "in use then",
+            if is_denied {
+                Cell::new("")
+            } else {
+                share("/in_use", "/limit")
+            },
+        ),
+        ("kept for others", cell(item, "/kept")),
         ("held since", minute(item, "/oldest_since")),
         ("next seat free by", minute(item, "/free_by")),
     ];
@@ -216,7 +250,11 @@ fn explained(item: &Value) -> Vec<(&'static str, Cell)> {
     if holders.len() > HOLDERS_SHOWN {
         lines.push(("", Cell::new(format!("and {} more", holders.len() - HOLDERS_SHOWN))));
     }
-    lines.push(("in use now", share("/now/in_use", "/now/limit")));
+    if item["unit_now"].is_object() {
+        lines.push(("in use now", share("/unit_now/in_use", "/unit_now/limit")));
+    } else if item["unit"].is_null() {
+        lines.push(("in use now", share("/now/in_use", "/now/limit")));
+    }
     lines.push(("renew at", cell(item, "/renewal_url")));
     let next = item["next"].as_array().map_or(&[][..], Vec::as_slice);
     lines.extend(named_once("what to do", next.iter().map(|step| cell(step, ""))));
@@ -233,9 +271,13 @@ fn named_once(name: &'static str, cells: impl Iterator<Item = Cell>) -> impl Ite
 fn held(holder: &Value) -> String {
     let time = |pointer: &str| minute(holder, pointer).as_text().to_owned();
     let mut said = who(holder);
-    for (before, time) in [(" since ", time("/since")), (" until ", time("/ended_at"))] {
-        if !time.is_empty() {
-            said = said + before + &time;
+    for (before, value) in [
+        (" with ", text(holder, "/count")),
+        (" since ", time("/since")),
+        (" until ", time("/ended_at")),
+    ] {
+        if !value.is_empty() {
+            said = said + before + &value;
         }
     }
     said

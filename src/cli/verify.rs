@@ -205,7 +205,16 @@ fn entitlement((name, value): (&String, &EntitlementValue)) -> String {
     }
 }
 
-fn for_people(VerifiedSession { claims, chain, .. }: &VerifiedSession) -> Vec<(&'static str, Cell)> {
+fn for_people(
+    VerifiedSession {
+        claims, chain, usage, ..
+    }: &VerifiedSession,
+) -> Vec<(&'static str, Cell)> {
+    let named: Vec<_> = usage
+        .named
+        .iter()
+        .map(|(name, count)| format!("{name}={count}"))
+        .collect();
     let certificate = chain.leaf();
     vec![
         ("product", Cell::new(claims.product.to_string())),
@@ -229,6 +238,11 @@ fn for_people(VerifiedSession { claims, chain, .. }: &VerifiedSession) -> Vec<(&
                     .collect::<Vec<_>>()
                     .join(", "),
             ),
+        ),
+        ("use", Cell::new(named.join(", "))),
+        (
+            "serves",
+            Cell::new(if usage.adds_up { "one process at a time" } else { "" }),
         ),
         ("cluster", Cell::new(certificate.cluster.to_string())),
         (
@@ -258,8 +272,17 @@ fn permit_for_people(claims: &PermitClaims) -> [(&'static str, Cell); 9] {
     ]
 }
 
-fn for_programs(VerifiedSession { claims, chain, .. }: &VerifiedSession, standing: Standing) -> Value {
+fn for_programs(
+    VerifiedSession {
+        claims, chain, usage, ..
+    }: &VerifiedSession,
+    standing: Standing,
+) -> Value {
     let chain: Vec<_> = chain.certificates().collect();
+    let mut claims = json!(claims);
+    for (name, value) in json!(usage).as_object().into_iter().flatten() {
+        claims[name] = value.clone();
+    }
     json!({"verified": true, "standing": standing.word(), "claims": claims, "certificates": chain})
 }
 

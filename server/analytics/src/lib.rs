@@ -3,7 +3,8 @@
 //! Everything here is a pure function of a [`History`]. It comes from the complete audit log, so a peak is exact and
 //! not a sample. The crate `usher_reports` reads the history. docs/manage/analytics.md defines each figure.
 //!
-//! Reading order: [`history`], `steps` (seats held over time), then one file per figure.
+//! Reading order: [`history`], `steps` (seats held over time), then one file per figure. [`shared`] has the figures
+//! of units, queues and chargeback.
 #![allow(clippy::cast_precision_loss, reason = "the figures are displayed with a few digits")]
 
 pub mod duration;
@@ -12,6 +13,7 @@ pub mod heat;
 pub mod history;
 pub mod peaks;
 pub mod retries;
+pub mod shared;
 mod steps;
 pub mod validity;
 pub mod what_if;

@@ -107,6 +107,15 @@ enum Event {
     Dropped,
     /// An account at an identity provider was linked to a person
     Linked,
+    /// A computer was activated
+    Activated,
+    /// An activation ended
+    Deactivated,
+    /// A new session was charged its units, or met the rules or the queue of its license
+    Charged,
+    /// A request left the queue without a session
+    #[value(name = "left_queue", alias = "left-queue")]
+    LeftQueue,
 }
 
 /// How records are shown.
@@ -133,7 +142,12 @@ const KIND: Kind = Kind {
                     "/host",
                 ],
             );
-            Cell::new(if more.is_empty() { changes(item) } else { more })
+            let more = if more.is_empty() { changes(item) } else { more };
+            let parts = [more]
+                .into_iter()
+                .filter(|more| !more.is_empty())
+                .chain(share(&item["share"]));
+            Cell::new(parts.collect::<Vec<_>>().join(", "))
         }),
     ],
     lines: &[],
@@ -141,6 +155,20 @@ const KIND: Kind = Kind {
     order: |_| String::new(),
     none: "No audit records found.",
 };
+
+/// What a session was charged or a ticket waited for, such as `16 cores` and `project wing`.
+fn share(share: &Value) -> impl Iterator<Item = String> {
+    let units = share["units"].as_object().into_iter().flatten();
+    let names = ["user", "system_user", "project", "group"].into_iter();
+    let names = names.filter_map(|member| Some(format!("{} {}", member.replace('_', " "), share[member].as_str()?)));
+    let waited = share["waited_seconds"]
+        .as_u64()
+        .map(|seconds| format!("waited {}", parse::seconds_text(seconds)));
+    units
+        .map(|(unit, count)| format!("{count} {unit}"))
+        .chain(names)
+        .chain(waited)
+}
 
 /// What an edit changed, such as `seats: 5 → 8`.
 fn changes(item: &Value) -> String {

@@ -20,7 +20,7 @@ use proptest::prelude::*;
 use crate::DAY_MS;
 use crate::history::{Event, Held, History, Limits, Period, What, granted_before, open_before};
 
-const LICENSE: LicenseId = LicenseId::from_bytes([4; 16]);
+pub(super) const LICENSE: LicenseId = LicenseId::from_bytes([4; 16]);
 const OTHER: LicenseId = LicenseId::from_bytes([5; 16]);
 /// A Thursday, 0:00 UTC.
 pub(super) const START: u64 = 20_000 * DAY_MS;
@@ -69,7 +69,7 @@ pub(super) struct Sample {
 
 /// The audit log of a license, and the observed states.
 pub(super) struct Life {
-    ledger: Ledger,
+    pub(super) ledger: Ledger,
     pub(super) at: u64,
     hashes: u64,
     last: u8,
@@ -166,7 +166,7 @@ impl Life {
         }
     }
 
-    fn acquire(&mut self, license: LicenseId, holder: u8, replaces: Option<SessionNo>) -> Command {
+    pub(super) fn acquire(&mut self, license: LicenseId, holder: u8, replaces: Option<SessionNo>) -> Command {
         self.hashes += 1;
         let mut hash = [0; 32];
         hash[..8].copy_from_slice(&self.hashes.to_be_bytes());
@@ -181,7 +181,7 @@ impl Life {
         })
     }
 
-    fn apply(&mut self, command: Command) -> Outcome {
+    pub(super) fn apply(&mut self, command: Command) -> Outcome {
         let proposal = Proposal {
             actor: Actor::Client,
             request: None,
@@ -216,7 +216,7 @@ impl Life {
         }
     }
 
-    fn about(&self, topics: &[Topic]) -> Vec<LeafV1> {
+    pub(super) fn about(&self, topics: &[Topic]) -> Vec<LeafV1> {
         let is_about = |leaf: &&LeafV1| Topic::of(&leaf.event).iter().any(|topic| topics.contains(topic));
         self.leaves.iter().filter(is_about).cloned().collect()
     }

@@ -5,6 +5,7 @@
 #![allow(clippy::float_cmp, reason = "both sides add up the same whole numbers")]
 
 mod life;
+mod shared;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, Topic};
 use licensing::catalogue::Entitlements;
-use licensing::command::Command;
+use licensing::command::{Command, UnitChange, Write};
+use licensing::sharing::units::{Counting, UnitTerms};
 use licensing::time::At;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
@@ -60,6 +61,9 @@ pub(super) fn of_edit(command: &Command) -> Vec<Change> {
             | Command::UpdatePerson(_)
             | Command::SetPlan(_)
             | Command::SetLicense(_)
+            | Command::SetPlanUnits(_)
+            | Command::ChangeUnits(_)
+            | Command::SetProvider(_)
     );
     if !is_edit {
         return Vec::new();
@@ -138,6 +142,28 @@ fn fields(command: &Command) -> Map<String, Value> {
                 set.dates.waiting_term().map(|term| json!(term.secs_ceil())),
             ),
         ],
+        Command::SetPlanUnits(set) => return unit_fields(&set.units),
+        Command::ChangeUnits(change) => {
+            let UnitChange::Own(amounts) = &change.change else {
+                return Map::new();
+            };
+            return amounts
+                .iter()
+                .map(|(unit, amount)| (format!("units.{unit}"), json!(amount)))
+                .collect();
+        }
+        Command::SetProvider(set) => {
+            let name = match &set.provider {
+                Write::Create(create) => Some(&create.name),
+                Write::Update(update) => update.name.as_ref(),
+            };
+            vec![
+                ("name", name.map(|name| json!(&**name))),
+                ("customer", set.customer.map(|customer| json!(customer.to_string()))),
+                ("groups_claim", Some(text(&set.groups_claim))),
+                ("trust_email", set.trust_email.map(Value::from)),
+            ]
+        }
         Command::ExtendLicense { expires_at, .. } => vec![("expires_at", Some(time(*expires_at)))],
         Command::MoveLicense { customer, .. } => vec![("customer", Some(json!(customer.to_string())))],
         Command::SetExtraSeats { extra, .. } => vec![("extra_seats", Some(json!(ExtraSeats::of(extra))))],
@@ -163,6 +189,20 @@ fn fields(command: &Command) -> Map<String, Value> {
     };
     let named = |(name, value): (&str, Option<Value>)| value.map(|value| (name.to_owned(), value));
     fields.into_iter().filter_map(named).collect()
+}
+
+fn unit_fields(terms: &UnitTerms) -> Map<String, Value> {
+    let units = terms.units.iter().map(|(name, unit)| {
+        let counting = if unit.counting == Counting::Sum {
+            "sum"
+        } else {
+            "largest"
+        };
+        (name.to_string(), json!({"amount": unit.amount, "counting": counting}))
+    });
+    object(
+        &json!({"units": units.collect::<Map<_, _>>(), "counted_features": terms.features, "default_use": terms.default_use}),
+    )
 }
 
 fn object(value: &impl Serialize) -> Map<String, Value> {

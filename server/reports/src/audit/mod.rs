@@ -4,6 +4,7 @@ mod changes;
 mod export;
 mod names;
 pub(crate) mod record;
+mod sharing;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

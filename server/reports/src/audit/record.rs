@@ -8,6 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafError, LeafV1, Topic};
 use licensing::command::{AllowUserToken, Command, SetRetention, UserTokenStep};
 use licensing::id::{ActivationNo, LicenseId};
+use licensing::sharing::Counts;
 use licensing::temporary::OldKey;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::actor_text;
@@ -16,6 +17,7 @@ use usher_licenses::sessions::view::{SessionStatus, SessionUser};
 use utoipa::ToSchema;
 
 use super::changes::{self, Change};
+use super::sharing::{self, Share};
 
 /// A record of the audit log.
 #[derive(Debug, Serialize, ToSchema)]
@@ -86,6 +88,9 @@ pub(crate) struct Record {
     /// Everything before this time was deleted.
     #[serde(skip_serializing_if = "Option::is_none")]
     before: Option<Timestamp>,
+    /// What a session was charged, or what a ticket waited for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    share: Option<Share>,
     /// The bytes that the tree hashes, in base64, to verify them offline.
     leaf: String,
 }
@@ -161,6 +166,7 @@ impl Record {
             customer: None,
             history: None,
             before: None,
+            share: None,
             leaf,
         };
         bare.with_event(event)
@@ -265,16 +271,40 @@ impl Record {
                 reason: Some(cause.name().to_owned()),
                 ..self.of_activation(EventKind::Deactivated, license, activation, in_use)
             },
-            AuditEvent::Charged { license, session, .. } => Self {
-                event: EventKind::Charged,
-                subject: Some(session.to_string()),
-                license: Some(license.to_string()),
-                ..self
-            },
-            AuditEvent::LeftQueue { license, holder, .. } => Self {
+            AuditEvent::Charged {
+                license,
+                session,
+                holder,
+                named,
+                units,
+                requester,
+                waited,
+                ..
+            } => {
+                let units = units.into_iter().map(|used| (used.unit, used.count)).collect();
+                Self {
+                    event: EventKind::Charged,
+                    subject: Some(session.to_string()),
+                    license: Some(license.to_string()),
+                    holder: Some(holder.to_string()),
+                    share: Some(Share::of(&named, &units, &requester, waited)),
+                    ..self
+                }
+            }
+            AuditEvent::LeftQueue {
+                license,
+                holder,
+                units,
+                requester,
+                waited,
+                cause,
+            } => Self {
                 event: EventKind::LeftQueue,
                 license: Some(license.to_string()),
                 holder: Some(holder.to_string()),
+                host: requester.host.as_deref().map(str::to_owned),
+                reason: Some(sharing::departure(cause).to_owned()),
+                share: Some(Share::of(&Counts::new(), &units, &requester, Some(waited))),
                 ..self
             },
             AuditEvent::Dropped { history, before } => Self {
@@ -394,6 +424,11 @@ fn reason(command: &Command) -> Option<String> {
             activation, ends_at, ..
         } => Some(format!("{} until {}", activation.name(), Timestamp(*ends_at))),
         Command::SetRetention(set) => Some(kept(set)),
+        Command::ChangeUnits(change) => sharing::addition(&change.change),
+        Command::SetRules { rules, .. } => Some(format!(
+            "the rules were replaced; the patience is {} s",
+            rules.patience.secs_ceil()
+        )),
         Command::UpdateProviderTrust { trust_email, .. } => Some(format!("trust_email is {trust_email}")),
         Command::ReplaceKey(replace) => Some(match replace.old {
             OldKey::WorksUntil(until) => format!("the old key works until {}", Timestamp(until)),

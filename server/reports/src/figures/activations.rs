@@ -13,6 +13,7 @@ use usher_api::http::time::{Timestamp, since};
 use usher_licenses::licenses::view::named;
 use utoipa::ToSchema;
 
+use super::body::date;
 use super::query::PeriodQuery;
 use super::report::{Report, Table};
 use crate::state::ReportsApi;
@@ -140,10 +141,8 @@ pub(super) async fn get_activations_by_day(
         .map(|(number, (activated, deactivated, first))| {
             let in_use = at_end;
             at_end = first.unwrap_or(at_end);
-            let mut day = Timestamp(At::from_ms(number * DAY_MS)).to_string();
-            day.truncate("2026-11-22".len());
             ActivationDay {
-                day,
+                day: date(number),
                 activated,
                 deactivated,
                 in_use,

@@ -7,8 +7,10 @@ mod body;
 mod query;
 mod replay;
 mod report;
+mod shared;
 
 use axum::extract::State;
+use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Hour, Span};
 use usher_analytics::duration::durations;
@@ -16,6 +18,7 @@ use usher_analytics::forecast::{days, forecast};
 use usher_analytics::heat::heat;
 use usher_analytics::history::History;
 use usher_analytics::peaks::peaks;
+use usher_analytics::shared::Sharing;
 use usher_analytics::validity::seats_while;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Query};
@@ -29,8 +32,8 @@ use utoipa_axum::routes;
 use crate::history::license_history::figures;
 use crate::state::ReportsApi;
 use body::{AboutFigure, Curve, ForecastBody, HeatMap, Idle, Peaks, Versions, WhatIf};
-use query::{FormatQuery, HoldSeconds, LocalQuery, MinutesAhead, MoreSeats, PeriodQuery, WhatIfQuery};
-use replay::replayed;
+use query::{FormatQuery, HoldSeconds, LocalQuery, MinutesAhead, MoreSeats, PeriodQuery, UnitStep, WhatIfQuery};
+use replay::{Question, replayed};
 use report::Report;
 
 pub use query::schemas;
@@ -46,6 +49,9 @@ pub fn routes() -> OpenApiRouter<ReportsApi> {
         .routes(routes!(get_forecast))
         .routes(routes!(get_versions))
         .routes(routes!(activations::get_activations_by_day))
+        .routes(routes!(shared::get_unit_usage))
+        .routes(routes!(shared::get_waiting_times))
+        .routes(routes!(shared::get_chargeback))
 }
 
 /// Calculates a figure from a license's history in a period, and adds the fields that all figures have.
@@ -60,11 +66,15 @@ async fn figure<T: Send + 'static>(
     let at = |time: Option<Timestamp>| time.map(|Timestamp(at)| at);
     let turn = api.read_turn(caller.customer()).await?;
     let (history, figure) = figures(api, turn, license, at(from), at(to), make).await?;
+    Ok((about(api, license, &history).await, figure))
+}
+
+async fn about(api: &ReportsApi, license: LicenseId, history: &History) -> AboutFigure {
     let last = Hour::of(At::from_ms(history.period.to.ms().saturating_sub(1)));
     let hours = Hour::of(history.period.from)..Hour::new(last.get() + 1);
     let counted = api.tally().refusals(api.cluster(), license, hours).await;
     let counted = counted.iter().map(|(.., calls)| calls).sum();
-    Ok((AboutFigure::of(license, &history, counted), figure))
+    AboutFigure::of(license, history, counted)
 }
 
 /// Show the exact peak of each hour, with the capacity and the refusals.
@@ -145,8 +155,7 @@ pub(crate) async fn get_idle_seats(
     Ok(Report::of(query.format, Idle::of(about, &found)))
 }
 
-/// Show how many refusals more seats would have avoided. The recorded history is replayed with the code that grants
-/// seats.
+/// Show how many refusals and waits more seats, or more of a unit, would have avoided. The recorded history is replayed.
 #[utoipa::path(
     get, path = "/licenses/{id}/analytics/what-if", tag = "analytics", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id."), WhatIfQuery),
@@ -161,9 +170,15 @@ pub(crate) async fn get_what_if(
     Query(query): Query<WhatIfQuery>,
 ) -> Result<Report<WhatIf>, ApiError> {
     let given = query.hold_seconds.map(|HoldSeconds(seconds)| Span::from_secs(seconds));
-    let MoreSeats(seats) = query.seats;
-    let make = move |history: &History| replayed(history, given, seats);
-    let (about, found) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    let (MoreSeats(rows), unit, step) = (query.seats, query.unit, query.step.map(|UnitStep(step)| step));
+    let question = Question {
+        hold: given,
+        rows,
+        unit: unit.map(|unit| (*unit).into()),
+        step,
+    };
+    let make = move |history: &History, sharing: &Sharing| replayed(history, sharing, question);
+    let (about, found) = shared::figure(&api, &caller, &text, (query.from, query.to), make).await?;
     Ok(Report::of(query.format, WhatIf::of(about, found?)))
 }
 

@@ -1,11 +1,12 @@
 //! Parameters of usage figures: the period, the format, and those of single figures.
 
 use serde::{Deserialize, Deserializer};
-use usher_api::http::text::{digits, read_text};
+use usher_api::http::text::{Handle, digits, read_text};
 use usher_api::http::time::{Timestamp, end};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
 use utoipa::{IntoParams, PartialSchema, ToSchema};
 
+use super::body::ChargebackBy;
 use super::report::Format;
 
 /// The period and the format.
@@ -60,7 +61,7 @@ pub(crate) struct WhatIfQuery {
     /// `json`, or `csv` for a table.
     #[serde(default)]
     pub(super) format: Format,
-    /// The maximum number of additional seats.
+    /// The number of rows. For seats, this is the maximum number of additional seats.
     #[serde(default)]
     #[param(value_type = Option<MoreSeats>)]
     pub(super) seats: MoreSeats,
@@ -68,6 +69,32 @@ pub(crate) struct WhatIfQuery {
     /// ended in the period.
     #[param(value_type = Option<HoldSeconds>)]
     pub(super) hold_seconds: Option<HoldSeconds>,
+    /// A unit of the license, to show the effect of more of it instead of more seats.
+    #[param(value_type = Option<Handle>)]
+    pub(super) unit: Option<Handle>,
+    /// With `unit`: how much each row adds. Default: the median need of the requests that lacked it.
+    #[param(value_type = Option<UnitStep>)]
+    pub(super) step: Option<UnitStep>,
+}
+
+/// The period and the format, and what to group by.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct ChargebackQuery {
+    /// What to group the sessions by. Default: `project`.
+    #[serde(default)]
+    pub(super) by: ChargebackBy,
+    /// The start. Default: 30 days before the end. At most 366 days before it.
+    #[param(value_type = Option<Timestamp>)]
+    pub(super) from: Option<Timestamp>,
+    /// The end. Default: now.
+    #[serde(default, deserialize_with = "end")]
+    #[param(value_type = Option<Timestamp>)]
+    pub(super) to: Option<Timestamp>,
+    /// `json`, or `csv` for a table.
+    #[serde(default)]
+    pub(super) format: Format,
 }
 
 /// The format of current figures.
@@ -152,6 +179,10 @@ bounded!(
     /// How long a refused user would have kept a seat.
     HoldSeconds(u64), "HoldSeconds", 1..=31_622_400, "expected a whole number of seconds from 1 to 31622400"
 );
+bounded!(
+    /// How much of a unit each row adds.
+    UnitStep(u32), "UnitStep", 1..=1_000_000_000, "expected a whole number from 1 to 1000000000"
+);
 
 impl Default for MoreSeats {
     fn default() -> Self {
@@ -160,11 +191,12 @@ impl Default for MoreSeats {
 }
 
 /// Schemas that only parameters use. The derive macro of the handlers does not collect them.
-pub fn schemas() -> [(String, RefOr<Schema>); 4] {
+pub fn schemas() -> [(String, RefOr<Schema>); 5] {
     [
         (MinutesAhead::name().into(), MinutesAhead::schema()),
         (MoreSeats::name().into(), MoreSeats::schema()),
         (HoldSeconds::name().into(), HoldSeconds::schema()),
+        (UnitStep::name().into(), UnitStep::schema()),
         (<Format as ToSchema>::name().into(), Format::schema()),
     ]
 }

@@ -1,11 +1,27 @@
-//! Replays the recorded history with one more seat, two more, and so on.
+//! Replays the recorded history with one more seat, two more, and so on; or with more of a unit.
 
+use std::sync::Arc;
+
+use licensing::sharing::Counter;
 use licensing::time::Span;
 use usher_analytics::history::History;
+use usher_analytics::shared::Sharing;
+use usher_analytics::shared::what_if::{Requests, Shortages};
 use usher_analytics::what_if;
 use usher_api::http::problem::ApiError;
 
 use super::body::HoldIs;
+
+/// What to replay.
+pub(super) struct Question {
+    /// How long a refused user would have kept a seat, if the caller says so.
+    pub(super) hold: Option<Span>,
+    pub(super) rows: u32,
+    /// The unit to add instead of seats.
+    pub(super) unit: Option<Arc<str>>,
+    /// How much of it each row adds.
+    pub(super) step: Option<u32>,
+}
 
 /// The results of the replays.
 pub(super) struct Replayed {
@@ -13,10 +29,11 @@ pub(super) struct Replayed {
     pub(super) hold: Span,
     /// The source of this assumption.
     pub(super) hold_is: HoldIs,
-    /// Refusals because no seat was free.
-    pub(super) refusals: u64,
-    /// How many are avoided with one more seat, two more, and so on.
-    pub(super) avoided: Vec<u64>,
+    pub(super) counter: Counter,
+    /// The requests for which not enough was free.
+    pub(super) short: Requests,
+    /// Each additional amount, with the requests that it would have granted.
+    pub(super) avoided: Vec<(u32, Requests)>,
 }
 
 /// The assumed duration if no session ended in the period.
@@ -25,14 +42,55 @@ const HOLD_ASSUMED: Span = Span::from_secs(3_600);
 /// The maximum number of entries in all replays of one call.
 const REPLAYED_MAX: usize = 3 * what_if::ENTRIES_MAX;
 
-/// Replays the history with up to `seats` additional seats.
-pub(super) fn replayed(history: &History, given: Option<Span>, seats: u32) -> Result<Replayed, ApiError> {
-    let refusals = what_if::refusals(history);
-    let (hold, hold_is) = match (given, what_if::median_hold(history)) {
+pub(super) fn replayed(history: &History, sharing: &Sharing, question: Question) -> Result<Replayed, ApiError> {
+    let counter = question.unit.map_or(Counter::Seats, |unit| Counter::named(&unit));
+    match &counter {
+        Counter::Seats if question.step.is_some() => return Err(ApiError::field("step", "only with `unit`")),
+        Counter::Unit(unit) if !sharing.has_unit(unit) => {
+            return Err(ApiError::field("unit", "the license has no unit with this name"));
+        }
+        Counter::Seats | Counter::Unit(_) => {}
+    }
+    let (hold, hold_is) = match (question.hold, what_if::median_hold(history)) {
         (Some(hold), _) => (hold, HoldIs::Given),
         (None, Some(hold)) => (hold, HoldIs::Median),
         (None, None) => (HOLD_ASSUMED, HoldIs::Assumed),
     };
+    let (short, avoided) = if counter == Counter::Seats && sharing.is_plain() {
+        let only_refusals = |refusals| Requests { refusals, waits: 0 };
+        let refusals = what_if::refusals(history);
+        let avoided = with_more_seats(history, refusals, hold, question.rows)?;
+        (
+            only_refusals(refusals),
+            (1..).zip(avoided.into_iter().map(only_refusals)).collect(),
+        )
+    } else {
+        let shortages = Shortages::of(history, sharing, &counter, hold);
+        let short = shortages.total();
+        if (short.refusals + short.waits) * u64::from(question.rows) > REPLAYED_MAX as u64 {
+            return Err(too_much());
+        }
+        let step = question.step.or_else(|| shortages.median_need()).unwrap_or(1);
+        let amounts = (1..=question.rows).map_while(|row| row.checked_mul(step));
+        (short, amounts.map(|more| (more, shortages.avoided(more))).collect())
+    };
+    Ok(Replayed {
+        hold,
+        hold_is,
+        counter,
+        short,
+        avoided,
+    })
+}
+
+fn too_much() -> ApiError {
+    let problem =
+        "too much has happened since then to go through it so often; choose a later time, or ask for fewer seats";
+    ApiError::field("from", problem)
+}
+
+/// Replays the history of plain seats with up to `seats` additional ones.
+fn with_more_seats(history: &History, refusals: u64, hold: Span, seats: u32) -> Result<Vec<u64>, ApiError> {
     let entries = history.opening.len() + 2 * history.events.len();
     let mut avoided = Vec::new();
     for more in 1..=seats {
@@ -43,9 +101,7 @@ pub(super) fn replayed(history: &History, given: Option<Span>, seats: u32) -> Re
             continue;
         }
         if entries > what_if::ENTRIES_MAX || entries * more as usize > REPLAYED_MAX {
-            let problem = "too much has happened since then to go through it so often; choose a later time, or ask for \
-                           fewer seats";
-            return Err(ApiError::field("from", problem));
+            return Err(too_much());
         }
         match what_if::avoided(history, more, hold) {
             Ok(count) => avoided.push(count),
@@ -54,10 +110,5 @@ pub(super) fn replayed(history: &History, given: Option<Span>, seats: u32) -> Re
             Err(error) => return Err(ApiError::internal(error)),
         }
     }
-    Ok(Replayed {
-        hold,
-        hold_is,
-        refusals,
-        avoided,
-    })
+    Ok(avoided)
 }

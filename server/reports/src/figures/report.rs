@@ -28,6 +28,11 @@ pub(crate) trait Table {
     /// The names of its columns.
     const COLUMNS: &'static [&'static str];
 
+    /// The names of its columns, for tables in which they depend on the data.
+    fn columns(&self) -> Vec<String> {
+        Self::COLUMNS.iter().map(ToString::to_string).collect()
+    }
+
     /// Its rows, with one text per column.
     fn rows(&self) -> Vec<Vec<String>>;
 
@@ -55,7 +60,8 @@ impl<T: Serialize + Table> IntoResponse for Report<T> {
         if self.format == Format::Json {
             return Json(self.body).into_response();
         }
-        let (mut columns, mut rows) = (T::COLUMNS.to_vec(), self.body.rows());
+        let (names, mut rows) = (self.body.columns(), self.body.rows());
+        let mut columns: Vec<&str> = names.iter().map(String::as_str).collect();
         if let Some(about) = self.body.period() {
             columns.extend(AboutFigure::COLUMNS);
             for row in &mut rows {

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use licensing::audit::{AuditEvent, LeafV1, Topic};
 use licensing::catalogue::LicenseStatus;
 use licensing::command::Command;
-use licensing::id::{LicenseId, PlanId, Seq, SessionNo};
+use licensing::id::{LicenseId, PlanId, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use licensing::time::{At, Hour, Span};
@@ -24,6 +24,7 @@ use usher_node::limits::turns::Turn;
 use super::cache::{Key, RECORDS_MAX};
 use super::period_records::{Bounds, PeriodRecords, too_many};
 use super::scan::{decode, scan};
+use super::sharing::visit_grants;
 use super::site_usage as usage;
 use crate::state::ReportsApi;
 
@@ -34,7 +35,7 @@ pub const PERIOD_MAX: Span = Span::from_secs(366 * 86_400);
 const PERIOD_DEFAULT: Span = Span::from_secs(30 * 86_400);
 
 /// Records after a period are read but not kept, so there may be more of them.
-const BOUNDS: Bounds = Bounds {
+pub(super) const BOUNDS: Bounds = Bounds {
     within: RECORDS_MAX,
     later: 10 * RECORDS_MAX,
 };
@@ -59,14 +60,25 @@ pub async fn figures<T: Send + 'static>(
     to: Option<At>,
     make: impl FnOnce(&History) -> T + Send + 'static,
 ) -> Result<(Arc<History>, T), ApiError> {
+    let history = with_sites(api, license, from, to).await?;
+    let shared = Arc::clone(&history);
+    let calculated = tokio::task::spawn_blocking(move || (make(&shared), turn)).await;
+    Ok((history, calculated.map_err(ApiError::internal)?.0))
+}
+
+/// A license's history, with the usage that a site has reported.
+pub(crate) async fn with_sites(
+    api: &ReportsApi,
+    license: LicenseId,
+    from: Option<At>,
+    to: Option<At>,
+) -> Result<Arc<History>, ApiError> {
     let mut history = history(api, license, (from, to)).await?;
     let at_site = usage::imported(api.cluster(), license);
     if !at_site.is_empty() {
         usage::add_to(Arc::make_mut(&mut history), &at_site);
     }
-    let shared = Arc::clone(&history);
-    let calculated = tokio::task::spawn_blocking(move || (make(&shared), turn)).await;
-    Ok((history, calculated.map_err(ApiError::internal)?.0))
+    Ok(history)
 }
 
 async fn history(
@@ -199,7 +211,7 @@ async fn whole(file: &StateFile, period: Period) -> Result<(Period, bool), ApiEr
 }
 
 /// Visits all records about some topics that are not sessions or refusals.
-async fn scan_changes(
+pub(super) async fn scan_changes(
     file: &StateFile,
     topics: Vec<Topic>,
     audit_size: u64,
@@ -219,17 +231,13 @@ pub(super) async fn opening(
     live: impl IntoIterator<Item = Held>,
 ) -> Result<Vec<Held>, ApiError> {
     let mut grants: BTreeMap<SessionNo, Held> = BTreeMap::new();
-    for numbers in granted_before(since).chunks(1_000) {
-        // A session's number is that of the command that granted it.
-        let commands = numbers.iter().map(|no| Seq::new(no.get())).collect();
-        for record in file.audit_of_commands(commands).await.map_err(ApiError::internal)? {
-            let leaf = decode(&record)?;
-            if let AuditEvent::Granted { no, holder, .. } = leaf.event {
-                let since = Some(leaf.at);
-                grants.insert(no, Held { no, holder, since });
-            }
+    let keep = |leaf: &LeafV1| {
+        if let AuditEvent::Granted { no, holder, .. } = leaf.event {
+            let since = Some(leaf.at);
+            grants.insert(no, Held { no, holder, since });
         }
-    }
+    };
+    visit_grants(file, &granted_before(since), keep).await?;
     Ok(open_before(since, live, |no| grants.get(&no).copied()))
 }
 
@@ -281,7 +289,7 @@ async fn limits(
     Ok((before.or(first).unwrap_or(facts.limit), events))
 }
 
-fn plan(command: &Command) -> Option<PlanId> {
+pub(super) fn plan(command: &Command) -> Option<PlanId> {
     match command {
         Command::CreateLicense(create) => Some(create.plan),
         Command::UpdateLicense(update) => update.plan,

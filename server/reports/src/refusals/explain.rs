@@ -24,6 +24,7 @@ use usher_licenses::refusal_link::{LinkFacts, beginning};
 use utoipa::ToSchema;
 
 use super::link_text::RefusalLinkText;
+use super::sharing::{Lack, UnitNow, next_for_users};
 use super::{RefusalId, RefusalNo, RefusalReason, Refused, SeatsNow, is_person, walk};
 use crate::history::license_history::held_at;
 
@@ -57,9 +58,13 @@ pub(crate) struct Explanation {
     limit: u32,
     /// How much of it was in use. If no seat was assigned to the user: the number of assigned seats.
     in_use: u32,
+    /// Empty if this node does not have the record.
+    #[serde(flatten)]
+    lack: Lack,
     /// Since when the oldest holder had its seat; `null` if this node does not have the record.
     oldest_since: Option<Timestamp>,
-    /// When the next seat would become free at the latest, as of the refusal; `null` if waiting does not help.
+    /// When the next seat would become free at the latest, as of the refusal; `null` if waiting does not help, or if
+    /// the refusal is about a unit, a rule or a seat that is kept for others.
     free_by: Option<Timestamp>,
     /// How many times this user or machine was refused around that time; `null` if this node does not have the records.
     tries: Option<u64>,
@@ -67,6 +72,9 @@ pub(crate) struct Explanation {
     refusal: Option<RefusalId>,
     /// The license's seats now.
     now: SeatsNow,
+    /// The `unit` now. Missing unless too little of it was free.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit_now: Option<UnitNow>,
     /// Where to renew the license or buy more seats.
     renewal_url: Option<String>,
     /// What to do next.
@@ -114,7 +122,7 @@ pub(super) async fn explain_refusal(
             .unwrap_or_default();
         let own = |held: &usher_analytics::history::Held| match facts.reason {
             Reason::HolderLimit => held.holder == refused.holder,
-            Reason::NotAssigned => false,
+            Reason::NotAssigned | Reason::UnitLimit | Reason::RuleLimit | Reason::DeniedByRule => false,
             _ => true,
         };
         oldest = held
@@ -129,6 +137,12 @@ pub(super) async fn explain_refusal(
         let plan = ledger.plan(license.plan)?;
         let product = ledger.product(plan.product)?;
         let now = SeatsNow::of(ledger, facts.license)?;
+        let rejection = refused.as_ref().map(|refused| &refused.rejection);
+        let unit_now = rejection.and_then(|rejection| UnitNow::of(ledger, facts.license, rejection));
+        let status = Status::of(ledger, license);
+        let for_units = rejection
+            .filter(|_| status == Status::Active)
+            .and_then(|rejection| next_for_users(rejection, unit_now));
         Some(Explanation {
             reason: facts.reason.into(),
             at: Timestamp(facts.at),
@@ -137,13 +151,15 @@ pub(super) async fn explain_refusal(
             plan: plan.name.to_string(),
             limit: facts.limit,
             in_use: facts.in_use,
+            lack: rejection.map(Lack::of).unwrap_or_default(),
             oldest_since: oldest.map(Timestamp),
-            free_by: (facts.reason != Reason::NotAssigned).then(|| Timestamp(facts.at.after(facts.retry_after))),
+            free_by: facts.has_end().then(|| Timestamp(facts.at.after(facts.retry_after))),
             tries,
             refusal: refused.as_ref().map(|refused| Id(RefusalNo(refused.index))),
             now,
+            unit_now,
             renewal_url: product.renewal_url.as_deref().map(str::to_owned),
-            next: next(&facts, now, Status::of(ledger, license), plan.terms.holder, has_address),
+            next: for_units.unwrap_or_else(|| next(&facts, now, status, plan.terms.holder, has_address)),
             server_time: Timestamp(ledger.at()),
         })
     };
@@ -223,6 +239,12 @@ fn next(facts: &LinkFacts, now: SeatsNow, status: Status, holder: HolderPolicy, 
                 "All seats are assigned: one must be unassigned first, or more seats bought.".to_owned()
             });
             next.push("Then sign in with this address and start the application again.".to_owned());
+            return next;
+        }
+        Reason::DeniedByRule => return vec!["Ask your license administrator to change the rule.".to_owned()],
+        Reason::RuleLimit | Reason::UnitLimit => {
+            next.push("Wait until another session has ended and start the application again, or use less.".to_owned());
+            next.push("If this happens often, ask your license administrator to raise the limit.".to_owned());
             return next;
         }
         Reason::GhostLimit => {

@@ -5,6 +5,7 @@
 mod explain;
 mod link_text;
 mod list;
+mod sharing;
 mod view;
 mod walk;
 
@@ -28,6 +29,7 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
+use sharing::Lack;
 use walk::Row;
 
 /// The routes of this subject.
@@ -88,6 +90,12 @@ pub(crate) enum RefusalReason {
     LicenseRevoked,
     /// The license has named seats, and none was assigned to this user.
     SeatNotAssigned,
+    /// Not enough of a unit was free.
+    UnitLimitReached,
+    /// A maximum of the license's rules was reached.
+    RuleLimitReached,
+    /// A rule of the license denied it.
+    DeniedByRule,
     /// Any other reason, such as a late request or a repeated request of an ended session.
     Other,
 }
@@ -103,6 +111,9 @@ impl From<Reason> for RefusalReason {
             Reason::LicenseSuspended => Self::LicenseSuspended,
             Reason::LicenseRevoked => Self::LicenseRevoked,
             Reason::NotAssigned => Self::SeatNotAssigned,
+            Reason::UnitLimit => Self::UnitLimitReached,
+            Reason::RuleLimit => Self::RuleLimitReached,
+            Reason::DeniedByRule => Self::DeniedByRule,
             Reason::Other => Self::Other,
         }
     }
@@ -119,6 +130,9 @@ impl From<RefusalReason> for Reason {
             RefusalReason::LicenseSuspended => Self::LicenseSuspended,
             RefusalReason::LicenseRevoked => Self::LicenseRevoked,
             RefusalReason::SeatNotAssigned => Self::NotAssigned,
+            RefusalReason::UnitLimitReached => Self::UnitLimit,
+            RefusalReason::RuleLimitReached => Self::RuleLimit,
+            RefusalReason::DeniedByRule => Self::DeniedByRule,
             RefusalReason::Other => Self::Other,
         }
     }
@@ -180,9 +194,10 @@ impl Refused {
     /// The limit that was reached and how much of it was in use, as in the answer to the client.
     fn usage(&self) -> Option<(u32, u32)> {
         match self.rejection {
-            Rejection::SeatLimitReached { limit, in_use, .. } | Rejection::HolderLimitReached { limit, in_use, .. } => {
-                Some((limit, in_use))
-            }
+            Rejection::SeatLimitReached { limit, in_use, .. }
+            | Rejection::HolderLimitReached { limit, in_use, .. }
+            | Rejection::UnitLimitReached { limit, in_use, .. }
+            | Rejection::RuleLimitReached { limit, in_use, .. } => Some((limit, in_use)),
             Rejection::GhostLimitReached {
                 limit, in_use, ghosts, ..
             } => Some((limit, in_use + ghosts)),
@@ -235,6 +250,8 @@ pub(crate) struct Refusal {
     limit: Option<u32>,
     /// How much of it was in use.
     in_use: Option<u32>,
+    #[serde(flatten)]
+    lack: Lack,
 }
 
 impl Refusal {
@@ -268,6 +285,7 @@ impl Refusal {
             tries: row.tries,
             limit: usage.map(|(limit, _)| limit),
             in_use: usage.map(|(_, in_use)| in_use),
+            lack: Lack::of(&refused.rejection),
         })
     }
 }
@@ -335,6 +353,9 @@ mod tests {
             Reason::LicenseSuspended,
             Reason::LicenseRevoked,
             Reason::NotAssigned,
+            Reason::UnitLimit,
+            Reason::RuleLimit,
+            Reason::DeniedByRule,
             Reason::Other,
         ] {
             let shown = RefusalReason::from(reason);

@@ -1,12 +1,15 @@
 //! One refusal: its reason, and who held the seats.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use axum::extract::State;
+use licensing::audit::{AuditEvent, LeafV1};
 use licensing::catalogue::PlanTerms;
-use licensing::id::{HolderKey, LicenseId};
+use licensing::id::{HolderKey, LicenseId, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
+use licensing::sharing::Counter;
+use licensing::sharing::units::Counting;
 use licensing::time::At;
 use pasted::name;
 use serde::Serialize;
@@ -24,9 +27,11 @@ use usher_licenses::catalogue::license_status::Status;
 use usher_licenses::licenses::recorded_hosts::recorded_hosts;
 use utoipa::ToSchema;
 
+use super::sharing::{self, UnitNow};
 use super::{Refusal, RefusalNo, Refused, SeatsNow, host, is_person, walk};
 use crate::history::cache::RECORDS_MAX;
 use crate::history::license_history::held_at;
+use crate::history::sharing::visit_grants;
 
 /// Why an acquire was refused, as far as the history contains it.
 #[derive(Debug, Serialize, ToSchema)]
@@ -37,11 +42,14 @@ pub(crate) struct RefusalView {
     detail: String,
     /// When the next seat would have become free at the latest.
     free_by: Option<Timestamp>,
-    /// Who held the seats at that time, at most 200 holders, the oldest first. `null` if the reason has nothing to do
-    /// with other holders, or if there are too many records since then.
+    /// Who held the seats or the unit at that time, at most 200 holders, the oldest first. `null` if the reason has nothing
+    /// to do with other holders, or if there are too many records since then.
     holders: Option<Vec<SeatHolder>>,
     /// The license's seats now.
     now: SeatsNow,
+    /// The `unit` now. Missing unless too little of it was free.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit_now: Option<UnitNow>,
     /// What to do next.
     next: Vec<String>,
 }
@@ -58,6 +66,9 @@ pub(crate) struct SeatHolder {
     ended_at: Option<Timestamp>,
     /// The host name that its client reported.
     host: Option<String>,
+    /// How much of the refusal's `unit` it held. Missing for seats.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    count: Option<u32>,
 }
 
 /// The maximum number of holders in an explanation.
@@ -92,13 +103,28 @@ pub(crate) async fn get_refusal(
     }
     let turn = api.read_turn(caller.customer()).await?;
     let row = walk::around(file, &refused).await?;
-    let held = match row.last.rejection {
-        Rejection::SeatLimitReached { .. } | Rejection::GhostLimitReached { .. } => {
+    let mut held = match row.last.rejection {
+        Rejection::SeatLimitReached { .. }
+        | Rejection::UnitLimitReached { .. }
+        | Rejection::GhostLimitReached { .. } => {
             held_at(&api, &turn, refused.license, row.last.index, RECORDS_MAX).await?
         }
         _ => None,
     };
-    let list = |ledger: &Ledger| held.as_deref().map(|held| holders(ledger, refused.license, held));
+    let counts = match (&row.last.rejection, &mut held) {
+        (
+            Rejection::UnitLimitReached {
+                counter: Counter::Unit(unit),
+                ..
+            },
+            Some(held),
+        ) => keep_users_of(file, unit, held).await?,
+        _ => BTreeMap::new(),
+    };
+    let list = |ledger: &Ledger| {
+        held.as_deref()
+            .map(|held| holders(ledger, refused.license, held, &counts))
+    };
     let mut holders = api.cluster().ledger(list);
     if let (Some(holders), Some(held)) = (&mut holders, &held) {
         add_recorded_hosts(file, holders, held).await?;
@@ -107,13 +133,18 @@ pub(crate) async fn get_refusal(
         let license = ledger.license(refused.license)?;
         let plan = ledger.plan(license.plan)?;
         let now = SeatsNow::of(ledger, refused.license)?;
+        let (rejection, unit_now) = (
+            &row.last.rejection,
+            UnitNow::of(ledger, refused.license, &row.last.rejection),
+        );
         Some(RefusalView {
             refusal: Refusal::of(ledger, &row)?,
             detail: ApiError::from(row.last.rejection.clone()).problem("").detail,
             free_by: row.last.free_by().map(Timestamp),
             holders,
             now,
-            next: next_for_operators(&row.last.rejection, &plan.terms, Status::of(ledger, license), now),
+            unit_now,
+            next: next_for_operators(rejection, &plan.terms, Status::of(ledger, license), now, unit_now),
         })
     };
     api.cluster().ledger(view).map(Resource::plain).ok_or_else(not_found)
@@ -127,8 +158,38 @@ fn not_found() -> ApiError {
     )
 }
 
+/// Keeps only the sessions that were charged a unit, and returns how much of it each of their holders used.
+async fn keep_users_of(
+    file: &StateFile,
+    unit: &str,
+    held: &mut Vec<(Held, Option<At>)>,
+) -> Result<BTreeMap<HolderKey, u32>, ApiError> {
+    let sessions: Vec<SessionNo> = held.iter().map(|(held, _)| held.no).collect();
+    let (mut users, mut counts) = (BTreeSet::new(), BTreeMap::<HolderKey, u32>::new());
+    let count = |leaf: &LeafV1| {
+        if let AuditEvent::Charged { no, holder, units, .. } = &leaf.event
+            && let Some(used) = units.iter().find(|used| &*used.unit == unit)
+        {
+            users.insert(*no);
+            let count = counts.entry(*holder).or_default();
+            *count = match used.counting {
+                Counting::Sum => count.saturating_add(used.count),
+                Counting::Largest => used.count.max(*count),
+            };
+        }
+    };
+    visit_grants(file, &sessions, count).await?;
+    held.retain(|(held, _)| users.contains(&held.no));
+    Ok(counts)
+}
+
 /// The holders of seats, each with all its sessions.
-fn holders(ledger: &Ledger, license: LicenseId, held: &[(Held, Option<At>)]) -> Vec<SeatHolder> {
+fn holders(
+    ledger: &Ledger,
+    license: LicenseId,
+    held: &[(Held, Option<At>)],
+    counts: &BTreeMap<HolderKey, u32>,
+) -> Vec<SeatHolder> {
     let mut found: BTreeMap<HolderKey, SeatHolder> = BTreeMap::new();
     for (session, ended) in held {
         let row = found.entry(session.holder).or_insert_with(|| SeatHolder {
@@ -137,6 +198,7 @@ fn holders(ledger: &Ledger, license: LicenseId, held: &[(Held, Option<At>)]) -> 
             sessions: 0,
             ended_at: ended.map(Timestamp),
             host: host(ledger, license, session.holder),
+            count: counts.get(&session.holder).copied(),
         });
         row.sessions += 1;
         row.since = row.since.min(session.since.map(Timestamp));
@@ -171,7 +233,13 @@ async fn add_recorded_hosts(
 }
 
 /// What an operator can do.
-fn next_for_operators(rejection: &Rejection, terms: &PlanTerms, status: Status, now: SeatsNow) -> Vec<String> {
+fn next_for_operators(
+    rejection: &Rejection,
+    terms: &PlanTerms,
+    status: Status,
+    now: SeatsNow,
+    unit_now: Option<UnitNow>,
+) -> Vec<String> {
     let mut next: Vec<&str> = Vec::new();
     match status {
         Status::Active => {}
@@ -181,6 +249,9 @@ fn next_for_operators(rejection: &Rejection, terms: &PlanTerms, status: Status, 
         Status::NotStarted => {
             next.push("The license has not started yet: if it is needed now, create one that starts earlier.");
         }
+    }
+    if let Some(steps) = sharing::next_for_operators(rejection, unit_now.filter(|_| status == Status::Active)) {
+        return next.into_iter().map(str::to_owned).chain(steps).collect();
     }
     match rejection {
         Rejection::LicenseExpired { .. }

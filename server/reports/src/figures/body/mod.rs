@@ -1,26 +1,34 @@
 //! The figures as the API shows them, one file each.
 
+mod chargeback;
 mod curve;
 mod forecast;
 mod heat;
 mod idle;
 mod peaks;
+mod units;
 mod versions;
+mod waiting;
 mod what_if;
 
 use licensing::id::LicenseId;
+use licensing::time::At;
 use serde::Serialize;
+use usher_analytics::DAY_MS;
 use usher_analytics::history::History;
 use usher_api::http::id::{self, Id};
 use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;
 
+pub(super) use chargeback::{Chargeback, ChargebackBy};
 pub(super) use curve::Curve;
 pub(super) use forecast::ForecastBody;
 pub(super) use heat::HeatMap;
 pub(super) use idle::Idle;
 pub(super) use peaks::Peaks;
+pub(super) use units::UnitUsage;
 pub(super) use versions::Versions;
+pub(super) use waiting::WaitingTimes;
 pub(super) use what_if::{HoldIs, WhatIf};
 
 /// The fields that all figures have.
@@ -64,6 +72,13 @@ impl AboutFigure {
 /// Rounds a figure to four decimal places.
 fn rounded(figure: f64) -> f64 {
     (figure * 10_000.0).round() / 10_000.0
+}
+
+/// The date of a day, by its number since 1970.
+pub(super) fn date(day: u64) -> String {
+    let mut date = Timestamp(At::from_ms(day * DAY_MS)).to_string();
+    date.truncate("2026-11-22".len());
+    date
 }
 
 fn text(figure: f64) -> String {

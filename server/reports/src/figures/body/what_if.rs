@@ -1,6 +1,8 @@
 //! The effect of more seats.
 
+use licensing::sharing::Counter;
 use serde::Serialize;
+use usher_analytics::shared::what_if::Requests;
 use utoipa::ToSchema;
 
 use super::AboutFigure;
@@ -12,8 +14,14 @@ use crate::figures::report::Table;
 pub(crate) struct WhatIf {
     #[serde(flatten)]
     about: AboutFigure,
-    /// Refusals because no seat was free; repeated attempts count once.
+    /// The unit that is added. Missing for seats.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<String>,
+    /// Refusals because no seat, or not enough of the unit, was free; repeated attempts count once.
     refusals: u64,
+    /// Requests that waited in the queue for the same reason. Missing if there were none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waits: Option<u64>,
     /// How long a refused user is assumed to have kept a seat.
     hold_seconds: u64,
     /// The source of this assumption.
@@ -37,27 +45,34 @@ pub(crate) enum HoldIs {
 /// The effect of a number of additional seats.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct WithMore {
-    /// Additional seats.
+    /// Additional seats, or the additional amount of the unit.
     seats: u32,
     /// Refusals that would have been avoided.
     avoided: u64,
     /// Refusals that would have remained.
     left: u64,
+    /// Waits that would have been avoided. Missing if there were no waits.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waits_avoided: Option<u64>,
 }
 
 impl WhatIf {
     pub(in crate::figures) fn of(about: AboutFigure, found: Replayed) -> Self {
-        let item = |(seats, avoided): (u32, u64)| WithMore {
+        let waits = Some(found.short.waits).filter(|waits| *waits > 0);
+        let item = |(seats, avoided): (u32, Requests)| WithMore {
             seats,
-            avoided,
-            left: found.refusals - avoided,
+            avoided: avoided.refusals,
+            left: found.short.refusals - avoided.refusals,
+            waits_avoided: waits.map(|_| avoided.waits),
         };
         Self {
             about,
-            refusals: found.refusals,
+            unit: (found.counter != Counter::Seats).then(|| found.counter.to_string()),
+            refusals: found.short.refusals,
+            waits,
             hold_seconds: found.hold.secs_ceil(),
             hold_is: found.hold_is,
-            items: (1..).zip(found.avoided).map(item).collect(),
+            items: found.avoided.into_iter().map(item).collect(),
         }
     }
 }
@@ -67,14 +82,22 @@ impl Table for WhatIf {
 
     const COLUMNS: &'static [&'static str] = &["seats", "avoided", "left", "hold_seconds"];
 
+    fn columns(&self) -> Vec<String> {
+        let first = self.unit.as_deref().unwrap_or(Self::COLUMNS[0]);
+        let names = [first].into_iter().chain(Self::COLUMNS[1..].iter().copied());
+        names
+            .chain(self.waits.map(|_| "waits_avoided"))
+            .map(str::to_owned)
+            .collect()
+    }
+
     fn rows(&self) -> Vec<Vec<String>> {
         let row = |item: &WithMore| {
-            vec![
-                item.seats.to_string(),
-                item.avoided.to_string(),
-                item.left.to_string(),
-                self.hold_seconds.to_string(),
-            ]
+            let numbers = [item.seats.into(), item.avoided, item.left, self.hold_seconds].into_iter();
+            numbers
+                .chain(item.waits_avoided)
+                .map(|number| number.to_string())
+                .collect()
         };
         self.items.iter().map(row).collect()
     }

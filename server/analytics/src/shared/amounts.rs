@@ -1,0 +1,125 @@
+//! The amounts of a license's units over time.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use licensing::audit::{AuditEvent, LeafV1};
+use licensing::command::{Command, UnitChange};
+use licensing::id::{AdditionNo, PlanId};
+use licensing::sharing::Counts;
+use licensing::sharing::units::Addition;
+use licensing::time::At;
+
+/// For each unit, its amounts by the time from which they apply.
+#[derive(Debug, Default)]
+pub struct Amounts(BTreeMap<Arc<str>, BTreeMap<At, u32>>);
+
+impl Amounts {
+    /// Notes the amount at a time. The grant of a site changes amounts without a record, so each session states them too.
+    pub fn set(&mut self, unit: &Arc<str>, at: At, amount: u32) {
+        if self.at(unit, at) != Some(amount) {
+            self.0.entry(Arc::clone(unit)).or_default().insert(at, amount);
+        }
+    }
+
+    /// `None` before the first known amount.
+    pub(super) fn at(&self, unit: &str, at: At) -> Option<u32> {
+        self.0.get(unit)?.range(..=at).next_back().map(|(_, amount)| *amount)
+    }
+
+    pub(super) fn units(&self) -> impl Iterator<Item = &Arc<str>> {
+        self.0.keys()
+    }
+}
+
+/// Calculates the amounts from the changes of a license and of its plans.
+#[derive(Debug, Default)]
+pub struct AmountChanges {
+    plans: BTreeMap<PlanId, Counts>,
+    plan: Option<PlanId>,
+    own: Counts,
+    additions: Vec<Addition>,
+    amounts: Amounts,
+}
+
+impl AmountChanges {
+    /// Applies the next record about the license or one of its plans.
+    pub fn take(&mut self, leaf: &LeafV1) {
+        let AuditEvent::Changed { command } = &leaf.event else {
+            return;
+        };
+        self.end_additions(leaf.at);
+        match command {
+            Command::CreateLicense(create) => self.plan = Some(create.plan),
+            Command::UpdateLicense(update) => self.plan = update.plan.or(self.plan),
+            Command::SetPlanUnits(set) => {
+                let amounts = set
+                    .units
+                    .units
+                    .iter()
+                    .map(|(name, unit)| (Arc::clone(name), unit.amount));
+                self.plans.insert(set.id(), amounts.collect());
+            }
+            Command::ChangeUnits(change) => self.change(&change.change, AdditionNo::new(leaf.seq.get())),
+            _ => return,
+        }
+        self.note(leaf.at);
+    }
+
+    /// The amounts up to a time.
+    pub fn until(mut self, at: At) -> Amounts {
+        self.end_additions(at);
+        self.amounts
+    }
+
+    fn change(&mut self, change: &UnitChange, no: AdditionNo) {
+        match change {
+            UnitChange::Own(amounts) => {
+                let regular = self.plan.and_then(|plan| self.plans.get(&plan));
+                self.own
+                    .retain(|name, _| !amounts.contains_key(name) && regular.is_some_and(|it| it.contains_key(name)));
+                self.own.extend(
+                    amounts
+                        .iter()
+                        .filter_map(|(name, amount)| Some((Arc::clone(name), (*amount)?))),
+                );
+            }
+            UnitChange::Add { unit, count, until } => self.additions.push(Addition {
+                no,
+                unit: Arc::clone(unit),
+                count: *count,
+                until: *until,
+            }),
+            UnitChange::EndAddition(no) => self.additions.retain(|addition| addition.no != *no),
+        }
+    }
+
+    fn end_additions(&mut self, now: At) {
+        while let Some(end) = self
+            .additions
+            .iter()
+            .map(|addition| addition.until)
+            .min()
+            .filter(|end| *end <= now)
+        {
+            self.additions.retain(|addition| addition.until > end);
+            self.note(end);
+        }
+    }
+
+    fn note(&mut self, at: At) {
+        let regular = self.plan.and_then(|plan| self.plans.get(&plan));
+        let mut now: Counts = self.amounts.units().map(|name| (Arc::clone(name), 0)).collect();
+        for (name, amount) in regular.into_iter().flatten() {
+            let added = self.additions.iter().filter(|addition| addition.unit == *name);
+            let amount = *self.own.get(name).unwrap_or(amount);
+            now.insert(
+                Arc::clone(name),
+                added.map(|addition| addition.count).fold(amount, u32::saturating_add),
+            );
+        }
+        for (name, amount) in &now {
+            self.amounts.set(name, at, *amount);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! The use of a license by project, group or user.
+//!
+//! What the sessions of one holder share, its seat and a unit of which only the largest use counts, is divided among
+//! them in proportion to their counts. So the rows add up to the use of the license.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use licensing::id::{HolderKey, SessionNo};
+use licensing::time::At;
+
+use super::Sharing;
+use super::tally::{Cost, Tally};
+use crate::HOUR_MS;
+use crate::history::History;
+
+/// What sessions are grouped by.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum By {
+    Project,
+    Group,
+    /// The verified user, or else the system user.
+    User,
+}
+
+/// The use of one project, group or user.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Account {
+    /// The sessions that ran at any time of the period.
+    pub sessions: u64,
+    /// The hours by counter: of seats, and of each unit that it used.
+    pub hours: BTreeMap<Arc<str>, f64>,
+}
+
+/// The accounts by name. Sessions without one are under `None`.
+pub fn chargeback(history: &History, sharing: &Sharing, by: By) -> BTreeMap<Option<Arc<str>>, Account> {
+    let mut books = Books {
+        sharing,
+        by,
+        tally: Tally::opening(history, sharing),
+        meters: BTreeMap::new(),
+        running: BTreeMap::new(),
+        accounts: BTreeMap::new(),
+    };
+    for held in &history.opening {
+        books.start(history.period.from, held.no, held.holder);
+    }
+    for event in &history.events {
+        match books.tally.take(event) {
+            Some((no, holder)) if event.granted().is_some() => books.start(event.at, no, holder),
+            Some((no, _)) => books.stop(event.at, no),
+            None => {}
+        }
+    }
+    while let Some(no) = books.running.keys().next().copied() {
+        books.stop(history.period.to, no);
+    }
+    books.accounts
+}
+
+/// Measures what a holder's sessions pay for each of their counts. A session reads it at its start and at its end.
+#[derive(Debug, Default)]
+struct Meter {
+    /// The counts of the sessions together.
+    counts: u64,
+    /// The part of each count that is paid.
+    rate: f64,
+    /// The rate, added up over each millisecond until `at`.
+    reading: f64,
+    at: At,
+}
+
+/// A counter, a holder, and whether the uses add up.
+type MeterKey<'a> = (&'a str, HolderKey, bool);
+
+struct Books<'a> {
+    sharing: &'a Sharing,
+    by: By,
+    tally: Tally<'a>,
+    meters: BTreeMap<MeterKey<'a>, Meter>,
+    /// For each session: its holder, and a reading for each of its costs.
+    running: BTreeMap<SessionNo, (HolderKey, Vec<f64>)>,
+    accounts: BTreeMap<Option<Arc<str>>, Account>,
+}
+
+impl<'a> Books<'a> {
+    fn start(&mut self, at: At, no: SessionNo, holder: HolderKey) {
+        let costs = self.sharing.costs(no);
+        let readings = costs
+            .map(|cost| self.read(at, holder, cost, cost.count.into()))
+            .collect();
+        self.running.insert(no, (holder, readings));
+    }
+
+    fn stop(&mut self, at: At, no: SessionNo) {
+        let Some((holder, readings)) = self.running.remove(&no) else {
+            return;
+        };
+        let name = self.sharing.charge(no).and_then(|charge| match self.by {
+            By::Project => charge.project.clone(),
+            By::Group => charge.group.clone(),
+            By::User => charge.user.clone(),
+        });
+        let mut account = self.accounts.remove(&name).unwrap_or_default();
+        account.sessions += 1;
+        for (cost, first) in self.sharing.costs(no).zip(readings) {
+            let ms = self.read(at, holder, cost, -i64::from(cost.count)) - first;
+            *account.hours.entry(cost.counter.into()).or_default() += f64::from(cost.count) * ms / HOUR_MS as f64;
+        }
+        self.accounts.insert(name, account);
+    }
+
+    /// Reads a meter, and changes its counts from then on.
+    fn read(&mut self, at: At, holder: HolderKey, cost: Cost<'a>, change: i64) -> f64 {
+        let key = (cost.counter, holder, cost.adds_up);
+        let meter = self.meters.remove(&key).unwrap_or_default();
+        let reading = meter.reading + meter.rate * at.since(meter.at).ms() as f64;
+        let counts = meter.counts.saturating_add_signed(change);
+        if counts > 0 {
+            let largest = f64::from(self.tally.largest(cost.counter, holder));
+            let rate = if cost.adds_up { 1.0 } else { largest / counts as f64 };
+            self.meters.insert(
+                key,
+                Meter {
+                    counts,
+                    rate,
+                    reading,
+                    at,
+                },
+            );
+        }
+        reading
+    }
+}

@@ -1,0 +1,19 @@
+//! The days of a period in a time zone.
+
+use licensing::time::At;
+
+use crate::DAY_MS;
+use crate::history::Period;
+
+/// The days that a period touches, in order: their numbers since 1970, and their parts of the period.
+pub(super) fn days(period: Period, minutes_ahead: i32) -> Vec<(u64, Period)> {
+    let ahead_ms = i64::from(minutes_ahead) * 60_000;
+    let (mut days, mut from) = (Vec::new(), period.from);
+    while from < period.to {
+        let day = from.ms().saturating_add_signed(ahead_ms) / DAY_MS;
+        let to = At::from_ms(((day + 1) * DAY_MS).saturating_add_signed(-ahead_ms)).min(period.to);
+        days.push((day, Period { from, to }));
+        from = to;
+    }
+    days
+}

@@ -1,0 +1,226 @@
+//! Figures of a license with units, rules or a queue.
+//!
+//! Its [`History`](crate::history::History) says when sessions ran, and [`Sharing`] adds what they were charged, who
+//! waited, and what refused requests lacked. As with seats, only sessions and loans count: the end of a ghost is not
+//! recorded.
+//!
+//! Reading order: this file, [`amounts`], `tally` (the use over time), then one file per figure.
+
+pub mod amounts;
+pub mod chargeback;
+mod days;
+mod tally;
+pub mod units;
+pub mod waiting;
+pub mod what_if;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use licensing::audit::{AuditEvent, LeafV1};
+use licensing::id::{HolderKey, SessionNo};
+use licensing::outcome::Rejection;
+use licensing::sharing::queue::{Departure, Ticket};
+use licensing::sharing::units::Counting;
+use licensing::sharing::{Counter, Counts, Requester, UnitUse};
+use licensing::time::{At, Span};
+
+use amounts::Amounts;
+
+/// What a session costs, and whom it is attributed to.
+#[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Charge {
+    /// By unit: the count, and whether it adds up over the holder's sessions.
+    units: BTreeMap<Arc<str>, (u32, bool)>,
+    /// The verified user, or else the system user.
+    user: Option<Arc<str>>,
+    project: Option<Arc<str>>,
+    group: Option<Arc<str>>,
+}
+
+impl Charge {
+    fn of(units: &[UnitUse], requester: &Requester) -> Self {
+        let cost = |used: &UnitUse| (Arc::clone(&used.unit), (used.count, used.counting == Counting::Sum));
+        Self {
+            units: units.iter().map(cost).collect(),
+            user: requester.user.clone().or_else(|| requester.system_user.clone()),
+            project: requester.project.clone(),
+            group: requester.group.clone(),
+        }
+    }
+}
+
+/// The time of a request in the queue.
+#[derive(Debug, Clone)]
+struct Wait {
+    holder: HolderKey,
+    units: Counts,
+    from: At,
+    to: At,
+    end: WaitEnd,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum WaitEnd {
+    Granted,
+    Left(Departure),
+    /// It lasts beyond the period.
+    Later,
+}
+
+/// What a refused request lacked.
+#[derive(Debug, Clone)]
+struct Shortfall {
+    counter: Counter,
+    wanted: u32,
+    /// The amount without what was kept for others.
+    most: u32,
+    /// The use with ghosts, if the refusal states it.
+    in_use: Option<u32>,
+}
+
+impl Shortfall {
+    /// `None` if a larger amount would not have helped.
+    fn of(rejection: &Rejection) -> Option<Self> {
+        let (counter, wanted, most, in_use) = match rejection {
+            Rejection::SeatLimitReached { limit, in_use, .. } => (&Counter::Seats, 1, *limit, Some(*in_use)),
+            Rejection::UnitLimitReached {
+                counter,
+                wanted,
+                limit,
+                in_use,
+                kept,
+            } => (counter, *wanted, limit.saturating_sub(*kept), Some(*in_use)),
+            Rejection::UseTooLarge {
+                counter,
+                wanted,
+                most,
+                rule: None,
+            } => (counter, *wanted, *most, None),
+            _ => return None,
+        };
+        Some(Self {
+            counter: counter.clone(),
+            wanted,
+            most,
+            in_use,
+        })
+    }
+}
+
+/// What the audit log says about the units and the queue of a license in a period.
+#[derive(Debug, Default)]
+pub struct Sharing {
+    amounts: Amounts,
+    charges: BTreeMap<SessionNo, Arc<Charge>>,
+    /// The different charges. Many sessions have the same one.
+    known: BTreeSet<Arc<Charge>>,
+    waits: Vec<Wait>,
+    shortfalls: BTreeMap<(At, HolderKey), Shortfall>,
+    /// Whether a seat was refused that was free, but kept for others.
+    has_kept_seats: bool,
+}
+
+impl Sharing {
+    pub fn new(amounts: Amounts) -> Self {
+        Self {
+            amounts,
+            ..Self::default()
+        }
+    }
+
+    /// Adds a record from before the period, of the command that granted one of the sessions at its start.
+    pub fn take_earlier(&mut self, leaf: &LeafV1) {
+        if let AuditEvent::Charged {
+            no, units, requester, ..
+        } = &leaf.event
+        {
+            let charge = Charge::of(units, requester);
+            let charge = self.known.get(&charge).cloned().unwrap_or_else(|| Arc::new(charge));
+            self.known.insert(Arc::clone(&charge));
+            self.charges.insert(*no, charge);
+            for used in units {
+                self.amounts.set(&used.unit, leaf.at, used.amount);
+            }
+        }
+    }
+
+    /// Adds the next record of the period.
+    pub fn take(&mut self, leaf: &LeafV1) {
+        self.take_earlier(leaf);
+        self.waits.extend(wait_of(leaf));
+        if let AuditEvent::Refused {
+            holder: Some(holder),
+            rejection,
+            ..
+        } = &leaf.event
+            && let Some(shortfall) = Shortfall::of(rejection)
+        {
+            let is_full = matches!(rejection, Rejection::SeatLimitReached { .. });
+            self.has_kept_seats |= shortfall.counter == Counter::Seats && !is_full;
+            self.shortfalls.insert((leaf.at, *holder), shortfall);
+        }
+    }
+
+    /// Adds a record from after a period that ends at `to`.
+    pub fn take_later(&mut self, leaf: &LeafV1, to: At) {
+        let wait = wait_of(leaf).filter(|wait| wait.from < to);
+        self.waits.extend(wait.map(|wait| Wait {
+            to,
+            end: WaitEnd::Later,
+            ..wait
+        }));
+    }
+
+    /// Adds a ticket that still waits, after a period that ends at `to`.
+    pub fn take_ticket(&mut self, ticket: &Ticket, to: At) {
+        self.waits.extend((ticket.joined_at < to).then(|| Wait {
+            holder: ticket.holder,
+            units: ticket.demand.units(),
+            from: ticket.joined_at,
+            to,
+            end: WaitEnd::Later,
+        }));
+    }
+
+    /// Whether the license has had a unit of this name.
+    pub fn has_unit(&self, unit: &str) -> bool {
+        self.amounts.units().any(|name| &**name == unit)
+    }
+
+    /// Whether only the number of seats decided who got one.
+    pub fn is_plain(&self) -> bool {
+        self.waits.is_empty() && !self.has_kept_seats && self.known.iter().all(|charge| charge.units.is_empty())
+    }
+}
+
+/// The wait that a record ends.
+fn wait_of(leaf: &LeafV1) -> Option<Wait> {
+    let (holder, units, waited, end): (_, _, Span, _) = match &leaf.event {
+        AuditEvent::Charged {
+            holder,
+            units,
+            waited: Some(waited),
+            ..
+        } => {
+            let units = units.iter().map(|used| (Arc::clone(&used.unit), used.count));
+            (*holder, units.collect(), *waited, WaitEnd::Granted)
+        }
+        AuditEvent::LeftQueue {
+            holder,
+            units,
+            waited,
+            cause,
+            ..
+        } => (*holder, units.clone(), *waited, WaitEnd::Left(*cause)),
+        _ => return None,
+    };
+    let from = At::from_ms(leaf.at.ms().saturating_sub(waited.ms()));
+    Some(Wait {
+        holder,
+        units,
+        from,
+        to: leaf.at,
+        end,
+    })
+}

@@ -1,0 +1,102 @@
+//! The use of each unit per day, against its amount.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use licensing::time::At;
+
+use super::Sharing;
+use super::days::days;
+use super::tally::Tally;
+use crate::history::History;
+use crate::retries::is_retry;
+
+/// One day of a unit.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct UnitDay {
+    /// The day's number since 1970.
+    pub day: u64,
+    /// The most that was in use at any moment, however short.
+    pub peak: u64,
+    /// The use, added up over each millisecond.
+    pub used_ms: u128,
+    /// The milliseconds of the day that belong to the period.
+    pub ms: u64,
+    /// The amount at the end of the day; `None` if it is not known.
+    pub amount: Option<u32>,
+    /// Refusals because not enough was free, with retries counted once.
+    pub refusals: u64,
+}
+
+/// The average use in some days, weighted by time.
+pub fn mean(days: &[UnitDay]) -> f64 {
+    let (used_ms, ms) = days
+        .iter()
+        .fold((0, 0), |(used_ms, ms), day| (used_ms + day.used_ms, ms + day.ms));
+    used_ms as f64 / ms.max(1) as f64
+}
+
+/// The days of each unit that the license had, used or lacked in the period.
+pub fn units(history: &History, sharing: &Sharing, minutes_ahead: i32) -> BTreeMap<Arc<str>, Vec<UnitDay>> {
+    let mut found: BTreeMap<Arc<str>, Vec<UnitDay>> = BTreeMap::new();
+    let (mut tally, mut events) = (Tally::opening(history, sharing), history.events.iter().peekable());
+    let (mut shortfalls, mut refused_at) = (sharing.shortfalls.iter().peekable(), BTreeMap::new());
+    for (day, part) in days(history.period, minutes_ahead) {
+        let opening = |unit: &Arc<str>| {
+            let row = UnitDay {
+                day,
+                peak: tally.used(unit),
+                ms: part.to.since(part.from).ms(),
+                amount: sharing.amounts.at(unit, At::from_ms(part.to.ms() - 1)),
+                ..UnitDay::default()
+            };
+            (
+                Arc::clone(unit),
+                Counting {
+                    row,
+                    used: row.peak,
+                    since: part.from,
+                },
+            )
+        };
+        let mut rows: BTreeMap<_, _> = sharing.amounts.units().map(opening).collect();
+        while let Some(event) = events.next_if(|event| event.at < part.to) {
+            let changed = tally.take(event).into_iter().flat_map(|(no, _)| sharing.costs(no));
+            for cost in changed {
+                if let Some(row) = rows.get_mut(cost.counter) {
+                    row.step(event.at, tally.used(cost.counter));
+                }
+            }
+        }
+        while let Some(((at, holder), shortfall)) = shortfalls.next_if(|((at, _), _)| *at < part.to) {
+            let before = refused_at.insert((holder, &shortfall.counter), *at);
+            if let Some(counting) = rows.get_mut(shortfall.counter.name()) {
+                counting.row.refusals += u64::from(before.is_none_or(|before| !is_retry(before, *at)));
+            }
+        }
+        for (unit, mut counting) in rows {
+            counting.step(part.to, 0);
+            found.entry(unit).or_default().push(counting.row);
+        }
+    }
+    found.retain(|_, days| {
+        days.iter()
+            .any(|day| day.peak > 0 || day.refusals > 0 || day.amount > Some(0))
+    });
+    found
+}
+
+/// A day that is not complete yet.
+struct Counting {
+    row: UnitDay,
+    used: u64,
+    since: At,
+}
+
+impl Counting {
+    fn step(&mut self, at: At, used: u64) {
+        self.row.used_ms += u128::from(self.used) * u128::from(at.since(self.since).ms());
+        self.row.peak = self.row.peak.max(used);
+        (self.used, self.since) = (used, at.max(self.since));
+    }
+}

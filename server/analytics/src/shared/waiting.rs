@@ -1,0 +1,58 @@
+//! How long requests waited in the queue. A wait counts on the day on which it ended.
+
+use licensing::sharing::queue::Departure;
+use licensing::time::Span;
+
+use super::days::days;
+use super::{Sharing, WaitEnd};
+use crate::history::Period;
+
+/// The waits that ended in some time. The lengths are those of all of them; `None` if there were none.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Waits {
+    pub count: usize,
+    /// Those whose client gave up or stopped asking.
+    pub gave_up: usize,
+    /// Those that could no longer be served after a change of the license.
+    pub refused: usize,
+    pub median: Option<Span>,
+    /// The shortest length that 95 % of them did not exceed.
+    pub p95: Option<Span>,
+    pub longest: Option<Span>,
+}
+
+/// The waits that ended in a period.
+pub fn waits(sharing: &Sharing, period: Period) -> Waits {
+    // Waits are recorded when they end, so they are in that order.
+    let [first, behind] = [period.from, period.to].map(|at| sharing.waits.partition_point(|wait| wait.to < at));
+    let ended = || {
+        sharing
+            .waits
+            .iter()
+            .take(behind)
+            .skip(first)
+            .filter(|wait| wait.end != WaitEnd::Later)
+    };
+    let left = |cause| ended().filter(|wait| wait.end == WaitEnd::Left(cause)).count();
+    let mut lengths: Vec<Span> = ended().map(|wait| wait.to.since(wait.from)).collect();
+    lengths.sort_unstable();
+    let within = |percent: usize| {
+        lengths
+            .get((lengths.len() * percent).div_ceil(100).checked_sub(1)?)
+            .copied()
+    };
+    Waits {
+        count: lengths.len(),
+        gave_up: left(Departure::GaveUp) + left(Departure::Lapsed),
+        refused: left(Departure::Refused),
+        median: within(50),
+        p95: within(95),
+        longest: within(100),
+    }
+}
+
+/// The same for each day, with its number since 1970.
+pub fn waits_by_day(sharing: &Sharing, period: Period, minutes_ahead: i32) -> Vec<(u64, Waits)> {
+    let days = days(period, minutes_ahead).into_iter();
+    days.map(|(day, part)| (day, waits(sharing, part))).collect()
+}

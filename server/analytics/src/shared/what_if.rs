@@ -1,0 +1,267 @@
+//! How many refusals and waits more of a unit, or more seats, would have avoided on a shared license.
+//!
+//! Recorded sessions stay as they were. Each request that lacked the counter is tried again at its time, with what was
+//! free then and the additional amount. It must fit every counter, beside the earlier requests that this has admitted.
+//! A refusal records only what it lacked, so its other costs are assumed to be those of the median session. Requests
+//! that still wait are served first: they keep their part of the additional amount even if they do not fit.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap};
+
+use licensing::id::HolderKey;
+use licensing::sharing::Counter;
+use licensing::time::{At, Span};
+
+use super::tally::{Cost, Tally};
+use super::{Sharing, Shortfall, Wait};
+use crate::history::{History, What};
+use crate::retries::is_retry;
+
+/// Numbers of requests.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Requests {
+    /// Those that were refused, with retries counted once.
+    pub refusals: u64,
+    /// Those that waited.
+    pub waits: u64,
+}
+
+impl Requests {
+    fn add(&mut self, request: &Request<'_>) {
+        *if request.is_wait {
+            &mut self.waits
+        } else {
+            &mut self.refusals
+        } += 1;
+    }
+}
+
+/// A request that lacked the counter.
+#[derive(Debug)]
+struct Request<'a> {
+    at: At,
+    /// When its assumed session ends, or a recorded one takes its place.
+    until: At,
+    is_wait: bool,
+    needs: Vec<Need<'a>>,
+}
+
+/// What a request needs of one counter.
+#[derive(Debug, Clone, Copy)]
+struct Need<'a> {
+    counter: &'a str,
+    count: i64,
+    /// What was free at its time. It is negative if the amount was exceeded.
+    free: i64,
+}
+
+/// The requests of a period that lacked one counter, in their order.
+#[derive(Debug)]
+pub struct Shortages<'a> {
+    counter: &'a str,
+    requests: Vec<Request<'a>>,
+}
+
+impl<'a> Shortages<'a> {
+    /// `hold` is how long a refused request would have run.
+    pub fn of(history: &History, sharing: &'a Sharing, counter: &'a Counter, hold: Span) -> Self {
+        let (mut moment, name) = (Moment::opening(history, sharing), counter.name());
+        let mut waits: Vec<&Wait> = sharing
+            .waits
+            .iter()
+            .filter(|wait| wait.from >= history.period.from)
+            .collect();
+        waits.sort_by_key(|wait| wait.from);
+        let mut waits = waits.into_iter().peekable();
+        let mut requests: Vec<Request<'a>> = Vec::new();
+        // For each holder: its last refusal, and the places of its requests that no grant has followed yet.
+        let mut refused: BTreeMap<HolderKey, (Option<At>, Vec<usize>)> = BTreeMap::new();
+        for event in &history.events {
+            while let Some(wait) = waits.next_if(|wait| wait.from < event.at) {
+                requests.extend(moment.waiting(wait, name));
+            }
+            moment.tally.take(event);
+            match event.what {
+                What::Limit(seats) => moment.seats = seats,
+                What::Granted(_, holder) => {
+                    for place in refused
+                        .get_mut(&holder)
+                        .into_iter()
+                        .flat_map(|(_, open)| open.drain(..))
+                    {
+                        requests[place].until = requests[place].until.min(event.at);
+                    }
+                }
+                What::Refused(holder, _) => {
+                    let shortfall = sharing.shortfalls.get(&(event.at, holder));
+                    let Some(shortfall) = shortfall.filter(|it| it.counter == *counter) else {
+                        continue;
+                    };
+                    let (last, open) = refused.entry(holder).or_default();
+                    if last.replace(event.at).is_none_or(|last| !is_retry(last, event.at)) {
+                        open.push(requests.len());
+                        requests.push(moment.refused(event.at, holder, shortfall, hold));
+                    }
+                }
+                What::Ended(_) | What::AtSite { .. } => {}
+            }
+        }
+        requests.extend(waits.filter_map(|wait| moment.waiting(wait, name)));
+        Self {
+            counter: name,
+            requests,
+        }
+    }
+
+    /// All of them.
+    pub fn total(&self) -> Requests {
+        let mut total = Requests::default();
+        self.requests.iter().for_each(|request| total.add(request));
+        total
+    }
+
+    /// The median of what they needed of the counter.
+    pub fn median_need(&self) -> Option<u32> {
+        let needs = self.requests.iter().flat_map(|request| &request.needs);
+        let counts = needs.filter(|need| need.counter == self.counter).map(|need| need.count);
+        median(counts.collect())?.try_into().ok()
+    }
+
+    /// Those that `more` of the counter would have granted at once.
+    pub fn avoided(&self, more: u32) -> Requests {
+        let mut avoided = Requests::default();
+        let mut taken = BTreeMap::<&str, i64>::new();
+        let mut ends = BinaryHeap::<Reverse<(At, &str, i64)>>::new();
+        for request in &self.requests {
+            while let Some(Reverse((_, counter, count))) =
+                ends.peek().copied().filter(|Reverse((end, ..))| *end <= request.at)
+            {
+                ends.pop();
+                *taken.entry(counter).or_default() -= count;
+            }
+            let is_own = |need: &Need<'_>| need.counter == self.counter;
+            let fits = |need: &Need<'_>| {
+                let room = need.free + if is_own(need) { more.into() } else { 0 };
+                need.count == 0 || need.count + taken.get(need.counter).unwrap_or(&0) <= room
+            };
+            let is_granted = request.needs.iter().all(fits);
+            let is_in_line = request.is_wait && request.needs.iter().filter(|need| !is_own(need)).all(fits);
+            if is_granted {
+                avoided.add(request);
+            }
+            for need in request
+                .needs
+                .iter()
+                .filter(|need| is_granted || (is_in_line && is_own(need)))
+            {
+                *taken.entry(need.counter).or_default() += need.count;
+                ends.push(Reverse((request.until, need.counter, need.count)));
+            }
+        }
+        avoided
+    }
+}
+
+/// The recorded state of a license at one time.
+struct Moment<'a> {
+    sharing: &'a Sharing,
+    tally: Tally<'a>,
+    seats: u32,
+    /// For each counter, the cost of the median session.
+    typical: BTreeMap<&'a str, Cost<'a>>,
+}
+
+impl<'a> Moment<'a> {
+    fn opening(history: &History, sharing: &'a Sharing) -> Self {
+        let seat = Cost {
+            counter: Counter::SEATS,
+            count: 1,
+            adds_up: false,
+        };
+        let typical = |unit: &'a str| {
+            let costs = || sharing.charges.values().map(|charge| charge.units.get(unit));
+            let count = median(costs().map(|cost| cost.map_or(0, |(count, _)| *count)).collect()).unwrap_or(0);
+            let adds_up = costs().flatten().next_back().is_none_or(|(_, adds_up)| *adds_up);
+            Cost {
+                counter: unit,
+                count,
+                adds_up,
+            }
+        };
+        let costs = sharing.amounts.units().map(|unit| typical(unit)).chain([seat]);
+        Self {
+            sharing,
+            tally: Tally::opening(history, sharing),
+            seats: history.limit,
+            typical: costs.map(|cost| (cost.counter, cost)).collect(),
+        }
+    }
+
+    fn need(&self, at: At, holder: HolderKey, counter: &'a str, count: u32) -> Need<'a> {
+        let amount = match counter {
+            Counter::SEATS => self.seats,
+            unit => self.sharing.amounts.at(unit, at).unwrap_or(0),
+        };
+        let adds_up = self.typical.get(counter).is_none_or(|cost| cost.adds_up);
+        Need {
+            counter,
+            count: self
+                .tally
+                .growth(
+                    holder,
+                    Cost {
+                        counter,
+                        count,
+                        adds_up,
+                    },
+                )
+                .into(),
+            free: i64::from(amount).saturating_sub_unsigned(self.tally.used(counter)),
+        }
+    }
+
+    /// `None` if it waited for something else.
+    fn waiting(&self, wait: &'a Wait, counter: &str) -> Option<Request<'a>> {
+        let units = wait.units.iter().map(|(unit, count)| (&**unit, *count));
+        let costs = units.chain([(Counter::SEATS, 1)]);
+        let needs: Vec<_> = costs
+            .map(|(name, count)| self.need(wait.from, wait.holder, name, count))
+            .collect();
+        let is_short = needs
+            .iter()
+            .any(|need| need.counter == counter && need.count > need.free.max(0));
+        is_short.then_some(Request {
+            at: wait.from,
+            until: wait.to,
+            is_wait: true,
+            needs,
+        })
+    }
+
+    fn refused(&self, at: At, holder: HolderKey, shortfall: &'a Shortfall, hold: Span) -> Request<'a> {
+        let counter = shortfall.counter.name();
+        let in_use = shortfall.in_use.map_or_else(|| self.tally.used(counter), u64::from);
+        let mut lacking = self.need(at, holder, counter, shortfall.wanted);
+        lacking.count = lacking.count.max(1);
+        // The refusal knows about ghosts and reservations, and that the request did not fit.
+        lacking.free = i64::from(shortfall.most)
+            .saturating_sub_unsigned(in_use)
+            .min(lacking.count - 1);
+        let others = self
+            .typical
+            .values()
+            .filter(|cost| cost.counter != counter && cost.count > 0);
+        let others = others.map(|cost| self.need(at, holder, cost.counter, cost.count));
+        Request {
+            at,
+            until: at.after(hold),
+            is_wait: false,
+            needs: others.chain([lacking]).collect(),
+        }
+    }
+}
+
+fn median<T: Ord + Copy>(mut values: Vec<T>) -> Option<T> {
+    let middle = values.len().checked_sub(1)? / 2;
+    Some(*values.select_nth_unstable(middle).1)
+}

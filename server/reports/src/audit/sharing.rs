@@ -1,0 +1,74 @@
+//! The parts of audit records that concern units and the queue.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use licensing::command::UnitChange;
+use licensing::sharing::queue::Departure;
+use licensing::sharing::{Counts, Requester};
+use licensing::time::Span;
+use serde::Serialize;
+use usher_api::http::time::Timestamp;
+use utoipa::ToSchema;
+
+/// A request on a license with units, rules or a queue. A member is missing if it is empty.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = AuditShare)]
+pub(crate) struct Share {
+    /// The units and counted features that it named.
+    #[serde(rename = "use", skip_serializing_if = "BTreeMap::is_empty")]
+    #[schema(required = false)]
+    named: BTreeMap<String, u32>,
+    /// Its cost by unit.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[schema(required = false)]
+    units: BTreeMap<String, u32>,
+    /// The user of its token.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    user: Option<String>,
+    /// The system user that the client reported.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    system_user: Option<String>,
+    /// The project that the client reported.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    project: Option<String>,
+    /// The first group of the license's rules that it belonged to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    group: Option<String>,
+    /// How long it was in the queue.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waited_seconds: Option<u64>,
+}
+
+impl Share {
+    pub(super) fn of(named: &Counts, units: &Counts, requester: &Requester, waited: Option<Span>) -> Self {
+        let counts = |counts: &Counts| counts.iter().map(|(name, count)| (name.to_string(), *count)).collect();
+        let text = |text: &Option<Arc<str>>| text.as_deref().map(str::to_owned);
+        Self {
+            named: counts(named),
+            units: counts(units),
+            user: text(&requester.user),
+            system_user: text(&requester.system_user),
+            project: text(&requester.project),
+            group: text(&requester.group),
+            waited_seconds: waited.map(Span::secs_ceil),
+        }
+    }
+}
+
+pub(super) const fn departure(cause: Departure) -> &'static str {
+    match cause {
+        Departure::GaveUp => "gave_up",
+        Departure::Lapsed => "lapsed",
+        Departure::Refused => "refused",
+    }
+}
+
+/// The start or the end of an addition, in words.
+pub(super) fn addition(change: &UnitChange) -> Option<String> {
+    match change {
+        UnitChange::Own(_) => None,
+        UnitChange::Add { unit, count, until } => Some(format!("{count} more {unit} until {}", Timestamp(*until))),
+        UnitChange::EndAddition(no) => Some(format!("addition {} was ended", no.get())),
+    }
+}

@@ -1,0 +1,104 @@
+//! The figures of units, of the queue, and for chargeback.
+
+use axum::extract::State;
+use usher_analytics::history::History;
+use usher_analytics::shared::Sharing;
+use usher_analytics::shared::chargeback::chargeback;
+use usher_analytics::shared::units::units;
+use usher_analytics::shared::waiting::{waits, waits_by_day};
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::{InPath, Query};
+use usher_api::http::problem::ApiError;
+use usher_api::http::time::Timestamp;
+use usher_licenses::licenses::view::named;
+
+use super::about;
+use super::body::{AboutFigure, Chargeback, UnitUsage, WaitingTimes};
+use super::query::{ChargebackQuery, LocalQuery, MinutesAhead};
+use super::report::Report;
+use crate::history::license_history::with_sites;
+use crate::history::sharing;
+use crate::state::ReportsApi;
+
+/// Like [`super::figure`], with the records of units and of the queue.
+pub(super) async fn figure<T: Send + 'static>(
+    api: &ReportsApi,
+    caller: &Caller,
+    license: &str,
+    period: (Option<Timestamp>, Option<Timestamp>),
+    make: impl FnOnce(&History, &Sharing) -> T + Send + 'static,
+) -> Result<(AboutFigure, T), ApiError> {
+    let license = named(api, caller, license).await?;
+    let [from, to] = [period.0, period.1].map(|time| time.map(|Timestamp(at)| at));
+    let turn = api.read_turn(caller.customer()).await?;
+    let history = with_sites(api, license, from, to).await?;
+    let sharing = sharing::read(api, license, &history, to != Some(history.period.to)).await?;
+    let about = about(api, license, &history).await;
+    let calculated = tokio::task::spawn_blocking(move || (make(&history, &sharing), turn)).await;
+    Ok((about, calculated.map_err(ApiError::internal)?.0))
+}
+
+/// Show the peak and the average use of each unit per day, with its amount and the refusals.
+#[utoipa::path(
+    get, path = "/licenses/{id}/analytics/units", tag = "analytics", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id."), LocalQuery),
+    responses((status = 200, description = "The units by name, each with its days in order.",
+               content((UnitUsage = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn get_unit_usage(
+    State(api): State<ReportsApi>,
+    caller: Caller,
+    InPath(text): InPath<true>,
+    Query(query): Query<LocalQuery>,
+) -> Result<Report<UnitUsage>, ApiError> {
+    let MinutesAhead(ahead) = query.utc_offset;
+    let make = move |history: &History, sharing: &Sharing| units(history, sharing, ahead);
+    let (about, found) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    Ok(Report::of(query.format, UnitUsage::of(about, &found)))
+}
+
+/// Show how long requests waited in the queue, in total and per day.
+#[utoipa::path(
+    get, path = "/licenses/{id}/analytics/waiting", tag = "analytics", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id."), LocalQuery),
+    responses((status = 200, description = "The waits that ended in the period.",
+               content((WaitingTimes = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn get_waiting_times(
+    State(api): State<ReportsApi>,
+    caller: Caller,
+    InPath(text): InPath<true>,
+    Query(query): Query<LocalQuery>,
+) -> Result<Report<WaitingTimes>, ApiError> {
+    let MinutesAhead(ahead) = query.utc_offset;
+    let make = move |history: &History, sharing: &Sharing| {
+        (
+            waits(sharing, history.period),
+            waits_by_day(sharing, history.period, ahead),
+        )
+    };
+    let (about, (total, days)) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    Ok(Report::of(query.format, WaitingTimes::of(about, total, &days)))
+}
+
+/// Show the sessions, seat-hours and unit-hours of each project, group or user.
+#[utoipa::path(
+    get, path = "/licenses/{id}/analytics/chargeback", tag = "analytics", security(("api_token" = [])),
+    params(("id" = String, Path, description = "The license's id."), ChargebackQuery),
+    responses((status = 200, description = "A row for each name, in order, and then one for sessions without a name.",
+               content((Chargeback = "application/json"), (String = "text/csv")))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn get_chargeback(
+    State(api): State<ReportsApi>,
+    caller: Caller,
+    InPath(text): InPath<true>,
+    Query(query): Query<ChargebackQuery>,
+) -> Result<Report<Chargeback>, ApiError> {
+    let by = query.by;
+    let make = move |history: &History, sharing: &Sharing| chargeback(history, sharing, by.into());
+    let (about, found) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    Ok(Report::of(query.format, Chargeback::of(about, by, found)))
+}

@@ -1,0 +1,108 @@
+//! Reads what the audit log says about the units and the queue of a license.
+
+use std::collections::BTreeSet;
+
+use licensing::audit::{AuditEvent, LeafV1, Topic};
+use licensing::id::{LicenseId, Seq, SessionNo};
+use licensing::ledger::Ledger;
+use licensing::sharing::Counter;
+use licensing::time::At;
+use storage::checkpoint::StateFile;
+use usher_analytics::history::History;
+use usher_analytics::shared::Sharing;
+use usher_analytics::shared::amounts::{AmountChanges, Amounts};
+use usher_api::Api;
+use usher_api::http::problem::ApiError;
+
+use super::license_history::{BOUNDS, plan, scan_changes};
+use super::period_records::too_many;
+use super::scan::{decode, scan};
+
+/// The charges, waits and shortfalls of a history. `ends_now` says whether its period reaches the present.
+pub(crate) async fn read(
+    api: &Api,
+    license: LicenseId,
+    history: &History,
+    ends_now: bool,
+) -> Result<Sharing, ApiError> {
+    let look = |ledger: &Ledger| {
+        let names = ledger
+            .unit_terms_of(license)
+            .into_iter()
+            .flat_map(|terms| terms.units.keys());
+        let amounts: Vec<_> = names
+            .map(|name| (name.clone(), ledger.amount(license, &Counter::named(name))))
+            .collect();
+        let tickets: Vec<_> = ledger.tickets_of(license).cloned().collect();
+        (ledger.at(), ledger.audit_size(), amounts, tickets)
+    };
+    let (now, size, current, tickets) = api.cluster().ledger(look);
+    let (period, file) = (
+        history.period,
+        api.cluster().latest_history().await.map_err(ApiError::internal)?,
+    );
+    let mut amounts = amounts(file, license, size, now).await?;
+    let latest = if ends_now {
+        At::from_ms(period.to.ms().saturating_sub(1))
+    } else {
+        now
+    };
+    for (unit, amount) in &current {
+        amounts.set(unit, latest, *amount);
+    }
+    let mut sharing = Sharing::new(amounts);
+    let opening: Vec<_> = history.opening.iter().map(|held| held.no).collect();
+    visit_grants(file, &opening, |leaf| sharing.take_earlier(leaf)).await?;
+
+    let start = file.audit_index_at(period.from).await.map_err(ApiError::internal)?;
+    let end = file
+        .audit_index_at(period.to)
+        .await
+        .map_err(ApiError::internal)?
+        .min(size);
+    let topics = vec![Topic::Sharing(license), Topic::RefusalsOf(license)];
+    if !scan(file, topics, start.min(end)..end, BOUNDS.within, |_, leaf| {
+        sharing.take(leaf);
+    })
+    .await?
+    {
+        return Err(too_many("from", BOUNDS.within, "in the period"));
+    }
+    let later = |_, leaf: &LeafV1| sharing.take_later(leaf, period.to);
+    if !scan(file, vec![Topic::Sharing(license)], end..size, BOUNDS.later, later).await? {
+        return Err(too_many("to", BOUNDS.later, "since then"));
+    }
+    for ticket in &tickets {
+        sharing.take_ticket(ticket, period.to);
+    }
+    Ok(sharing)
+}
+
+/// Visits the records of the commands that granted some sessions.
+pub(crate) async fn visit_grants(
+    file: &StateFile,
+    sessions: &[SessionNo],
+    mut visit: impl FnMut(&LeafV1),
+) -> Result<(), ApiError> {
+    for numbers in sessions.chunks(1_000) {
+        // A session's number is that of the command that granted it.
+        let commands = numbers.iter().map(|no| Seq::new(no.get())).collect();
+        for record in file.audit_of_commands(commands).await.map_err(ApiError::internal)? {
+            visit(&decode(&record)?);
+        }
+    }
+    Ok(())
+}
+
+async fn amounts(file: &StateFile, license: LicenseId, audit_size: u64, now: At) -> Result<Amounts, ApiError> {
+    let mut topics = BTreeSet::from([Topic::License(license)]);
+    let note_plan = |_, leaf: &LeafV1| {
+        if let AuditEvent::Changed { command } = &leaf.event {
+            topics.extend(plan(command).map(Topic::Plan));
+        }
+    };
+    scan_changes(file, vec![Topic::License(license)], audit_size, note_plan).await?;
+    let mut changes = AmountChanges::default();
+    scan_changes(file, Vec::from_iter(topics), audit_size, |_, leaf| changes.take(leaf)).await?;
+    Ok(changes.until(now))
+}
