@@ -6,6 +6,7 @@ mod health;
 mod probes;
 mod scrape;
 pub(crate) mod sealed;
+mod units;
 
 use std::fmt::Write as _;
 use std::sync::Arc;

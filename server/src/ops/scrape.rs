@@ -23,6 +23,7 @@ use usher_node::metrics::process::{ProcessFigures, ProcessState};
 use usher_node::metrics::{Metrics, PREFIX};
 
 use super::health::Health;
+use super::units::{self, ProductUnits};
 
 /// The number of licenses that are counted while the ledger is locked once.
 const LICENSES_PER_LOCK: usize = 1_000;
@@ -84,6 +85,8 @@ struct ProductSeats {
     ending: u64,
     trials: u64,
     full_trials: u64,
+    tickets: u64,
+    units: ProductUnits,
 }
 
 /// Sums up the seats of each product, in batches, so that commands are not delayed.
@@ -98,6 +101,8 @@ async fn count_seats(cluster: &Cluster) -> Vec<ProductSeats> {
         ending: 0,
         trials: 0,
         full_trials: 0,
+        tickets: 0,
+        units: ProductUnits::default(),
     };
     let mut products: Vec<ProductSeats> = cluster.ledger(|ledger| ledger.products(None).map(new).collect());
     let mut after = None;
@@ -143,6 +148,8 @@ fn count_part(
             }
             product.sessions += u64::from(seats.sessions);
             product.ghosts += u64::from(seats.ghosts);
+            product.tickets += u64::from(ledger.waiting(license.id));
+            product.units.add(ledger, license.id);
             if expires_by(ledger, license, ledger.at().after(ENDING_WITHIN)) {
                 expiring.push((place, license.id));
             }
@@ -157,7 +164,13 @@ impl Collector for Facts {
         self.encode_raft(&mut encoder)?;
         self.encode_storage(&mut encoder)?;
         self.encode_backups(&mut encoder)?;
-        self.encode_seats(&mut encoder)
+        self.encode_seats(&mut encoder)?;
+        let products: Vec<_> = self
+            .seats
+            .iter()
+            .map(|product| (&*product.code, &product.units))
+            .collect();
+        units::encode(&mut encoder, &products)
     }
 }
 
@@ -332,7 +345,7 @@ impl Facts {
 
     fn encode_seats(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
         type Figure = fn(&ProductSeats) -> u64;
-        let figures: [(&str, &str, Figure); 7] = [
+        let figures: [(&str, &str, Figure); 8] = [
             ("trial_machines", "Machines that trials remember, by product", |seats| {
                 seats.trials
             }),
@@ -348,6 +361,11 @@ impl Facts {
                 |seats| seats.in_use,
             ),
             ("sessions_live", "Live sessions, by product", |seats| seats.sessions),
+            (
+                "tickets_waiting",
+                "Requests that wait in a queue, by product",
+                |seats| seats.tickets,
+            ),
             (
                 "ghosts",
                 "Holders in offline grace without a session, by product",

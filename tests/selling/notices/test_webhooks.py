@@ -237,3 +237,18 @@ def test_an_activation_and_its_end_are_events(node: OneNode, receiver: Receiver)
     assert receiver.wait("activation.ended").verified(secret)["data"] == created | {"cause": "ended"}
     assert receiver.wait("license.created").verified(secret)["data"]["updates_until"] == sold["updates_until"]
     assert (created["license"], receiver.of("license.updated")) == (sold["id"], [])
+
+
+def test_the_units_of_a_license_and_their_limit_are_events(node: OneNode, receiver: Receiver) -> None:
+    _, secret = create(node, receiver.url)
+    units = {"cores": {"amount": 8}, "gpus": {"amount": 2}}
+    node.must("POST", "/plans", {"product": "coditect", "code": "hpc", "name": "HPC", "seats": 9, "units": units})
+    sold = node.must("POST", "/licenses", {"plan": "hpc", "customer": "EXAMPLE-1"})
+    assert receiver.wait("license.created").verified(secret)["data"]["units"] == {"cores": 8, "gpus": 2}
+    for use in [{"cores": 6}, {"cores": 4}, {"gpus": 2}]:
+        body = {"license_key": sold["license_key"], "hardware_id": "a-computer", "use": use}
+        node.call("POST", "/licenses/acquire", body)
+    reached = [receiver.wait("license.unit_limit_reached", nth).verified(secret)["data"]["unit"] for nth in (0, 1)]
+    assert sorted(reached) == ["cores", "gpus"]
+    node.must("PATCH", "/plans/coditect:hpc", {"units": {"cores": {"amount": 16}}})
+    assert receiver.wait("license.updated").verified(secret)["data"]["units"] == {"cores": 16}

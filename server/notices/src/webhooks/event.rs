@@ -14,7 +14,7 @@ pub enum EventType {
     /// A license was created.
     #[serde(rename = "license.created")]
     LicenseCreated,
-    /// A license's plan, seats, entitlements, dates or key changed.
+    /// A license's plan, seats, units, entitlements, dates or key changed.
     #[serde(rename = "license.updated")]
     LicenseUpdated,
     /// A license was suspended.
@@ -65,13 +65,16 @@ pub enum EventType {
     /// An activation has ended.
     #[serde(rename = "activation.ended")]
     ActivationEnded,
+    /// All of a unit was in use, or a user was refused because too little was free; at most once per license, unit and hour.
+    #[serde(rename = "license.unit_limit_reached")]
+    LicenseUnitLimitReached,
 }
 
 impl EventType {
     /// The first cluster version whose leaders can read an endpoint with this type.
     pub const fn since(self) -> ClusterVersion {
         match self {
-            Self::ActivationCreated | Self::ActivationEnded => ClusterVersion::V3,
+            Self::ActivationCreated | Self::ActivationEnded | Self::LicenseUnitLimitReached => ClusterVersion::V3,
             _ => ClusterVersion::V2,
         }
     }

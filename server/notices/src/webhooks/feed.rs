@@ -145,7 +145,8 @@ async fn read_audit(worker: &Worker, range: Range<u64>, found: &mut Vec<Found>) 
                     number: leaf.seq.get(),
                 });
             let all = Occurrence::of(&leaf).into_iter().chain(near_end(&leaf)).chain(by_plan);
-            let new = all.filter(|occurrence| seen.insert(*occurrence));
+            let all = all.chain(Occurrence::of_units(&leaf));
+            let new = all.filter(|occurrence| seen.insert(occurrence.clone()));
             found.extend(new.map(|occurrence| (occurrence, leaf.at, Some(leaf.index))));
             // One change of a plan can concern every license.
             if found.len() >= usize::from(CHUNK) {
@@ -192,14 +193,16 @@ async fn read_ends(worker: &Worker, after: At, until: At, found: &mut Vec<Found>
 }
 
 fn ends_of(license: &License) -> impl Iterator<Item = Found> {
-    let subject = Subject::License(license.id);
+    let id = license.id;
     let end = license
         .expires_at
         .filter(|_| !matches!(license.status, LicenseStatus::Revoked { .. }));
     end.into_iter().flat_map(move |end| {
         let (number, soon) = (end.ms(), At::from_ms(end.ms().saturating_sub(SOON.ms())));
-        [(EventType::LicenseExpiringSoon, soon), (EventType::LicenseExpired, end)]
-            .map(|(kind, at)| (Occurrence { kind, subject, number }, at, None))
+        [(EventType::LicenseExpiringSoon, soon), (EventType::LicenseExpired, end)].map(|(kind, at)| {
+            let subject = Subject::License(id);
+            (Occurrence { kind, subject, number }, at, None)
+        })
     })
 }
 

@@ -1,10 +1,13 @@
 //! The events of audit records. Their data lists each member explicitly, so that no key or hash can get into it.
 
+use std::sync::Arc;
+
 use licensing::audit::{AuditEvent, LeafV1, Topic};
 use licensing::command::Command;
 use licensing::id::{ActivationNo, CustomerId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
+use licensing::sharing::Counter;
 use licensing::time::Hour;
 use serde_json::{Value, json};
 use usher_api::Timestamp;
@@ -13,16 +16,18 @@ use usher_licenses::catalogue::license_status::Status;
 use super::event::{Event, EventType};
 
 /// What an event is about.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Subject {
     License(LicenseId),
     Customer(CustomerId),
+    /// A unit of a license.
+    Unit(LicenseId, Arc<str>),
     /// With the cause of its end, if it has ended.
     Activation(LicenseId, ActivationNo, Option<&'static str>),
 }
 
 /// An event without its data.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Occurrence {
     pub(super) kind: EventType,
     pub(super) subject: Subject,
@@ -37,7 +42,12 @@ impl Occurrence {
         let (kind, subject, number) = match &leaf.event {
             AuditEvent::Refused {
                 license,
-                rejection: Rejection::SeatLimitReached { .. },
+                rejection:
+                    Rejection::SeatLimitReached { .. }
+                    | Rejection::UnitLimitReached {
+                        counter: Counter::Seats,
+                        ..
+                    },
                 ..
             } => (
                 EventType::LicenseSeatLimitReached,
@@ -74,8 +84,8 @@ impl Occurrence {
                     Command::ExtendLicense {
                         expires_at: Some(end), ..
                     } if *end <= leaf.at => (EventType::LicenseExpired, license()?, end.ms()),
-                    // The record before it is the creation or the change.
-                    Command::SetLicense(_) => return None,
+                    // The record before the first is the creation or the change. Rules are no part of the data.
+                    Command::SetLicense(_) | Command::SetRules { .. } => return None,
                     _ => (EventType::LicenseUpdated, license()?, seq),
                 }
             }
@@ -84,10 +94,41 @@ impl Occurrence {
         Some(Self { kind, subject, number })
     }
 
+    /// The units whose limit an audit record shows to be reached. Requests that wait are not refused, so a grant of the
+    /// last of a unit counts too.
+    pub(super) fn of_units(leaf: &LeafV1) -> Vec<Self> {
+        let reached = |license: &LicenseId, unit: &Arc<str>| Self {
+            kind: EventType::LicenseUnitLimitReached,
+            subject: Subject::Unit(*license, Arc::clone(unit)),
+            number: Hour::of(leaf.at).get().into(),
+        };
+        match &leaf.event {
+            AuditEvent::Refused {
+                license: Some(license),
+                rejection:
+                    Rejection::UnitLimitReached {
+                        counter: Counter::Unit(unit),
+                        ..
+                    },
+                ..
+            } => vec![reached(license, unit)],
+            AuditEvent::Charged { license, units, .. } => {
+                let full = units.iter().filter(|used| used.in_use >= used.amount);
+                full.map(|used| reached(license, &used.unit)).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
     /// The event, with the current state of its subject.
     pub(super) fn event(self, ledger: &Ledger) -> Option<Event> {
         let (object, data) = match self.subject {
             Subject::License(id) => (id.to_string(), license(ledger, id)?),
+            Subject::Unit(id, unit) => {
+                let mut data = license(ledger, id)?;
+                data["unit"] = json!(&*unit);
+                (format!("{id} {unit}"), data)
+            }
             Subject::Customer(id) => (id.to_string(), customer(ledger, id)?),
             Subject::Activation(license, no, cause) => (no.name(), activation(ledger, license, no, cause)?),
         };
@@ -124,6 +165,13 @@ fn license(ledger: &Ledger, id: LicenseId) -> Option<Value> {
     });
     if let Some(until) = ledger.dates(id).updates_until {
         data["updates_until"] = json!(Timestamp(until));
+    }
+    for unit in ledger
+        .unit_terms(plan.id)
+        .into_iter()
+        .flat_map(|terms| terms.units.keys())
+    {
+        data["units"][&**unit] = json!(ledger.amount(id, &Counter::named(unit)));
     }
     Some(data)
 }

@@ -1,10 +1,12 @@
-//! Finds the licenses whose seats or entitlements changed with their plan.
+//! Finds the licenses whose seats, units or entitlements changed with their plan.
 
 use licensing::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
 use licensing::catalogue::{License, LicenseStatus, PlanTerms};
 use licensing::command::{Command, CreatePlan, UpdatePlan};
 use licensing::id::{LicenseId, PlanId};
+use licensing::ledger::Ledger;
 use licensing::seats::SeatLimit;
+use licensing::sharing::Counts;
 use storage::checkpoint::Order;
 use usher_node::outbox::Worker;
 
@@ -16,24 +18,52 @@ const CHANGES_MAX: usize = 100;
 
 /// The licenses that an audit record changed through their plan.
 pub(super) async fn changed_licenses(worker: &Worker, leaf: &LeafV1) -> Vec<LicenseId> {
-    let AuditEvent::Changed {
-        command: Command::UpdatePlan(UpdatePlan {
-            id, terms: Some(new), ..
-        }),
-    } = &leaf.event
-    else {
-        return Vec::new();
-    };
-    let old = terms_before(worker, *id, leaf.index).await;
-    let is_changed = |license: &License| {
+    match &leaf.event {
+        AuditEvent::Changed {
+            command: Command::UpdatePlan(UpdatePlan {
+                id, terms: Some(new), ..
+            }),
+        } => {
+            let old = earlier(worker, *id, leaf.index, terms).await;
+            licenses(worker, *id, leaf, |_, license| {
+                old.as_ref().is_none_or(|old| differs(license, old, new))
+            })
+            .await
+        }
+        AuditEvent::Changed {
+            command: command @ Command::SetPlanUnits(set),
+        } => {
+            let old = earlier(worker, set.id(), leaf.index, amounts).await.unwrap_or_default();
+            let new = amounts(command).unwrap_or_default();
+            let is_changed = |ledger: &Ledger, license: &License| {
+                let own = ledger.current_units(license.id).own;
+                let of = |plan: &Counts, name| plan.get(name).map(|amount| *own.get(name).unwrap_or(amount));
+                old.keys()
+                    .chain(new.keys())
+                    .any(|name| of(&old, name) != of(&new, name))
+            };
+            licenses(worker, set.id(), leaf, is_changed).await
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The licenses that had a plan at the time of a record, and for which `is_changed` holds.
+async fn licenses(
+    worker: &Worker,
+    plan: PlanId,
+    leaf: &LeafV1,
+    is_changed: impl Fn(&Ledger, &License) -> bool,
+) -> Vec<LicenseId> {
+    let is_changed = |ledger: &Ledger, license: &License| {
         let existed = license.created_at <= leaf.at && !matches!(license.status, LicenseStatus::Revoked { .. });
-        license.plan == *id && existed && old.as_ref().is_none_or(|old| differs(license, old, new))
+        license.plan == plan && existed && is_changed(ledger, license)
     };
     let (mut changed, mut last) = (Vec::new(), None);
     loop {
         worker.cluster.ledger(|ledger| {
             for license in ledger.licenses(last.take()).take(CHUNK) {
-                changed.extend(is_changed(license).then_some(license.id));
+                changed.extend(is_changed(ledger, license).then_some(license.id));
                 last = Some(license.id);
             }
         });
@@ -44,20 +74,38 @@ pub(super) async fn changed_licenses(worker: &Worker, leaf: &LeafV1) -> Vec<Lice
     }
 }
 
-/// A plan's terms before a record; `None` if this node cannot find them. An event too many is harmless.
-async fn terms_before(worker: &Worker, plan: PlanId, index: u64) -> Option<PlanTerms> {
+/// What `read` finds in a plan's last change before a record; `None` if this node has none. An event too many is harmless.
+async fn earlier<T>(worker: &Worker, plan: PlanId, index: u64, read: fn(&Command) -> Option<T>) -> Option<T> {
     let history = worker.cluster.history();
     let records = history.audit_about(vec![Topic::Plan(plan)], 0..index, Order::NewestFirst, CHANGES_MAX);
     records.await.ok()?.into_iter().find_map(|record| {
         match AuditLeaf::decode(&record.leaf).ok()?.into_parts().0.event {
-            AuditEvent::Changed {
-                command:
-                    Command::CreatePlan(CreatePlan { terms, .. })
-                    | Command::UpdatePlan(UpdatePlan { terms: Some(terms), .. }),
-            } => Some(terms),
+            AuditEvent::Changed { command } => read(&command),
             _ => None,
         }
     })
+}
+
+fn terms(command: &Command) -> Option<PlanTerms> {
+    match command {
+        Command::CreatePlan(CreatePlan { terms, .. }) | Command::UpdatePlan(UpdatePlan { terms: Some(terms), .. }) => {
+            Some(terms.clone())
+        }
+        _ => None,
+    }
+}
+
+fn amounts(command: &Command) -> Option<Counts> {
+    let Command::SetPlanUnits(set) = command else {
+        return None;
+    };
+    Some(
+        set.units
+            .units
+            .iter()
+            .map(|(name, unit)| (name.clone(), unit.amount))
+            .collect(),
+    )
 }
 
 fn differs(license: &License, old: &PlanTerms, new: &PlanTerms) -> bool {

@@ -1,0 +1,63 @@
+//! The metrics of a product's units.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::sharing::Counter;
+use prometheus_client::encoding::DescriptorEncoder;
+use prometheus_client::metrics::MetricType;
+use usher_node::metrics::encode::whole;
+
+/// The maximum number of units of a product that are reported. Each of its plans can have other ones.
+const UNITS_MAX: usize = 32;
+
+/// The first units of a product by name, each with its amount and its use in all licenses.
+#[derive(Debug, Default)]
+pub(super) struct ProductUnits(BTreeMap<Arc<str>, [u64; 2]>);
+
+impl ProductUnits {
+    pub(super) fn add(&mut self, ledger: &Ledger, license: LicenseId) {
+        for name in ledger
+            .unit_terms_of(license)
+            .into_iter()
+            .flat_map(|terms| terms.units.keys())
+        {
+            let ([amount, in_use], unit) = (
+                self.0.entry(Arc::clone(name)).or_default(),
+                Counter::Unit(Arc::clone(name)),
+            );
+            *amount += u64::from(ledger.amount(license, &unit));
+            *in_use += u64::from(ledger.units_in_use(license, &unit));
+            if self.0.len() > UNITS_MAX {
+                self.0.pop_last();
+            }
+        }
+    }
+}
+
+/// Encodes the units of products, which are given with their codes.
+pub(super) fn encode(encoder: &mut DescriptorEncoder, products: &[(&str, &ProductUnits)]) -> fmt::Result {
+    let metrics = [
+        (
+            "units_limit",
+            "Amounts of units, by product and unit; at most 32 units of a product",
+        ),
+        (
+            "units_in_use",
+            "Units that sessions, loans and ghosts hold, by product and unit",
+        ),
+    ];
+    for (place, (name, help)) in metrics.into_iter().enumerate() {
+        let mut family = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
+        for (product, ProductUnits(units)) in products {
+            for (unit, figures) in units {
+                let labels = [("product", *product), ("unit", &**unit)];
+                family.encode_family(&labels)?.encode_gauge(&whole(figures[place]))?;
+            }
+        }
+    }
+    Ok(())
+}
