@@ -18,6 +18,9 @@ export type WhatIf = Schemas['WhatIf'];
 export type Forecast = Schemas['ForecastBody'];
 export type Versions = Schemas['Versions'];
 export type ActivationDays = Schemas['ActivationsByDay'];
+export type UnitUsage = Schemas['UnitUsage'];
+export type WaitingTimes = Schemas['WaitingTimes'];
+export type Chargeback = Schemas['Chargeback'];
 
 export type Figure =
   | 'activations'
@@ -27,6 +30,9 @@ export type Figure =
   | 'idle'
   | 'what-if'
   | 'forecast'
+  | 'units'
+  | 'waiting'
+  | 'chargeback'
   | 'versions';
 
 const HOUR_MS = 3_600_000;
@@ -43,6 +49,9 @@ export interface FigureParameters {
   utc_offset?: number;
   seats?: number;
   hold_seconds?: number;
+  to?: string;
+  unit?: string;
+  by?: Chargeback['by'];
 }
 
 const figurePath = (license: string, figure: Figure, asked: FigureParameters, format: 'json' | 'csv') => {
@@ -73,7 +82,8 @@ export function figureQuery<T extends object>(license: string, name: Figure, ask
 
 /** Downloads a figure as a file. Not a plain link, because the call may need a token in its header. */
 export async function downloadFigure(license: License, name: Figure, asked: FigureParameters, format: 'json' | 'csv') {
-  const parts = [name, codeFor(licenseName(license)), license.key_hint, dateInputValue(asked.from, UTC), today(UTC)];
+  const period = [dateInputValue(asked.from, UTC), dateInputValue(asked.to, UTC) || today(UTC)];
+  const parts = [name, asked.by ?? asked.unit, codeFor(licenseName(license)), license.key_hint, ...period];
   const file = `${parts.filter(Boolean).join('_')}.${format}`;
   download(file, await (await get(figurePath(license.id, name, asked, format))).blob());
 }

@@ -99,6 +99,11 @@ const INFINITIVES: { [name: string]: string } = {
   extend_trial: "extend a computer's trial",
   end_activation: 'deactivate a computer',
   install_endless_certificate: 'install an endless certificate',
+  set_plan_units: "set a plan's units",
+  change_units: "change a license's units",
+  set_rules: "change a license's rules",
+  set_provider_scope: 'set up an identity provider',
+  borrow_seat_with: 'borrow a seat',
 };
 
 const PAST: { [name: string]: string } = {
@@ -206,6 +211,10 @@ const PAST: { [name: string]: string } = {
   extend_trial: 'Trial of a computer extended',
   end_activation: 'Deactivation of a computer requested',
   install_endless_certificate: 'Endless certificate installed',
+  set_plan_units: 'Units of a plan set',
+  change_units: 'Units changed',
+  set_rules: 'Rules changed',
+  set_provider_scope: 'Identity provider set up',
 };
 
 const ENDED: { [cause: string]: string } = {
@@ -226,6 +235,12 @@ const DEACTIVATED: { [cause: string]: string } = {
   trial_dropped: 'its ended trial made room for a new one',
 };
 
+const LEFT_QUEUE: { [cause: string]: string } = {
+  gave_up: 'the application gave up',
+  lapsed: 'the application stopped asking',
+  refused: 'the license had changed',
+};
+
 const DROPPED: { [history: string]: string } = {
   sessions: 'Ended sessions, refusals and sign-ins',
   usage: 'Hourly usage',
@@ -242,6 +257,10 @@ export function recordText(record: Record): string {
       return 'Computer activated';
     case 'deactivated':
       return 'Computer deactivated';
+    case 'charged':
+      return 'Session charged';
+    case 'left_queue':
+      return 'Left the queue';
     case 'identified':
       return `Seat taken by ${record.user?.email ?? record.user?.subject ?? 'a user'}`;
     case 'ended':
@@ -265,10 +284,11 @@ function whose({ command, email }: Record): string {
   return command === 'assign_seat' ? ` to ${email}` : ` from ${email}`;
 }
 
-/** The reason in a record. That of a key change or a loan ends with a time, which is shown as a date. */
+/** The reason in a record. That of a key change, an addition or a loan ends with a time, which is shown as a date. */
 export function recordReason({ event, command, reason }: Record) {
   if (event === 'deactivated') return DEACTIVATED[reason ?? ''] ?? reason;
-  return command === 'replace_key' || command === 'borrow_seat'
+  if (event === 'left_queue') return LEFT_QUEUE[reason ?? ''] ?? reason;
+  return command === 'replace_key' || command === 'change_units' || command === 'borrow_seat'
     ? reason?.replace(/\d{4}-\S+Z$/, (time) => dateText(time, command === 'borrow_seat' ? UTC : undefined))
     : reason;
 }

@@ -3,7 +3,7 @@ import type { License, Record } from '../api/queries';
 import type { Role } from '../auth/login';
 import { ROLES } from './person';
 import { TERMS, termText } from './plan';
-import { dateText } from './time';
+import { dateText, durationText } from './time';
 import { UTC } from './timeZone';
 
 const FIELDS: { [field: string]: string } = {
@@ -20,6 +20,12 @@ const FIELDS: { [field: string]: string } = {
   renewal_url: 'Renewal page',
   role: 'Role',
   disabled: 'Disabled',
+  groups_claim: 'Claim with groups',
+  use: 'Asked for',
+  user: 'User',
+  system_user: 'System user',
+  project: 'Project',
+  group: 'Group',
 };
 
 export interface ChangeText {
@@ -29,7 +35,8 @@ export interface ChangeText {
   after: string;
 }
 
-export const fieldName = (field: string) => FIELDS[field] ?? field.replaceAll('_', ' ');
+export const fieldName = (field: string) =>
+  FIELDS[field] ?? (field.startsWith('units.') ? field.replace('units.', 'Amount of ') : field.replaceAll('_', ' '));
 
 export function fieldText(command: string | null | undefined, field: string, value: unknown): string {
   if (field === 'seats' && value == null) return command === 'update_license' ? "the plan's number" : '–';
@@ -40,17 +47,26 @@ export function fieldText(command: string | null | undefined, field: string, val
     const extra = value as License['seats']['extra'];
     return extra ? `${extra.seats} until ${dateText(extra.until)}` : 'none';
   }
+  if (field.startsWith('units.') && value == null) return "the plan's amount";
   if (field === 'role') return ROLES[value as Role]?.name ?? String(value);
   if (field === 'disabled') return value ? 'yes' : 'no';
   return termText(field, value);
 }
 
-export const changeTexts = ({ command, changes = [] }: Record): ChangeText[] =>
-  changes.map(({ field, before, after }) => ({
+/** The fields that a record changed, or what its session was charged. */
+export function changeTexts({ command, changes = [], share }: Record): ChangeText[] {
+  const { waited_seconds, ...charged } = share ?? {};
+  const fields: NonNullable<Record['changes']> = [
+    ...changes,
+    ...Object.entries(charged).map(([field, after]) => ({ field, after })),
+  ];
+  const texts = fields.map(({ field, before, after }) => ({
     name: fieldName(field),
     before: before === undefined ? undefined : fieldText(command, field, before),
     after: fieldText(command, field, after),
   }));
+  return waited_seconds == null ? texts : [...texts, { name: 'Waited', after: durationText(waited_seconds) }];
+}
 
 /** One line for files, such as "Seats: 5 → 8; Plan: coditect:team → coditect:pro". */
 export const changesLine = (record: Record) =>

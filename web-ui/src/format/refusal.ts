@@ -11,6 +11,9 @@ export const REASONS: { [reason in Reason]: string } = {
   license_suspended: 'The license was suspended',
   license_revoked: 'The license was revoked',
   seat_not_assigned: 'No seat was assigned to them',
+  unit_limit_reached: 'Too few units were free',
+  rule_limit_reached: 'A maximum was reached',
+  denied_by_rule: 'A rule denied it',
   other: 'Not signed in, or another reason',
 };
 
@@ -30,6 +33,9 @@ const OTHER_CODES: { [code: string]: string } = {
   MOVES_USED_UP: 'No moves were left',
   FORBIDDEN: 'The plan or the role does not allow this',
   ACTIVATION_ENDED: 'The computer had been deactivated',
+  USE_TOO_LARGE: 'The request can never fit',
+  USE_REQUIRED: 'The request named no units',
+  QUEUE_FULL: 'The queue was full',
 };
 
 /** The text for a code such as SEAT_LIMIT_REACHED; for an unknown code, the code in words. */

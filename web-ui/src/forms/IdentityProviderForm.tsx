@@ -11,6 +11,7 @@ import { useDraft } from '../drafts';
 import { callbackUrl, KINDS, parseScopes } from '../format/identityProvider';
 import { CopyIcon } from '../ui/CopyIcon';
 import { FormDialog } from '../ui/FormDialog';
+import { CustomerSelect } from './CustomerSelect';
 import { fieldErrors } from './fieldErrors';
 import { useConflict } from './useConflict';
 
@@ -35,6 +36,9 @@ interface Values {
   accept_on_acquire: boolean;
   audience: string;
   keys: string;
+  for_customer: boolean;
+  customer: string;
+  groups_claim: string;
 }
 
 const FIELDS = [
@@ -47,6 +51,8 @@ const FIELDS = [
   'accept_on_acquire',
   'audience',
   'keys',
+  'customer',
+  'groups_claim',
 ] as const;
 
 /** Labels of the inputs, by the field names that the API's messages contain. */
@@ -75,6 +81,9 @@ function isJson(text: string): boolean {
   }
 }
 
+/** Whether the provider serves one customer. It then signs nobody in. */
+const isForCustomer = ({ kind, for_customer }: Values) => for_customer && kind !== 'github';
+
 function initialValues(provider?: Provider): Values {
   return {
     kind: provider?.kind ?? 'google',
@@ -88,6 +97,9 @@ function initialValues(provider?: Provider): Values {
     accept_on_acquire: provider?.accept_on_acquire ?? false,
     audience: provider?.audience ?? '',
     keys: provider?.keys ? JSON.stringify(provider.keys, null, 2) : '',
+    for_customer: Boolean(provider?.customer),
+    customer: provider?.customer ?? '',
+    groups_claim: provider?.groups_claim ?? '',
   };
 }
 
@@ -95,7 +107,9 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
   const form = useForm<Values>({
     initialValues: initialValues(provider),
     validate: {
-      name: (value) => (value.trim() ? null : 'Enter a name for the sign-in button.'),
+      name: (value, values) =>
+        value.trim() ? null : `Enter a name${isForCustomer(values) ? '' : ' for the sign-in button'}.`,
+      customer: (value, values) => (value || !isForCustomer(values) ? null : 'Choose the customer.'),
       issuer: (value, { kind }) => (provider || kind !== 'oidc' || value.trim() ? null : 'Enter the issuer URL.'),
       keys: (value) => (!value.trim() || isJson(value) ? null : 'This is not valid JSON.'),
     },
@@ -111,15 +125,17 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
     send: (values: Values, header) => {
       // Ignore fields that were filled in before switching to GitHub.
       const hasTokens = (provider?.kind ?? values.kind) !== 'github';
+      const signsIn = !isForCustomer(values);
       const terms = {
         name: values.name.trim(),
-        self_registration: values.self_registration,
+        self_registration: signsIn && values.self_registration,
         accept_on_acquire: hasTokens && values.accept_on_acquire,
       };
-      const client_id = values.client_id.trim() || null;
+      const client_id = (signsIn && values.client_id.trim()) || null;
+      const groups_claim = (terms.accept_on_acquire && values.groups_claim.trim()) || null;
       const audience = (hasTokens && values.audience.trim()) || null;
       const keys = hasTokens ? keysIn(values.keys) : null;
-      const secret = values.client_secret.trim();
+      const secret = signsIn ? values.client_secret.trim() : '';
       const scopes = parseScopes(values.scopes);
       return provider
         ? api.PATCH('/api/v1/identity-providers/{id}', {
@@ -131,6 +147,7 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
               scopes,
               audience,
               keys,
+              groups_claim: groups_claim === ((base ?? provider).groups_claim ?? null) ? undefined : groups_claim,
               if_version: (base ?? provider).version,
             },
           })
@@ -145,21 +162,27 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
               scopes: scopes.length > 0 ? scopes : undefined,
               audience: audience ?? undefined,
               keys: keys ?? undefined,
+              customer: signsIn ? undefined : values.customer,
+              groups_claim: groups_claim ?? undefined,
             },
           });
     },
-    successMessage: ({ name }) =>
-      provider ? `${name} was saved.` : `${name} was added. The sign-in page now has a button for it.`,
+    successMessage: ({ name, client_id }) =>
+      provider
+        ? `${name} was saved.`
+        : `${name} was added.${client_id ? ' The sign-in page now has a button for it.' : ''}`,
     onDone: (saved) => {
       onClose();
       void warnIfUnusable(saved);
     },
   });
   const { kind } = form.values;
+  const forCustomer = isForCustomer(form.values);
   const hidden: readonly string[] = [
     ...(provider || kind === 'google' ? ['issuer'] : []),
     ...(kind === 'github' ? ['accept_on_acquire', 'audience', 'keys'] : []),
-    ...(form.values.accept_on_acquire ? [] : ['audience']),
+    ...(form.values.accept_on_acquire ? [] : ['audience', 'groups_claim']),
+    ...(forCustomer ? ['client_id', 'client_secret', 'scopes', 'self_registration'] : ['customer']),
   ];
   const { at, all } = fieldErrors(
     save.error,
@@ -195,10 +218,29 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
           onChange={(value) => choose(value as Kind)}
         />
       )}
-      <Registered kind={kind} />
+      {!provider && kind !== 'github' && (
+        <Switch
+          label="Only for one customer"
+          description="It identifies the users of that customer's licenses, and signs nobody in. Cannot be changed later."
+          checked={forCustomer}
+          onChange={({ currentTarget: { checked } }) =>
+            form.setValues({ for_customer: checked, accept_on_acquire: checked })
+          }
+        />
+      )}
+      {forCustomer ? (
+        <CustomerSelect
+          value={form.values.customer}
+          error={form.errors.customer}
+          disabled={provider !== undefined}
+          onChange={(customer) => form.setFieldValue('customer', customer)}
+        />
+      ) : (
+        <Registered kind={kind} />
+      )}
       <TextInput
         label="Name"
-        description="Shown on the sign-in button"
+        description={forCustomer ? undefined : 'Shown on the sign-in button'}
         placeholder="Acme"
         maxLength={200}
         data-autofocus
@@ -217,6 +259,19 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
           {...form.getInputProps('issuer')}
         />
       )}
+      {!forCustomer && <SignIn form={form} provider={provider} />}
+      {kind !== 'github' && <Seats form={form} />}
+    </FormDialog>
+  );
+}
+
+type Form = Pick<UseFormReturnType<Values>, 'values' | 'getInputProps'>;
+
+/** What the provider needs to sign people in. */
+function SignIn({ form, provider }: { form: Form; provider?: Provider }) {
+  const { kind } = form.values;
+  return (
+    <>
       <TextInput
         label="Client id"
         description="From the provider. Without it, nobody can sign in with this provider."
@@ -250,8 +305,7 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
         description="Otherwise, only people who were invited can sign in."
         {...form.getInputProps('self_registration', { type: 'checkbox' })}
       />
-      {kind !== 'github' && <Seats form={form} />}
-    </FormDialog>
+    </>
   );
 }
 
@@ -272,7 +326,7 @@ function Registered({ kind }: { kind: Kind }) {
 }
 
 /** Whether the provider's tokens identify the user of a seat. */
-function Seats({ form }: { form: Pick<UseFormReturnType<Values>, 'values' | 'getInputProps'> }) {
+function Seats({ form }: { form: Form }) {
   return (
     <Stack gap="sm">
       <Switch
@@ -286,6 +340,15 @@ function Seats({ form }: { form: Pick<UseFormReturnType<Values>, 'values' | 'get
           description="The value that the tokens must contain: usually the application's client id"
           maxLength={200}
           {...form.getInputProps('audience')}
+        />
+      )}
+      {form.values.accept_on_acquire && (
+        <TextInput
+          label="Claim with groups"
+          description="Only if the rules of a license use the provider's groups"
+          placeholder="groups"
+          maxLength={200}
+          {...form.getInputProps('groups_claim')}
         />
       )}
       <Textarea

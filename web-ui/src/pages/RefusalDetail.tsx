@@ -5,8 +5,8 @@ import { queries, type Session } from '../api/queries';
 import { type RefusalView, refusals } from '../api/refusals';
 import { usePermissions } from '../auth/login';
 import { Computers } from '../computers/Computers';
-import { refusalReason } from '../format/refusal';
 import { countsComputers } from '../format/seats';
+import { refusalTitle } from '../format/sharedRefusal';
 import { dateTimeText, durationText } from '../format/time';
 import { AssignSeatToRefused } from '../seats/AssignSeat';
 import { EndSeatButton } from '../seats/EndSeatButton';
@@ -38,11 +38,12 @@ function Shown({ refusal }: { refusal: RefusalView }) {
   const { reason, license, customer, customer_name, product, plan, at, first_at, tries } = refusal;
   const terms = useQuery(queries.license(license));
   const activated = terms.data && countsComputers(terms.data) ? terms.data : undefined;
+  const now = refusal.unit ? refusal.unit_now : refusal.now;
   const isOwn = reason === 'holder_limit_reached';
   const freed = isOwn ? 'One of their sessions ends by' : 'A seat is free by';
   return (
     <PageLayout
-      title={refusalReason(refusal)}
+      title={refusalTitle(refusal)}
       about={
         <>
           for{' '}
@@ -69,7 +70,10 @@ function Shown({ refusal }: { refusal: RefusalView }) {
                 <SeatUsage inUse={refusal.in_use ?? 0} limit={refusal.limit} />
               ),
             }),
-            'In use now': <SeatUsage inUse={refusal.now.in_use} limit={refusal.now.limit} />,
+            ...(refusal.wanted &&
+              refusal.unit !== 'seats' && { Needed: `${refusal.wanted.toLocaleString('en')} ${refusal.unit}` }),
+            ...(refusal.kept && { 'Kept for others': refusal.kept }),
+            ...(now && { 'In use now': <SeatUsage inUse={now.in_use} limit={now.limit} /> }),
             ...(refusal.free_by &&
               !activated &&
               refusal.limit !== 0 && { [freed]: `${dateTimeText(refusal.free_by)}, if no device reports before` }),
@@ -112,7 +116,8 @@ function Shown({ refusal }: { refusal: RefusalView }) {
   );
 }
 
-function Holders({ refusal: { holders, reason, at, license } }: { refusal: RefusalView }) {
+function Holders({ refusal: { holders, reason, at, license, unit } }: { refusal: RefusalView }) {
+  const title = `Who held the ${unit ?? 'seats'}`;
   const mayEnd = usePermissions().support;
   const isHeld = holders?.some(({ ended_at }) => !ended_at) ?? false;
   const live = useQuery({
@@ -123,23 +128,25 @@ function Holders({ refusal: { holders, reason, at, license } }: { refusal: Refus
   });
   const sessionsOf = (holder: string) => live.data?.items.filter((session) => session.holder === holder) ?? [];
   if (!holders) {
-    return reason === 'seat_limit_reached' || reason === 'ghost_limit_reached' ? (
-      <Panel title="Who held the seats">
+    return ['seat_limit_reached', 'ghost_limit_reached', 'unit_limit_reached'].includes(reason) ? (
+      <Panel title={title}>
         <EmptyState title="Not available">There has been too much activity since then to find this out.</EmptyState>
       </Panel>
     ) : null;
   }
   return (
-    <Panel title="Who held the seats at that moment" flush>
+    <Panel title={`${title} at that moment`} flush>
       {holders.length === 0 ? (
         <EmptyState title="No sessions">
           {reason === 'ghost_limit_reached'
             ? 'All seats were held by devices that had gone offline.'
-            : 'The license has no seats.'}
+            : unit
+              ? `The ${unit} were kept for others, or held by devices that had gone offline.`
+              : 'The license has no seats.'}
         </EmptyState>
       ) : (
         <Table
-          label="Who held the seats"
+          label={title}
           rows={holders}
           id={({ holder }) => holder}
           columns={[
@@ -148,6 +155,9 @@ function Holders({ refusal: { holders, reason, at, license } }: { refusal: Refus
               wrap: true,
               cell: (holder) => <Holder holder={holder} sessions={sessionsOf(holder.holder)} />,
             },
+            ...(reason === 'unit_limit_reached'
+              ? [{ label: 'Held', align: 'right' as const, cell: ({ count }: SeatHolder) => `${count} ${unit}` }]
+              : []),
             { label: 'Since', cell: ({ since }) => (since ? <RelativeTime time={since} /> : null) },
             { label: 'Held for', align: 'right', cell: ({ since }) => (since ? heldFor(since, at) : null) },
             { label: 'Sessions', align: 'right', cell: ({ sessions }) => sessions },

@@ -9,8 +9,8 @@ import { type License, queries } from '../api/queries';
 import { type Explanation, refusals } from '../api/refusals';
 import { useAccount, usePermissions } from '../auth/login';
 import { BuyMoreButton } from '../billing/BuyMoreButton';
-import { explainToUser } from '../format/refusal';
 import { countsComputers, seatNumber } from '../format/seats';
+import { explanationText } from '../format/sharedRefusal';
 import { dateTimeText, durationText } from '../format/time';
 import { AssignSeatToRefused } from '../seats/AssignSeat';
 import { SignedOutLayout } from '../shell/SignedOutLayout';
@@ -41,7 +41,7 @@ function Explained({ secret }: { secret: string }) {
 }
 
 function Shown({ explanation }: { explanation: Explanation }) {
-  const { reason, at, product, plan, oldest_since, free_by, server_time, tries, now, refusal, renewal_url, next } =
+  const { reason, at, product, plan, oldest_since, free_by, server_time, tries, unit_now, refusal, renewal_url, next } =
     explanation;
   const account = useAccount();
   // Only the admins of the license's own team get an answer.
@@ -49,7 +49,10 @@ function Shown({ explanation }: { explanation: Explanation }) {
   const managed = useQuery({ ...queries.license(explanation.license), enabled: isAdmin, retry: false }).data;
   const own = isAdmin ? managed : undefined;
   const steps = own ? next.filter((step) => !step.includes('license administrator')) : next;
-  const free = now.limit - now.in_use;
+  const now = unit_now ?? explanation.now;
+  const free = unit_now ? unit_now.free - ((explanation.wanted ?? 1) - 1) : now.limit - now.in_use;
+  const showsUse =
+    Boolean(unit_now) || !['unit_limit_reached', 'rule_limit_reached', 'denied_by_rule'].includes(reason);
   const wait = free_by ? (Date.parse(free_by) - Date.parse(server_time)) / 1000 : 0;
   const soonest = reason === 'holder_limit_reached' ? 'Your next session ends' : 'Next free seat';
   // Hide the waiting time if a seat is free already, or if the license has no seats at all.
@@ -58,7 +61,7 @@ function Shown({ explanation }: { explanation: Explanation }) {
     <div className="inside">
       {refusal && <ForVendor id={refusal} />}
       <p className="say">
-        <b>{explainToUser(explanation)}</b>
+        <b>{explanationText(explanation)}</b>
       </p>
       <div className="dim small">
         {product} {plan}, {dateTimeText(at)}
@@ -67,11 +70,13 @@ function Shown({ explanation }: { explanation: Explanation }) {
         <FactList
           wide={['Oldest session since', soonest]}
           facts={{
-            'In use now': (
-              <Status tone={free > 0 ? 'good' : 'warn'}>
-                {now.in_use} of {seatNumber(now.limit)}
-              </Status>
-            ),
+            ...(showsUse && {
+              'In use now': (
+                <Status tone={free > 0 ? 'good' : 'warn'}>
+                  {now.in_use} of {seatNumber(now.limit)}
+                </Status>
+              ),
+            }),
             ...(oldest_since && { 'Oldest session since': dateTimeText(oldest_since) }),
             ...(waits && {
               [soonest]: `in ${durationText(Math.ceil(wait))} or earlier, unless its device reports again`,
@@ -111,12 +116,15 @@ function Shown({ explanation }: { explanation: Explanation }) {
   );
 }
 
+/** Refusals that more seats would not have avoided. */
+const NOT_FOR_SEATS = ['holder_limit_reached', 'unit_limit_reached', 'rule_limit_reached', 'denied_by_rule'];
+
 function ForTeamAdmin({ license, reason }: { license: License; reason: Explanation['reason'] }) {
   const isActive = license.status === 'active';
   return (
     <Stack gap="xs" mt="md">
       {!isActive && <Callout tone="warn">{`The license is ${license.status.replace('_', ' ')}.`}</Callout>}
-      {(reason !== 'holder_limit_reached' || !isActive) && <BuyMoreButton license={license} />}
+      {(!NOT_FOR_SEATS.includes(reason) || !isActive) && <BuyMoreButton license={license} />}
       <Button component={Link} to={`/portal/licenses/${license.id}`} variant="default" size="sm">
         {!isActive
           ? 'Open the license'

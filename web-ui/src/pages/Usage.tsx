@@ -1,12 +1,9 @@
-import { Button, SegmentedControl, Select } from '@mantine/core';
-import { notifications } from '@mantine/notifications';
-import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
+import { SegmentedControl, Select } from '@mantine/core';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { type ReactNode, useState } from 'react';
 import {
   type Curve,
-  downloadFigure,
-  type Figure,
   type FigureParameters,
   type Forecast,
   figureQuery,
@@ -19,7 +16,7 @@ import {
   type WhatIf,
 } from '../api/analytics';
 import { api, body } from '../api/client';
-import { type License, queries } from '../api/queries';
+import type { License } from '../api/queries';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import type { UsageFilters } from '../filters';
 import { quantity } from '../format/refusal';
@@ -35,6 +32,9 @@ import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
+import { Avoided } from '../usage/Avoided';
+import { FigureHead } from '../usage/FigureHead';
+import { SharedFigures } from '../usage/SharedFigures';
 
 const DAYS = [1, 7, 30, 90] as const;
 const RANGES = [
@@ -100,12 +100,12 @@ function OfLicense({ license }: { license: License }) {
       >
         {isActivated ? (
           <>
-            <Head title="Computers per day" license={id} figure="activations" asked={asked} />
+            <FigureHead title="Computers per day" license={id} figure="activations" asked={asked} />
             <ActivationsPlot license={id} days={days} />
           </>
         ) : (
           <>
-            <Head title="Peak usage per hour" license={id} figure="peaks" asked={asked} />
+            <FigureHead title="Peak usage per hour" license={id} figure="peaks" asked={asked} />
             <QueryResult query={peaks}>
               {(data) => (
                 <>
@@ -125,7 +125,7 @@ function OfLicense({ license }: { license: License }) {
           </>
         )}
       </Panel>
-      {!isActivated && (peaks.data || !peaks.error) && <Further license={id} asked={asked} />}
+      {!isActivated && (peaks.data || !peaks.error) && <Further of={license} asked={asked} />}
     </>
   );
 }
@@ -141,10 +141,12 @@ function Missing({ peaks: { complete, from, kept_from }, asked }: { peaks: Peaks
 }
 
 /** The other figures. They need the same history, so its error is shown only once, above. */
-function Further({ license, asked }: { license: string; asked: FigureParameters }) {
+function Further({ of, asked }: { of: License; asked: FigureParameters }) {
+  const license = of.id;
   return (
     <>
       <IdleSeats license={license} asked={asked} />
+      <SharedFigures license={of} asked={asked} />
       <div className="split" data-even>
         <Panel>
           <Busy license={license} asked={{ ...asked, utc_offset: utcOffsetMinutes() }} />
@@ -165,40 +167,6 @@ function Further({ license, asked }: { license: string; asked: FigureParameters 
         </div>
       </div>
     </>
-  );
-}
-
-/** A figure's title with its download buttons. */
-function Head(props: { title: string; about?: ReactNode; license: string; figure: Figure; asked: FigureParameters }) {
-  const client = useQueryClient();
-  const download = (format: 'csv' | 'json') =>
-    client
-      .fetchQuery(queries.license(props.license))
-      .then((license) => downloadFigure(license, props.figure, props.asked, format))
-      .catch((error: Error) =>
-        notifications.show({ color: 'red', title: 'The download failed', message: error.message }),
-      );
-  return (
-    <div className="figure-head">
-      <div>
-        <h2 className="figure-title">{props.title}</h2>
-        {props.about && <div className="dim small">{props.about}</div>}
-      </div>
-      <span>
-        {(['csv', 'json'] as const).map((format) => (
-          <Button
-            key={format}
-            variant="subtle"
-            color="gray"
-            size="compact-xs"
-            aria-label={`${props.title} as ${format.toUpperCase()}`}
-            onClick={() => download(format)}
-          >
-            {format.toUpperCase()}
-          </Button>
-        ))}
-      </span>
-    </div>
   );
 }
 
@@ -240,7 +208,7 @@ function Busy({ license, asked }: { license: string; asked: FigureParameters }) 
   const heat = useQuery(figureQuery<HeatMap>(license, 'heat-map', asked));
   return (
     <>
-      <Head
+      <FigureHead
         title="Usage by hour of the week"
         about="Average seats in use, in your time zone"
         license={license}
@@ -256,7 +224,7 @@ function Durations({ license, asked }: { license: string; asked: FigureParameter
   const curve = useQuery(figureQuery<Curve>(license, 'duration-curve', asked));
   return (
     <>
-      <Head
+      <FigureHead
         title="Usage by share of time"
         about="How many seats were in use, and for how much of the time"
         license={license}
@@ -288,7 +256,7 @@ function MoreSeats({ license, asked }: { license: string; asked: FigureParameter
   const whatIf = useQuery(figureQuery<WhatIf>(license, 'what-if', with_hold));
   return (
     <>
-      <Head
+      <FigureHead
         title="With more seats"
         about="How many refusals more seats would have avoided"
         license={license}
@@ -297,7 +265,9 @@ function MoreSeats({ license, asked }: { license: string; asked: FigureParameter
       />
       <QueryResult query={whatIf}>
         {(data) =>
-          data.refusals === 0 ? (
+          data.waits ? (
+            <Avoided whatIf={data} />
+          ) : data.refusals === 0 ? (
             <NoneRefused whatIf={data} />
           ) : (
             <>
@@ -361,7 +331,7 @@ function Outlook({ license }: { license: string }) {
   const forecast = useQuery(figureQuery<Forecast>(license, 'forecast', asked));
   return (
     <>
-      <Head
+      <FigureHead
         title="When the seats run out"
         about="Trend of the daily peaks in up to 13 weeks"
         license={license}
@@ -415,7 +385,7 @@ function InUse({ license }: { license: string }) {
   const versions = useQuery(figureQuery<Versions>(license, 'versions', {}));
   return (
     <>
-      <Head title="Versions in use now" license={license} figure="versions" asked={{}} />
+      <FigureHead title="Versions in use now" license={license} figure="versions" asked={{}} />
       <QueryResult query={versions}>
         {({ items }) =>
           items.length === 0 ? (

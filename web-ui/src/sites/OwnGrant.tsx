@@ -21,6 +21,7 @@ import { EndDate } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 import { saveFile } from './files';
 import { InstallForm, PoolForm, UsageReport } from './siteForms';
+import { spareUnits, unitsText } from './units';
 
 export function OwnGrant({ installed: { grant, pools, warning } }: { installed: InstalledGrant }) {
   const { dialog, open, close } = useDialog<'install' | 'usage'>();
@@ -85,6 +86,7 @@ function Pools({ license, pools }: { license: Schemas['LicenseInGrant']; pools: 
     0,
     pools.reduce((left, pool) => left - pool.seats, seats + overage_max),
   );
+  const spare = spareUnits(license, pools);
   const create = usePermissions().sell && (
     <Button variant="default" size="xs" onClick={() => open(`pool:${license.id}`)}>
       New pool
@@ -98,6 +100,12 @@ function Pools({ license, pools }: { license: Schemas['LicenseInGrant']; pools: 
             Seats: seats,
             Overage: overage_max,
             'Not in a pool': free,
+            ...(license.units && {
+              Units: unitsText(license),
+              'Units not in a pool': Object.entries(spare)
+                .map(([unit, left]) => `${left.toLocaleString('en')} ${unit}`)
+                .join(', '),
+            }),
             Ends: <EndDate time={license.expires_at} />,
           }}
         />
@@ -120,10 +128,18 @@ function Pools({ license, pools }: { license: Schemas['LicenseInGrant']; pools: 
               ),
             },
             { label: 'Seats in use', cell: (pool) => <SeatUsage inUse={pool.in_use} limit={pool.seats} /> },
+            ...Object.keys(spare).map((unit) => ({
+              label: `${unit} in use`,
+              cell: ({ units }: Schemas['Pool']) => (
+                <SeatUsage inUse={units?.[unit]?.in_use ?? 0} limit={units?.[unit]?.amount ?? 0} />
+              ),
+            })),
           ]}
         />
       )}
-      {dialog === `pool:${license.id}` && <PoolForm license={license} free={free} onKey={setKey} onClose={close} />}
+      {dialog === `pool:${license.id}` && (
+        <PoolForm license={license} free={free} spare={spare} onKey={setKey} onClose={close} />
+      )}
       <LicenseKeyDialog license={key} onClose={() => setKey(null)} />
     </Panel>
   );

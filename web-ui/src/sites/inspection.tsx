@@ -13,6 +13,7 @@ import { ShortId } from '../ui/CopyIcon';
 import { FactList } from '../ui/FactList';
 import { QueryResult } from '../ui/QueryResult';
 import { Table } from '../ui/Table';
+import { unitsText } from './units';
 
 type Inspected = Schemas['InspectedFile'];
 
@@ -98,6 +99,13 @@ function Grant({ grant }: { grant: Schemas['SiteGrant'] }) {
           },
         ]}
       />
+      {grant.licenses
+        .filter(({ units }) => units)
+        .map((license) => (
+          <Text key={license.id} size="sm">
+            {license.name} has {unitsText(license)}.
+          </Text>
+        ))}
     </>
   );
 }

@@ -37,8 +37,8 @@ export function InstallForm({ onClose }: { onClose: () => void }) {
       <FileChoice label="Choose the grant file" onRead={setText} />
       <Inspection query={inspection} expected="grant" />
       <Text size="sm">
-        Licenses that the grant does not cover are suspended. If it has fewer seats than the pools, they shrink in
-        proportion, and the newest sessions beyond it end. This cannot be undone.
+        Licenses that the grant does not cover are suspended. If it has fewer seats or units than the pools, they shrink
+        in proportion, and the newest sessions beyond it end. This cannot be undone.
       </Text>
     </FormDialog>
   );
@@ -47,24 +47,38 @@ export function InstallForm({ onClose }: { onClose: () => void }) {
 export function PoolForm(props: {
   license: Schemas['LicenseInGrant'];
   free: number;
+  spare: { [unit: string]: number };
   onKey: (key: string) => void;
   onClose: () => void;
 }) {
-  const { license, free, onKey, onClose } = props;
+  const { license, free, spare, onKey, onClose } = props;
   const form = useForm({
-    initialValues: { name: '', seats: Math.max(0, free - license.terms.overage_max) as number | '' },
+    initialValues: { name: '', seats: Math.max(0, free - license.terms.overage_max) as number | '', units: spare },
     validate: { name: (name) => (name.trim() ? null : 'Enter a name.') },
   });
   useDraft(form);
   const save = useSave({
-    send: ({ name, seats }: typeof form.values, header) =>
-      api.POST('/api/v1/grant/pools', { params: { header }, body: { name, plan: license.plan, seats: Number(seats) } }),
+    send: ({ name, seats, units }: typeof form.values, header) =>
+      api.POST('/api/v1/grant/pools', {
+        params: { header },
+        body: {
+          name,
+          plan: license.plan,
+          seats: Number(seats),
+          units:
+            license.units && Object.fromEntries(Object.entries(units).map(([unit, amount]) => [unit, Number(amount)])),
+        },
+      }),
     onDone: ({ license_key }) => {
       onClose();
       onKey(license_key);
     },
   });
-  const error = useFieldErrors(form, save.error, { name: {}, seats: {} });
+  const error = useFieldErrors(form, save.error, {
+    name: {},
+    seats: {},
+    ...Object.fromEntries(Object.keys(spare).map((unit) => [`units.${unit}`, {}])),
+  });
   return (
     <FormDialog
       title={`New pool of ${license.name}`}
@@ -82,6 +96,16 @@ export function PoolForm(props: {
         allowNegative={false}
         {...form.getInputProps('seats')}
       />
+      {Object.entries(spare).map(([unit, left]) => (
+        <NumberInput
+          key={unit}
+          label={`Amount of ${unit}`}
+          description={`At most ${left.toLocaleString('en')}.`}
+          allowDecimal={false}
+          allowNegative={false}
+          {...form.getInputProps(`units.${unit}`)}
+        />
+      ))}
     </FormDialog>
   );
 }

@@ -1,7 +1,7 @@
 // The columns of every list of refusals.
 import { Link } from '@tanstack/react-router';
 import type { Refusal } from '../api/refusals';
-import { refusalReason } from '../format/refusal';
+import { refusalTitle } from '../format/sharedRefusal';
 import { Requester } from './Requester';
 import { Status } from './Status';
 import type { Column } from './Table';
@@ -10,9 +10,9 @@ import { RelativeTime } from './Time';
 export const refusalColumns: Column<Refusal>[] = [
   {
     label: 'Why',
-    cell: ({ id, reason, code }) => (
-      <Link to="/refusals/$id" params={{ id }}>
-        <Status tone="bad">{refusalReason({ reason, code })}</Status>
+    cell: (refusal) => (
+      <Link to="/refusals/$id" params={{ id: refusal.id }}>
+        <Status tone="bad">{refusalTitle(refusal)}</Status>
       </Link>
     ),
   },
@@ -37,6 +37,6 @@ export const refusalColumns: Column<Refusal>[] = [
 
 /** For one license in the customer portal, which has no page for a refusal. */
 export const portalRefusalColumns: Column<Refusal>[] = [
-  { label: 'Why', cell: (refusal) => <Status tone="bad">{refusalReason(refusal)}</Status> },
+  { label: 'Why', cell: (refusal) => <Status tone="bad">{refusalTitle(refusal)}</Status> },
   ...refusalColumns.filter(({ label }) => label !== 'Why' && label !== 'License'),
 ];

@@ -15,6 +15,7 @@ const EVENTS: Schemas['WebhookEventType'][] = [
   'license.expiring_soon',
   'license.expired',
   'license.seat_limit_reached',
+  'license.unit_limit_reached',
   'activation.created',
   'activation.ended',
   'customer.created',

@@ -61,7 +61,7 @@ async function clusters(after) {
   site.env.USHER_BACKUP__DESTINATION = join(dir, 'site-backups');
   await Promise.all([vendor.start(), site.start()]);
   vendor.run('product create cad --name CAD');
-  vendor.run('plan create cad pro --name Pro --seats 10 --overage-max 2');
+  vendor.run('plan create cad pro --name Pro --seats 10 --overage-max 2 --unit cores=64');
   vendor.run('customer create Acme --reference acme');
   vendor.run('license create --plan pro --customer acme --expires 12d');
   return { vendor, site };
@@ -122,6 +122,7 @@ test('a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_after_
   assert.ok(await install.isDisabled());
   await choose(atSite, grant);
   await dialog.getByRole('row', { name: /CAD Pro 10 2/ }).waitFor();
+  await dialog.getByText('CAD Pro has 64 cores.').waitFor();
   await shows(atSite, 'Granted to', 'install');
   assert.equal(site.run('grant status').grant, null);
   await install.click();
@@ -138,8 +139,13 @@ test('a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_after_
   await click(atSite, 'Create pool');
   await dialog.getByText('this pool can have at most 12').waitFor();
   await dialog.getByLabel('Seats').fill('6');
+  await dialog.getByLabel('Amount of cores').fill('65');
+  await click(atSite, 'Create pool');
+  await dialog.getByText('this pool can have at most 64').waitFor();
+  await dialog.getByLabel('Amount of cores').fill('48');
   await click(atSite, 'Create pool');
   await click(atSite, 'I have saved it');
+  await atSite.getByRole('cell', { name: '0 of 48' }).waitFor();
   await shows(atSite, '0 of 6', 'site');
 
   await click(atSite, 'Usage report');

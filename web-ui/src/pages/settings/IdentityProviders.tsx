@@ -38,7 +38,8 @@ const COLUMNS: Column<Provider>[] = [
   {
     label: 'Tokens for seats',
     wrap: true,
-    cell: ({ accept_on_acquire, audience }) => (accept_on_acquire ? `audience ${audience}` : null),
+    cell: ({ accept_on_acquire, audience, customer_name }) =>
+      accept_on_acquire ? `audience ${audience}${customer_name ? `, only for ${customer_name}` : ''}` : null,
   },
   { label: 'Keys', wide: true, cell: ({ keys, kind }) => (kind === 'github' ? null : keys ? 'pinned' : 'fetched') },
 ];

@@ -1,0 +1,93 @@
+import { Group, SegmentedControl, TextInput } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { type Chargeback, type FigureParameters, figureQuery } from '../api/analytics';
+import type { Schemas } from '../api/client';
+import type { License } from '../api/queries';
+import { endOfDay, isDate, startOfDay } from '../format/time';
+import { UTC } from '../format/timeZone';
+import { Panel } from '../ui/PageLayout';
+import { EmptyState, QueryResult } from '../ui/QueryResult';
+import { Status } from '../ui/Status';
+import { type Column, Table } from '../ui/Table';
+import { FigureHead } from './FigureHead';
+
+type Row = Schemas['ChargebackRow'];
+
+const NAMES: { [by in Chargeback['by']]: string } = { project: 'Project', group: 'Group', user: 'User' };
+
+/** How many of the largest rows are listed. The file has all. */
+const LISTED = 10;
+
+const hours = (hours = 0) => hours.toLocaleString('en', { maximumFractionDigits: 1 });
+
+/** The use by project, group or user. A license without units and rules has it only if a session named a project. */
+export function ChargebackPanel({ license, asked: period }: { license: License; asked: FigureParameters }) {
+  const [by, setBy] = useState<Chargeback['by']>('project');
+  const [days, setDays] = useState({ first: '', last: '' });
+  const asked = {
+    by,
+    from: isDate(days.first) ? startOfDay(days.first, UTC) : period.from,
+    to: isDate(days.last) ? endOfDay(days.last, UTC) : undefined,
+  };
+  const chargeback = useQuery(figureQuery<Chargeback>(license.id, 'chargeback', asked));
+  const isTouched = by !== 'project' || days.first !== '' || days.last !== '';
+  if (!license.units && !license.rules && !isTouched && !chargeback.data?.items.some(({ name }) => name)) return null;
+  return (
+    <Panel>
+      <FigureHead
+        title="Chargeback"
+        about="Hours of seats and units, for internal billing"
+        license={license.id}
+        figure="chargeback"
+        asked={asked}
+      />
+      <Group align="end" gap="sm" mb="sm">
+        <SegmentedControl
+          size="xs"
+          aria-label="Group by"
+          data={Object.entries(NAMES).map(([value, label]) => ({ value, label }))}
+          value={by}
+          onChange={(value) => setBy(value as Chargeback['by'])}
+        />
+        {(['first', 'last'] as const).map((edge) => (
+          <TextInput
+            key={edge}
+            size="xs"
+            type="date"
+            label={edge === 'first' ? 'First day (UTC)' : 'Last day (UTC)'}
+            value={days[edge]}
+            onChange={(event) => setDays({ ...days, [edge]: event.currentTarget.value })}
+          />
+        ))}
+      </Group>
+      <QueryResult query={chargeback}>{(data) => <Rows chargeback={data} />}</QueryResult>
+    </Panel>
+  );
+}
+
+function Rows({ chargeback: { by, units, items, complete } }: { chargeback: Chargeback }) {
+  if (items.length === 0) return <EmptyState title="No sessions in this period" />;
+  const ofUnit = (unit: string): Column<Row> => ({
+    label: `Hours of ${unit}`,
+    align: 'right',
+    cell: ({ unit_hours }) => hours(unit_hours[unit]),
+  });
+  return (
+    <>
+      {!complete && <Status tone="warn">A part of this period is missing from the history.</Status>}
+      <Table
+        label="Chargeback"
+        rows={[...items].sort((one, other) => other.seat_hours - one.seat_hours).slice(0, LISTED)}
+        id={({ name }) => name ?? ''}
+        columns={[
+          { label: NAMES[by], wrap: true, cell: ({ name }) => name ?? <span className="dim">unknown</span> },
+          { label: 'Sessions', align: 'right', cell: ({ sessions }) => sessions.toLocaleString('en') },
+          { label: 'Hours of seats', align: 'right', cell: ({ seat_hours }) => hours(seat_hours) },
+          ...units.map(ofUnit),
+        ]}
+      />
+      {items.length > LISTED && <p className="dim small">The file has all {items.length.toLocaleString('en')} rows.</p>}
+    </>
+  );
+}
