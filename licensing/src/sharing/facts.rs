@@ -77,6 +77,30 @@ impl Subject {
         }
     }
 
+    /// Whether it names more than one value: with a `*`, or as a network.
+    pub fn is_range(&self) -> bool {
+        match self {
+            Self::Network(network) => network.prefix < 128,
+            Self::Group(_) => false,
+            _ => self.text().is_some_and(|text| text.contains('*')),
+        }
+    }
+
+    /// Whether it matches every request that `other` matches.
+    pub fn covers(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Network(wide), Self::Network(narrow)) => {
+                wide.prefix <= narrow.prefix && wide.contains(narrow.address)
+            }
+            // The other's `*` can only fall into the part that this one's stands for.
+            (Self::User(wide), Self::User(narrow))
+            | (Self::SystemUser(wide), Self::SystemUser(narrow))
+            | (Self::Host(wide), Self::Host(narrow))
+            | (Self::Project(wide), Self::Project(narrow)) => is_like(narrow, wide),
+            _ => self == other,
+        }
+    }
+
     /// Its text, unless it is a network.
     pub fn text(&self) -> Option<&str> {
         match self {

@@ -12,10 +12,12 @@ use crate::loan::DAYS_MAX;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::sharing::Counter;
 use crate::sharing::facts::Subject;
+use crate::sharing::queue::{Ticket, Turn};
 use crate::sharing::rules::{
     Effect, GROUPS_MAX, LicenseRules, PRIORITY_MAX, RULES_MAX, Rule, Rules, SUBJECTS_MAX, TEXT_BYTES_MAX,
 };
 use crate::sharing::units::COUNT_MAX;
+use crate::state::Bucket;
 use crate::time::Span;
 
 const PATIENCE_MAX: Span = Span::from_secs(7 * 86_400);
@@ -38,8 +40,28 @@ impl Ledger {
             rules: Arc::clone(rules),
             version,
         });
+        self.pass_over_outdated_tickets(license);
         self.touch_queue(license);
         Ok(Outcome::Changed { version })
+    }
+
+    /// A ticket that met a rule which is gone cannot be judged until its client states its facts again.
+    fn pass_over_outdated_tickets(&mut self, license: LicenseId) {
+        let limits = &self.sharing.rulebooks.of(license).limits;
+        let is_outdated = |ticket: &&Ticket| {
+            let mut buckets = ticket.demand.charges.iter().flat_map(Bucket::of);
+            buckets.any(|bucket| bucket.rule().is_some_and(|rule| !limits.contains_key(&rule)))
+        };
+        let outdated: Vec<_> = self
+            .sharing
+            .queues
+            .of(license)
+            .filter(is_outdated)
+            .map(|it| it.no)
+            .collect();
+        for no in outdated {
+            self.sharing.queues.edit(no, |ticket| ticket.turn = Turn::Missed);
+        }
     }
 
     /// Rejects rules that exceed a limit or the license, or of which one can never match.
@@ -64,7 +86,8 @@ impl Ledger {
             validate::optional(rule.subjects.as_deref(), |subjects| {
                 validate_subjects(&format!("{field}.match"), subjects, Some(&groups))
             })?;
-            check_reachable(&field, place + 1, rule, &mut decided)?;
+            let alike = decided.entry((rule.effect.kind(), &rule.counter)).or_default();
+            check_reachable(&field, place + 1, rule, alike)?;
             if let Effect::Reserve(count) = rule.effect {
                 let (total, amount) = (
                     reserved.entry(&rule.counter).or_insert(0),
@@ -183,20 +206,37 @@ fn validate_effect(field: &str, effect: Effect) -> Checked {
     }
 }
 
-/// The position of the first rule for each kind of effect, counter and subject. No subject is everyone.
-type Decided<'a> = BTreeMap<(u8, &'a Counter, Option<&'a Subject>), usize>;
+/// How many wildcards and networks each later value is compared with. This bounds the time of one command.
+const RANGES_COMPARED_MAX: usize = 100;
+
+/// For whom earlier rules of one kind of effect and one counter decide, with the position of the first such rule.
+#[derive(Default)]
+struct Decided<'a> {
+    /// No subject is everyone.
+    subjects: BTreeMap<Option<&'a Subject>, usize>,
+    ranges: Vec<(&'a Subject, usize)>,
+}
+
+impl<'a> Decided<'a> {
+    /// The position of the first rule that decides for a subject of the rule at `position`.
+    fn first(&mut self, subject: Option<&'a Subject>, position: usize) -> usize {
+        let covers = |(range, _): &&(&Subject, usize)| subject.is_some_and(|subject| range.covers(subject));
+        let by_range = self.ranges.iter().find(covers).map_or(position, |(_, first)| *first);
+        if let Some(range) = subject.filter(|it| it.is_range() && self.ranges.len() < RANGES_COMPARED_MAX) {
+            self.ranges.push((range, position));
+        }
+        by_range.min(*self.subjects.entry(subject).or_insert(position))
+    }
+}
 
 /// Rejects a rule if earlier ones decide for everybody whom it names.
 fn check_reachable<'a>(field: &str, position: usize, rule: &'a Rule, decided: &mut Decided<'a>) -> Checked {
-    let key = |subject| (rule.effect.kind(), &rule.counter, subject);
-    let everyone = decided.get(&key(None)).copied();
+    let everyone = decided.subjects.get(&None).copied();
     let subjects = rule
         .subjects
         .as_ref()
         .map_or(vec![None], |subjects| subjects.iter().map(Some).collect());
-    let firsts = subjects
-        .into_iter()
-        .map(|subject| *decided.entry(key(subject)).or_insert(position));
+    let firsts = subjects.into_iter().map(|subject| decided.first(subject, position));
     match everyone.or(firsts.max().filter(|latest| *latest < position)) {
         Some(earlier) => Err(invalid(
             field,
