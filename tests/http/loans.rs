@@ -8,7 +8,7 @@ use raft::seams::{Clock, SystemClock};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-use crate::support::{Options, TestServer, text};
+use crate::support::{Answer, Options, TestServer, text};
 
 fn return_code(machine: u8) -> String {
     format!("return_{machine:032x}")
@@ -116,4 +116,26 @@ async fn loans_and_checkpoints_wait_for_the_end_of_the_upgrade() {
         assert!(text(&answer.problem(409, "CONFLICT")["detail"]).contains("after the upgrade"));
     }
     assert_eq!(server.rows(), before);
+}
+
+#[tokio::test]
+async fn a_loan_holds_its_units_and_is_on_no_network() {
+    let server = TestServer::start().await;
+    let terms = json!({"seats": 9, "units": {"cores": {"amount": 8}}, "entitlements": {"usher.borrow_days": 7}});
+    let license = format!("/licenses/{}", server.sell(terms).await.license);
+    let rules = json!({"groups": [{"name": "guests"}], "rules": [
+        {"effect": "deny", "match": {"networks": ["10.9.0.0/16"], "groups": ["guests"]}},
+        {"effect": "borrow", "days": 2, "match": {"projects": ["wing"]}},
+    ]});
+    let set = server.request("PUT", &format!("{license}/rules")).json(&rules);
+    Answer::of(set).await.expect(200);
+    let ask = async |machine, project: &str| {
+        let mut body = borrow(machine, 3);
+        (body["use"], body["project"]) = (json!({"cores": 5}), json!(project));
+        server.post(&format!("{license}/borrow"), body).await
+    };
+    assert_eq!(ask(1, "wing").await.status / 100, 4);
+    let file: Value = serde_json::from_str(&text(&ask(2, "tail").await.expect(200)["file"])).unwrap();
+    assert_eq!(file["units"], json!({"cores": 5}));
+    ask(3, "tail").await.problem(409, "UNIT_LIMIT_REACHED");
 }

@@ -81,6 +81,13 @@ EXPECTED = [
     Expected("no end", "extend_license", "by", "give it an end date$"),
     Expected("unknown name", "set_time_zone", "time_zone", "^no time zone has this name"),
     Expected("one of two", "deactivate_machine", "activation", "^give either this or"),
+    # Units, counted features and groups are named by the plan and by the rules themselves.
+    Expected("unknown unit", "*", "*", "has no unit|has no units|^a name has 1 to 32 of"),
+    Expected("in the past", "add_units", "until", "^give a date in the future"),
+    Expected("no addition", "end_addition", "id", "^expected the number"),
+    Expected("does not match the effect", "*_rules", "*rules*", "this effect|can never match|there is no group"),
+    Expected("no value of a rule", "*_rules", "*", "^expected 1 to 255 characters|^expected an (IP )?address"),
+    Expected("contradicts itself", "*_rules", "*groups*", "cannot contain groups|another group|can never match"),
     # The required fields of an identity provider depend on its use.
     Expected("required for this use", "*_identity_provider", "*", "^missing; (say what|without it|give the)"),
     Expected("does not match the kind", "*_identity_provider", "*", "^GitHub |^Google's is|^nobody can sign in"),

@@ -100,18 +100,15 @@ struct Seen {
 impl Seen {
     fn of(api: &Api, hash: &SessionHash) -> Result<Self, ApiError> {
         let look = |ledger: &Ledger| {
-            let ticket = ledger.ticket_by_hash(hash)?;
+            // Only an acquire brings a missed ticket back, because it checks the key and the rules again.
+            let ticket = ledger.ticket_by_hash(hash).filter(|it| it.turn != Turn::Missed)?;
             let heartbeat = ledger.plan(ledger.license(ticket.license)?.plan)?.terms.heartbeat;
             // The plan may have got a longer heartbeat since the ticket's deadline was set.
             let life = ticket.deadline.since(ticket.asked_at);
             let due = ticket.asked_at.after(heartbeat.min(Span::from_ms(life.ms() / 7 * 6)));
             Some(Self {
                 place: ledger.place_in_queue(ticket),
-                keep_in: if ticket.turn == Turn::Missed {
-                    Span::default()
-                } else {
-                    due.since(ledger.session_time())
-                },
+                keep_in: due.since(ledger.session_time()),
                 margin: ticket.deadline.since(due),
             })
         };

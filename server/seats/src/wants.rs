@@ -50,7 +50,7 @@ impl Wants<'_> {
                 facts::fact(user.email.as_deref().filter(|_| *has_address).unwrap_or(&user.account))
             }),
             groups: claimed.map(|names| facts::groups(rules, names.iter().map(String::as_str))),
-            address: self.address.0.map(facts::address),
+            address: rules.and(self.address.0).map(facts::address),
             system_user: headers.system_user.clone(),
             host: self.host.and_then(facts::fact),
             project: headers.project.clone(),

@@ -273,7 +273,7 @@ pub fn not_found(kind: Kind) -> ApiError {
             Code::NotFound,
             "The cluster has no node with this number. Run `usher status` to list the nodes.",
         ),
-        Kind::Ticket => ApiError::new(Code::NotFound, "The ticket is not in a queue. Repeat the acquire."),
+        Kind::Ticket => ApiError::new(Code::NotFound, "The ticket is not waiting. Repeat the acquire."),
         Kind::Product
         | Kind::Plan
         | Kind::Customer

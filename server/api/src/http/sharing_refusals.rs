@@ -99,9 +99,11 @@ pub(super) fn queue_full(limit: u32, is_of_holder: bool) -> ApiError {
 /// The same refusal under a code that released SDKs know. They keep running after an unknown one.
 pub fn for_released_client(error: ApiError) -> ApiError {
     match error.code() {
-        Code::UnitLimitReached | Code::RuleLimitReached | Code::QueueFull => error.with_code(Code::SeatLimitReached),
+        Code::UnitLimitReached | Code::RuleLimitReached | Code::QueueFull | Code::UseTooLarge => {
+            error.with_code(Code::SeatLimitReached)
+        }
         Code::DeniedByRule => error.with_code(Code::SeatNotAssigned),
-        Code::UseTooLarge | Code::UseRequired => error.with_code(Code::LicenseSuspended),
+        Code::UseRequired => error.with_code(Code::LicenseSuspended),
         _ => error,
     }
 }

@@ -62,7 +62,8 @@ pub struct Session {
     /// The project that the client named. It is not verified.
     #[serde(skip_serializing_if = "Option::is_none")]
     project: Option<String>,
-    /// The user's name in the operating system, on a license with units or rules. It is not verified.
+    /// The user's name in the operating system, on a license with units or rules, or if it could wait or named a
+    /// project. It is not verified.
     #[serde(skip_serializing_if = "Option::is_none")]
     system_user: Option<String>,
     /// When it was granted.

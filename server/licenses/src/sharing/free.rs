@@ -1,4 +1,4 @@
-//! Tells a job scheduler how much of a unit is free.
+//! Counts how much of a unit is free, for a job scheduler.
 //!
 //! Its token is derived from the license and its current key. It is stored nowhere, works for no other call, and ends
 //! when the key is replaced.

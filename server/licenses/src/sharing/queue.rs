@@ -69,7 +69,7 @@ pub(super) enum TicketState {
     Saving,
     /// Its share is set aside.
     Ready,
-    /// It did not take its share, and is passed over until its client asks again.
+    /// It did not take its share, or a rule that it met has changed. It is passed over until its acquire is repeated.
     Missed,
 }
 

@@ -1,5 +1,7 @@
 //! Borrows a seat and signs its token file.
 
+use std::net::Ipv6Addr;
+
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::command::{BorrowWith, Command};
@@ -138,7 +140,9 @@ fn command(api: &Api, borrow: Borrow, request: &BorrowRequest) -> Command {
             .as_ref()
             .and_then(|client| fact(client.hostname.as_deref()?)),
         project: request.project.as_deref().and_then(fact),
-        ..Facts::default()
+        // The machine is on no network and has no token. These facts are not missing, so no rule matches in doubt.
+        address: Some(Ipv6Addr::UNSPECIFIED.to_bits()),
+        groups: Some(Vec::new()),
     };
     Command::BorrowWith(Box::new(BorrowWith { borrow, named, facts }))
 }
@@ -211,20 +215,18 @@ fn too_long(ledger: &Ledger, license: LicenseId, signs_until: At) -> String {
 /// The file has the members of an acquire's response that clients and `usher verify` read.
 fn file(api: &Api, protocol: Protocol, allowance: &Allowance) -> Result<String, ApiError> {
     let (seq, at) = api.cluster().ledger(|ledger| (ledger.seq(), ledger.at()));
-    let signed = sign(
-        api,
-        protocol,
-        allowance,
-        &Extras::of(api, allowance),
-        (seq, at.min(allowance.token_until)),
-    )?;
-    let file = json!({
+    let extras = Extras::of(api, allowance);
+    let signed = sign(api, protocol, allowance, &extras, (seq, at.min(allowance.token_until)))?;
+    let mut file = json!({
         "signed_token": signed.token,
         "chain": api.signer().chain(),
         "expires_at": Timestamp(signed.expires_at),
         "plan": {"code": allowance.plan, "name": allowance.plan_name},
         "license": {"id": allowance.license.to_string(), "expires_at": allowance.license_until.map(Timestamp)},
     });
+    if !extras.units.is_empty() {
+        file["units"] = json!(CountsBody(extras.units));
+    }
     Ok(format!("{file:#}\n"))
 }
 
