@@ -122,3 +122,20 @@ def test_a_loan_with_units_serves_one_job(
     one.kill()
     other.acquire().release()
     assert machine.run_offline(first, url=f"http://{closed}", use="cores=1").acquire().state() == "active"
+
+
+def test_two_loans_with_units_serve_two_jobs(
+    first: Sdk, second: Sdk, machine: Machine, vendor: Vendor, closed: str
+) -> None:
+    sold = vendor.sell(machine, *CORES, "--entitlement", "usher.borrow_days=7")
+    one, other, third = (
+        machine.run_offline(sdk, url=f"http://{closed}", use="cores=8") for sdk in (first, second, first)
+    )
+    for days in (1, 2):
+        request, file = machine.folder / "request", machine.folder / f"{days}.loan"
+        request.write_text(one.do("borrow-request")["request"])
+        terms = ("--until", f"{days}d", "--use", "cores=8")
+        vendor.cluster.command("license", "borrow", sold["id"], "--request", request, *terms, "--out", file)
+        one.do("borrow-import", file)
+    assert one.acquire().seat["session"] != other.acquire().seat["session"]
+    assert "another program" in third.error("acquire")["message"]

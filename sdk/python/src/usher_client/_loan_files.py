@@ -54,7 +54,7 @@ class LoanFiles:
         self._directory = directory
         self._scope = (key_prefix, hardware_id, "loan")
         self._path = directory / f"loans-{StateName(*self._scope, '').stem}.json"
-        self._user: Optional[Store] = None
+        self._user: Optional[tuple[str, Store]] = None
         self.has_unusable = False
         """Whether `latest` has passed over a valid loan."""
 
@@ -122,25 +122,34 @@ class LoanFiles:
             return None
         for loan in loans:
             claims, left = loan.allowance.claims, loan.seconds_left(now)
-            if left > -MENTIONED_SECONDS and claims.covers_use(use) and (left <= 0 or not claims.sum or self._claim()):
+            is_suitable = left > -MENTIONED_SECONDS and claims.covers_use(use)
+            if is_suitable and (left <= 0 or not claims.sum or self._claim(loan.code)):
                 return loan
             self.has_unusable = self.has_unusable or left > 0
         return None
 
-    def _claim(self) -> bool:
-        self._user = user = self._user or Store(self._directory, StateName(*self._scope, "user"))
-        return user.own()
+    def _claim(self, code: str) -> bool:
+        """Become the user of this loan instead of any other."""
+        if self._user is not None and self._user[0] == code:
+            return True
+        store = Store(self._directory, StateName(*self._scope, f"user {code}"))
+        if not store.own():
+            store.close()
+            return False
+        self.leave()
+        self._user = (code, store)
+        return True
 
     def leave(self) -> None:
         """Let another process use the loan."""
         user, self._user = self._user, None
         if user is not None:
-            user.close()
+            user[1].close()
 
     def after_fork(self) -> None:
         """In a child: close this copy of the lock, because the parent still uses the loan."""
         if self._user is not None:
-            self._user.after_fork()
+            self._user[1].after_fork()
 
     def save(self, loan: HeldLoan) -> None:
         """Store a token, unless another process is storing it at this moment."""

@@ -158,8 +158,8 @@ impl LoanFiles {
 pub(crate) struct SeatLoans {
     pub(crate) files: LoanFiles,
     named: Use,
-    /// Its lock marks the one process that a loan serves if its units add up.
-    user: Option<Store>,
+    /// A loan's code, and the lock that marks the one process that it serves if its units add up.
+    user: Option<(String, Store)>,
     /// Whether `latest` has passed over a valid loan.
     pub(crate) has_unusable: bool,
 }
@@ -178,14 +178,24 @@ impl SeatLoans {
     pub(crate) fn latest(&mut self, clock: &Clock) -> Option<HeldLoan> {
         self.files.recent(clock).into_iter().find(|loan| {
             let (stated, left) = (&loan.token.allowance.usage, loan.token.life_left(&clock.now()));
-            let is_usable = usage::covers(stated, &self.named) && (left <= 0.0 || !stated.adds_up || self.claim());
+            let is_usable =
+                usage::covers(stated, &self.named) && (left <= 0.0 || !stated.adds_up || self.claim(&loan.code));
             self.has_unusable |= !is_usable && left > 0.0;
             is_usable
         })
     }
 
-    fn claim(&mut self) -> bool {
-        self.user.get_or_insert_with(|| self.files.store("user")).own()
+    /// Becomes the user of this loan instead of any other.
+    fn claim(&mut self, code: &str) -> bool {
+        if self.user.as_ref().is_some_and(|(own, _)| own == code) {
+            return true;
+        }
+        let mut store = self.files.store(&format!("user {code}"));
+        let is_free = store.own();
+        if is_free {
+            self.user = Some((code.to_owned(), store));
+        }
+        is_free
     }
 
     /// Lets another process use the loan.
