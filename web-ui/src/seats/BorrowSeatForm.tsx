@@ -1,5 +1,5 @@
 // Borrows a seat with a computer's request, and downloads its token file.
-import { Text, Textarea, TextInput } from '@mantine/core';
+import { SimpleGrid, Text, Textarea, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { useState } from 'react';
 import { api } from '../api/client';
@@ -26,12 +26,12 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
   const isNamed = license.plan.holder === 'named_user';
   const [unit] = Object.keys(license.units ?? {});
   const form = useForm({
-    initialValues: { request: '', until: lastDay, email: '', use: '' },
+    initialValues: { request: '', until: lastDay, email: '', use: '', system_user: '', project: '' },
     validate: { until: (date) => (date ? null : 'Choose a date.'), use: countsProblem },
   });
   useDraft(form);
   const save = useSave({
-    send: ({ request, until, email, use }: typeof form.values, header) =>
+    send: ({ request, until, email, use, system_user, project }: typeof form.values, header) =>
       api.POST('/api/v1/licenses/{id}/borrow', {
         params: { path: { id: license.id }, header },
         body: {
@@ -39,6 +39,8 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
           until: until === lastDay ? latest : endOfDay(until, UTC),
           email: email || undefined,
           use: use ? parseCounts(use) : undefined,
+          system_user: system_user || undefined,
+          project: project || undefined,
         },
       }),
     successMessage: ({ until }) => `The seat is borrowed until ${dateTimeText(until)}.`,
@@ -47,7 +49,14 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
       onClose();
     },
   });
-  const error = useFieldErrors(form, save.error, { request: {}, until: {}, email: {}, use: {} });
+  const error = useFieldErrors(form, save.error, {
+    request: {},
+    until: {},
+    email: {},
+    use: {},
+    system_user: {},
+    project: {},
+  });
   return (
     <FormDialog
       title="Borrow a seat"
@@ -78,6 +87,16 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
           placeholder={`${unit}=1`}
           {...form.getInputProps('use')}
         />
+      )}
+      {Boolean(unit || license.rules) && (
+        <SimpleGrid cols={2} spacing="sm">
+          <TextInput
+            label="System user"
+            description="For rules and chargeback"
+            {...form.getInputProps('system_user')}
+          />
+          <TextInput label="Project" description="For rules and chargeback" {...form.getInputProps('project')} />
+        </SimpleGrid>
       )}
       <TextInput
         label="Last day"

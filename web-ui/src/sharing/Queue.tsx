@@ -22,7 +22,7 @@ function Who({ of: { user, system_user, hostname, project } }: { of: Ticket | Ho
 
 function State({ ticket: { state, waits_for } }: { ticket: Ticket }) {
   if (state === 'ready') return <Status tone="good">starting</Status>;
-  if (state === 'missed') return <Status tone="quiet">missed its turn</Status>;
+  if (state === 'missed') return <Status tone="quiet">passed over</Status>;
   if (state === 'saving') return <Status tone="warn">next: nobody may pass</Status>;
   if (waits_for?.rule) return <Status tone="quiet">at the maximum of rule {waits_for.rule}</Status>;
   return <Status tone="quiet">waits{waits_for && ` for ${waits_for.unit}`}</Status>;

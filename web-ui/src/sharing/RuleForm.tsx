@@ -63,7 +63,7 @@ export function RuleForm(props: { license: License; rules: Rules; place: number;
   const rule = toRule(form.values);
   const { effect } = rule;
   const label = NUMBERS[effect]?.label;
-  const restricts = effect === 'deny' || effect === 'borrow' || effect.startsWith('maximum');
+  const restricts = effect === 'deny' || effect.startsWith('maximum');
   return (
     <FormDialog
       title={old ? `Rule ${place + 1}: ${effectText(old)}` : 'New rule'}

@@ -77,7 +77,7 @@ export function RuleTest({ license, rules }: { license: License; rules: Rules })
 
 function Result({ result, rules }: { result: Schemas['RuleTestResult']; rules: Rules }) {
   const { allowed, problem, priority, units, met } = result;
-  const title = `Allowed: it takes ${countsText(units) || 'a seat'}, and waits with priority ${priority}`;
+  const title = `Allowed: it takes ${countsText(units) || 'a seat'}, and has priority ${priority}`;
   return (
     <Callout tone={allowed ? undefined : 'bad'} title={allowed ? title : `Refused: ${problem}`}>
       {met.length === 0 && 'It meets no rule.'}

@@ -135,7 +135,10 @@ function Lists({ license, rules, mayEdit }: { license: License; rules: Saved; ma
         {save.error && <ErrorMessage error={save.error} />}
         <Text size="xs" c="dimmed">
           For each unit and kind of effect, the first matching rule decides. In the queue, smaller requests{' '}
-          {rules.patience_seconds > 0 ? `may pass for ${durationText(rules.patience_seconds)}` : 'never pass'}.
+          {rules.patience_seconds > 0
+            ? `may pass for ${durationText(rules.patience_seconds)}`
+            : 'do not pass the first'}
+          .
         </Text>
       </div>
       {mayTest && rules.rules.length > 0 && <RuleTest license={license} rules={rules} />}

@@ -48,7 +48,7 @@ test('an_admin_reserves_cores_for_a_group_tries_a_request_and_sees_the_queue', a
 
   await page.getByRole('button', { name: 'Add a rule' }).click();
   await dialog.getByLabel('How many').fill('65');
-  await dialog.getByLabel('Groups').click();
+  await dialog.getByLabel('Groups').press('ArrowDown');
   await page.getByRole('option', { name: 'cfd' }).click();
   await dialog.getByLabel('How many').click();
   await dialog.getByRole('button', { name: 'Add the rule' }).click();
@@ -112,7 +112,7 @@ test('a_rule_is_not_saved_over_the_change_of_another_admin', async ({ page, serv
 
 test('a_vendor_gives_a_plan_units_and_a_license_more_of_them', async ({ page, server }) => {
   const license = await server.sell({ product: 'Solver', customer: 'Acme', seats: 9 });
-  await signIn(page, server.url, server.token, `/products/${license.product.id}?dialog=edit:${license.plan.id}`);
+  await signIn(page, server.url, server.token, `/products/${license.product.id}?dialog=plan:${license.plan.id}`);
   const dialog = page.getByRole('dialog');
   await dialog.getByRole('button', { name: 'Add a unit' }).click();
   await dialog.getByLabel('Name of unit 1').fill('credits');

@@ -8,6 +8,7 @@ import { GetStarted } from '../../activation/GetStarted';
 import { NewKeyDialog } from '../../activation/NewKeyDialog';
 import { TeamAdmins } from '../../activation/TeamAdmins';
 import { activationOf } from '../../api/activation';
+import { startOfPeriod } from '../../api/analytics';
 import { billing } from '../../api/billing';
 import { type License, queries } from '../../api/queries';
 import { refusals } from '../../api/refusals';
@@ -30,6 +31,7 @@ import { LiveSeatTable } from '../../seats/LiveSeatTable';
 import { hasNamedSeats, NamedSeats } from '../../seats/NamedSeats';
 import { OfflineApps } from '../../seats/OfflineApps';
 import { TemporaryTerms } from '../../seats/TemporaryTerms';
+import { Sharing } from '../../sharing/Sharing';
 import { Callout } from '../../ui/Callout';
 import { ShortId } from '../../ui/CopyIcon';
 import { FactList } from '../../ui/FactList';
@@ -40,6 +42,7 @@ import { portalRefusalColumns } from '../../ui/refusalColumns';
 import { SeatUsage } from '../../ui/SeatUsage';
 import { PagedTable } from '../../ui/Table';
 import { useDialog } from '../../ui/useDialog';
+import { SharedFigures } from '../../usage/SharedFigures';
 
 const BACK = { to: '/portal', name: 'My licenses' } as const;
 
@@ -61,7 +64,7 @@ const WHY: { [status in License['status']]?: string } = {
 };
 
 function Shown({ license }: { license: License }) {
-  const { dialog, open, close } = useDialog<'key'>();
+  const { dialog, open, close } = useDialog<'key' | 'rule:new'>();
   const [key, setKey] = useState<string | null>(null);
   const isAdmin = usePermissions().support;
   const mayRotate = isAdmin && license.status !== 'revoked';
@@ -77,9 +80,16 @@ function Shown({ license }: { license: License }) {
       back={BACK}
       actions={
         mayRotate && (
-          <Button variant="default" onClick={() => open('key')}>
-            New key
-          </Button>
+          <>
+            {!isActivated && !license.units && !license.rules && license.seats.limit > 1 && (
+              <Button variant="default" onClick={() => open('rule:new')}>
+                Add a rule
+              </Button>
+            )}
+            <Button variant="default" onClick={() => open('key')}>
+              New key
+            </Button>
+          </>
         )
       }
     >
@@ -127,6 +137,7 @@ function Shown({ license }: { license: License }) {
         <TemporaryTerms license={license} />
       </Panel>
       {isAdmin && <SubscriptionPanel license={license} isBrief />}
+      {!isActivated && <Sharing license={license} />}
       {hasNamedSeats(license) && <NamedSeats license={license} />}
       {isActivated ? (
         <>
@@ -155,6 +166,7 @@ function Shown({ license }: { license: License }) {
           {hasLoans(license) && <BorrowedSeats license={license} />}
           {license.seats.ghosts > 0 && <OfflineApps license={license} />}
           <Usage license={license} />
+          <SharedFigures license={license} asked={{ from: startOfPeriod(30) }} hidesChargeback={!isAdmin} />
         </>
       )}
       {isAdmin && <Refused license={license} />}
