@@ -8,7 +8,7 @@ from itertools import groupby
 from .pool import CORES
 from .record import Job, Record
 
-LEFT, WIDTH, TOP, CORE_HEIGHT = 52, 692, 62, 3.5
+LEFT, WIDTH, TOP, CORE_HEIGHT = 60, 680, 62, 3.5
 BASE = TOP + CORES * CORE_HEIGHT
 QUEUE_BASE, QUEUE_HEIGHT = BASE + 104, 70
 QUIET, RED, LARGE = "#59636b", "#c92a2a", "#e8890c"
@@ -47,8 +47,8 @@ def draw(record: Record) -> str:
         _text(LEFT - 6, QUEUE_BASE, "waiting", "end"),
     ]
     for place, (size, colour) in enumerate(COLOURS.items()):
-        x = 470 + place * 72
-        parts += [f'<rect x="{x}" y="14" width="10" height="10" fill="{colour}"/>', _text(x + 14, 23, f"up to {size}")]
+        x = 496 + place * 64
+        parts += [f'<rect x="{x}" y="14" width="10" height="10" fill="{colour}"/>', _text(x + 14, 23, f"≤ {size}")]
     parts.append('<g stroke="#fff" stroke-width=".4">')
     for job, row, rows in _placed(record.jobs):
         colour = next(colour for size, colour in COLOURS.items() if job.cores <= size)
