@@ -1,5 +1,5 @@
 //! Linearizability by search, independent of the checkers that use the numbers in the answers. It searches for an order
-//! of the calls, each between its start and its answer, in which a license with this many seats gives exactly these
+//! of the calls, each between its start and its answer, in which a license with these limits gives exactly these
 //! answers. It does not use `seq`, nodes or Raft.
 //!
 //! Time is only bounded: a session may have expired as soon as its ttl can have passed since its last renewal, and it
@@ -16,6 +16,9 @@ const CALLS_MAX: usize = 160;
 
 /// After this many steps the search gives up without a result.
 const STEPS_MAX: usize = 200_000;
+
+/// The refusals that the limits must explain.
+const NO_ROOM: [&str; 3] = ["SEAT_LIMIT_REACHED", "UNIT_LIMIT_REACHED", "RULE_LIMIT_REACHED"];
 
 /// A call, as the search uses it.
 #[derive(Debug)]
@@ -59,10 +62,16 @@ struct State {
 
 /// Searches for an order that explains the beginning of a history.
 pub fn linearizable(history: &History, terms: &Terms) -> Vec<String> {
-    let ops = operations(history, terms.lives());
+    linearizable_within(history, terms, &|holders| holders.len() <= terms.seats)
+}
+
+/// The same for any limits. `fit` says whether these holders may have sessions together.
+pub(super) fn linearizable_within(history: &History, terms: &Terms, fit: &dyn Fn(&[&str]) -> bool) -> Vec<String> {
+    let (ops, holders) = operations(history, terms.lives());
     let mut search = Search {
         ops: &ops,
-        seats: terms.seats,
+        holders,
+        fit,
         ttl: terms.lives(),
         seen: HashSet::new(),
         steps: 0,
@@ -83,7 +92,9 @@ pub fn linearizable(history: &History, terms: &Terms) -> Vec<String> {
 
 struct Search<'a> {
     ops: &'a [Op],
-    seats: usize,
+    /// The names of the holders, by their number.
+    holders: Vec<&'a str>,
+    fit: &'a dyn Fn(&[&str]) -> bool,
     ttl: Us,
     /// States from which no order was found.
     seen: HashSet<(Vec<bool>, usize, State)>,
@@ -169,8 +180,14 @@ impl Search<'_> {
             return states;
         }
         for without in Self::with_some_expired(by, state) {
-            let holders: BTreeSet<usize> = without.live.values().map(|(holder, _)| *holder).collect();
-            if holders.contains(&holder) || holders.len() < self.seats {
+            let holders: BTreeSet<usize> = without
+                .live
+                .values()
+                .map(|(holder, _)| *holder)
+                .chain([holder])
+                .collect();
+            let names: Vec<&str> = holders.into_iter().map(|holder| self.holders[holder]).collect();
+            if (self.fit)(&names) {
                 if may(Reply::Held) {
                     states.push(self.kept(op, holder, request, &without));
                 }
@@ -243,8 +260,8 @@ fn ended(state: &State, request: usize) -> State {
 }
 
 /// The first calls of a history, sorted by their start. Answers that came after the last of them started are ignored,
-/// because later calls may explain them.
-fn operations(history: &History, ttl: Us) -> Vec<Op> {
+/// because later calls may explain them. Also returns the names of their holders.
+fn operations(history: &History, ttl: Us) -> (Vec<Op>, Vec<&str>) {
     let mut calls: Vec<_> = history.calls.iter().filter(|call| call.told != Told::NotDone).collect();
     calls.sort_by_key(|call| call.begun);
     let standing = Standing::of(history);
@@ -283,7 +300,7 @@ fn operations(history: &History, ttl: Us) -> Vec<Op> {
             Told::Held { .. } => Some(Reply::Held),
             Told::Released { by_this: true } => Some(Reply::ReleasedByThis),
             Told::Released { by_this: false } => Some(Reply::ReleasedBefore),
-            Told::Refused { code } if code == "SEAT_LIMIT_REACHED" => Some(Reply::NoSeat),
+            Told::Refused { code } if NO_ROOM.contains(&code.as_str()) => Some(Reply::NoSeat),
             Told::Refused { .. } => Some(Reply::Over),
             Told::Unknown | Told::NotDone => None,
         });
@@ -306,7 +323,9 @@ fn operations(history: &History, ttl: Us) -> Vec<Op> {
         }
         happened(told);
     }
-    ops
+    let mut names: Vec<&str> = holders.keys().copied().collect();
+    names.sort_by_key(|name| holders[name]);
+    (ops, names)
 }
 
 #[cfg(test)]

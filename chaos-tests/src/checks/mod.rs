@@ -12,6 +12,7 @@ mod named_seats;
 mod never_expired_early;
 mod never_oversold;
 mod one_seat_per_holder;
+mod pool;
 mod released_once;
 mod standing;
 mod terms;
@@ -26,6 +27,7 @@ pub use named_seats::{Change, Reply, named_seats};
 pub use never_expired_early::never_expired_early;
 pub use never_oversold::never_oversold;
 pub use one_seat_per_holder::one_seat_per_holder;
+pub use pool::{Job, PoolHistory, PoolTerms, Project, SeenPlace, pool};
 pub use released_once::released_once;
 pub use terms::Terms;
 

@@ -91,11 +91,11 @@ impl Borrowers {
     }
 }
 
-fn return_code(machine: u64) -> String {
+pub(super) fn return_code(machine: u64) -> String {
     format!("return_{machine:032x}")
 }
 
-fn request(machine: u64) -> String {
+pub(super) fn request(machine: u64) -> String {
     let return_hash = URL_SAFE_NO_PAD.encode(Sha256::digest(return_code(machine)));
     let facts = json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash}).to_string();
     format!(
@@ -104,6 +104,6 @@ fn request(machine: u64) -> String {
     )
 }
 
-fn time(value: &Value) -> Result<At> {
+pub(super) fn time(value: &Value) -> Result<At> {
     Ok(serde_json::from_value::<Timestamp>(value.clone())?.0)
 }

@@ -5,7 +5,7 @@
 //! `world` is the seed and the trace, `surroundings` the simulated environment of a node, `host` runs a node, `setup`
 //! creates the cluster, `workload` acquires seats and records the answers, `office` assigns named seats, `operator`
 //! maintains the nodes, `faults` injects faults, `links` those of the network, `run` executes a run and judges it.
-//! `borrowers` borrow a seat in every fourth seed, and `owners` activate machines in every second.
+//! `borrowers` borrow a seat in every fourth seed. In every second, `owners` activate machines and `jobs` share cores.
 //! `disaster` is another kind of run, in which data is lost or copied, and `bootstrap` one that begins with empty
 //! nodes; `drill` has the steps of both, and `stage` what every run needs.
 
@@ -19,6 +19,7 @@ mod drill;
 mod faults;
 mod host;
 mod http;
+mod jobs;
 mod links;
 mod office;
 mod operator;

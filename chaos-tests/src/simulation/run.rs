@@ -19,6 +19,7 @@ use super::borrowers::Borrowers;
 use super::faults::Faults;
 use super::host::{Machine, Machines};
 use super::http::now;
+use super::jobs::Jobs;
 use super::office::Office;
 use super::operator::Operator;
 use super::outcome::{Outcome, Traces};
@@ -89,6 +90,7 @@ fn simulate(seed: u64, seconds: u64, world: &Arc<World>) -> Result<(Vec<String>,
     // These seeds begin with the newest cluster version.
     if !seed.is_multiple_of(2) {
         let_owners_in(&mut sim, world, nodes.clone(), &operator, &until);
+        let_jobs_in(&mut sim, world, nodes.clone(), seed % 4 == 3, &operator, &until);
     }
     let mut run = Run {
         world: Arc::clone(world),
@@ -236,6 +238,31 @@ fn let_owners_in(
     sim.client("owners", async move {
         let made = made(&operator).await;
         if let Err(broken) = (Owners { world, nodes, made }).work(|| now() < until.get()).await {
+            operator.borrow_mut().failed = Some(broken.to_string());
+        }
+        Ok(())
+    });
+}
+
+/// Starts the jobs that share cores. A broken guarantee ends the run.
+fn let_jobs_in(
+    sim: &mut Sim<'_>,
+    world: &Arc<World>,
+    nodes: Vec<String>,
+    has_queue: bool,
+    operator: &Rc<RefCell<Work>>,
+    until: &Until,
+) {
+    let (world, operator, until) = (Arc::clone(world), Rc::clone(operator), Rc::clone(until));
+    sim.client("jobs", async move {
+        let jobs = Jobs {
+            world,
+            nodes,
+            made: made(&operator).await,
+            has_queue,
+            seen: RefCell::default(),
+        };
+        if let Err(broken) = jobs.work(|| now() < until.get()).await {
             operator.borrow_mut().failed = Some(broken.to_string());
         }
         Ok(())

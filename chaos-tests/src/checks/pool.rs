@@ -1,0 +1,185 @@
+//! A shared pool: the jobs that hold cores stay within its amount, its reservation and its maximum, and no ticket loses
+//! its place. Each job is a holder.
+
+use std::collections::BTreeMap;
+
+use super::linearizable::linearizable_within;
+use super::terms::Terms;
+use crate::history::{History, Us};
+
+/// The limits of a license with one unit.
+#[derive(Debug, Clone, Copy)]
+pub struct PoolTerms {
+    pub terms: Terms,
+    pub cores: u64,
+    /// The cores that are reserved for [`Project::Reserved`].
+    pub reserved: u64,
+    /// The most cores of [`Project::Limited`].
+    pub maximum: u64,
+    /// How long a ticket certainly lives after its client began a call that showed it.
+    pub ticket_lives: Us,
+}
+
+/// The rule that a job meets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Project {
+    Reserved,
+    Limited,
+    Other,
+}
+
+/// What a job asks for.
+#[derive(Debug, Clone, Copy)]
+pub struct Job {
+    pub cores: u64,
+    pub project: Project,
+}
+
+/// An answer about a ticket.
+#[derive(Debug, Clone, Copy)]
+pub struct SeenPlace {
+    pub begun: Us,
+    pub answered: Us,
+    /// `None` if the ticket was not found.
+    pub position: Option<u64>,
+}
+
+/// What the clients of a pool saw.
+#[derive(Debug, Default)]
+pub struct PoolHistory {
+    pub history: History,
+    /// The jobs by their holder.
+    pub jobs: BTreeMap<String, Job>,
+    /// The answers to each job that waited, in their order. All jobs have the same priority.
+    pub places: BTreeMap<String, Vec<SeenPlace>>,
+}
+
+impl PoolTerms {
+    /// The guarantee that these jobs break if they run together.
+    fn broken_by(&self, jobs: &[Job]) -> Option<&'static str> {
+        let of = |project| -> u64 {
+            jobs.iter()
+                .filter(|job| job.project == project)
+                .map(|job| job.cores)
+                .sum()
+        };
+        let (reserved, others) = (of(Project::Reserved), of(Project::Limited) + of(Project::Other));
+        let laws = [
+            ("NeverOversold", jobs.len() > self.terms.seats),
+            ("UnitsNeverOversold", reserved + others > self.cores),
+            (
+                "CommitmentsWithinAmount",
+                reserved.max(self.reserved) + others > self.cores,
+            ),
+            ("MaximaHold", of(Project::Limited) > self.maximum),
+        ];
+        laws.into_iter().find(|(_, is_broken)| *is_broken).map(|(law, _)| law)
+    }
+}
+
+/// All violations in the history of a pool.
+pub fn pool(seen: &PoolHistory, terms: &PoolTerms) -> Vec<String> {
+    let broken_by = |holders: &[&str]| {
+        let jobs: Vec<_> = holders.iter().map(|holder| seen.jobs[*holder]).collect();
+        terms.broken_by(&jobs)
+    };
+    let (sessions, mut broken) = (seen.history.sessions(), Vec::new());
+    for at in sessions.values().map(|life| life.granted) {
+        let held = sessions.values();
+        let held = held.filter(|life| (life.granted..life.held_until(terms.terms.lives())).contains(&at));
+        let holders: Vec<_> = held.map(|life| life.holder.as_str()).collect();
+        broken.extend(broken_by(&holders).map(|law| format!("{law}: {holders:?} run together at {at} µs")));
+    }
+    for (job, places) in &seen.places {
+        broken.extend(lost_place(places, terms).map(|lost| format!("TicketsKeepTheirPlace: {job} saw {lost:?}")));
+    }
+    let fit = |holders: &[&str]| broken_by(holders).is_none();
+    broken.extend(linearizable_within(&seen.history, &terms.terms, &fit));
+    broken
+}
+
+/// Two answers between which a ticket moved back or ended, although it was kept. After the last answer it may have been
+/// granted, so its end proves nothing.
+fn lost_place<'a>(places: &'a [SeenPlace], terms: &PoolTerms) -> Option<&'a [SeenPlace]> {
+    let waited = places.iter().rposition(|place| place.position.is_some())?;
+    places[..=waited].windows(2).find(|pair| {
+        let is_kept = pair[1].answered < pair[0].begun + terms.ticket_lives;
+        let is_behind = |before| pair[1].position.is_none_or(|after| after > before);
+        is_kept && pair[0].position.is_some_and(is_behind)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::examples::{TERMS, acquired, history, refused};
+    use super::*;
+    use crate::history::Call;
+
+    const POOL: PoolTerms = PoolTerms {
+        terms: Terms { seats: 2, ..TERMS },
+        cores: 8,
+        reserved: 2,
+        maximum: 4,
+        ticket_lives: 100,
+    };
+
+    fn laws(seen: &PoolHistory) -> Vec<String> {
+        let broken = pool(seen, &POOL).into_iter();
+        broken
+            .map(|line| line.split(':').next().unwrap_or_default().to_owned())
+            .collect()
+    }
+
+    fn two_jobs(second: Call, jobs: [(u64, Project); 2]) -> Vec<String> {
+        let jobs = jobs.map(|(cores, project)| Job { cores, project });
+        laws(&PoolHistory {
+            history: history(&[acquired(0, 10, "a", 1), second]),
+            jobs: ["a", "b"].map(str::to_owned).into_iter().zip(jobs).collect(),
+            places: BTreeMap::new(),
+        })
+    }
+
+    #[test]
+    fn jobs_that_run_together_must_fit_every_limit() {
+        use Project::{Limited, Other, Reserved};
+        let granted = |jobs| two_jobs(acquired(20, 30, "b", 2), jobs);
+        assert!(granted([(6, Other), (2, Reserved)]).is_empty());
+        assert_eq!(
+            granted([(6, Other), (3, Reserved)]),
+            ["UnitsNeverOversold", "Linearizable"]
+        );
+        assert_eq!(
+            granted([(6, Other), (1, Other)]),
+            ["CommitmentsWithinAmount", "Linearizable"]
+        );
+        assert_eq!(granted([(3, Limited), (2, Limited)]), ["MaximaHold", "Linearizable"]);
+    }
+
+    #[test]
+    fn a_refusal_needs_a_limit_that_is_reached() {
+        let refused = |cores| two_jobs(refused(20, 30, "b"), [(5, Project::Other), (cores, Project::Other)]);
+        assert!(refused(2).is_empty());
+        assert_eq!(refused(1), ["Linearizable"]);
+    }
+
+    #[test]
+    fn a_ticket_that_is_kept_neither_moves_back_nor_ends() {
+        let alarms = |answers: &[(Us, Option<u64>)]| {
+            let places = answers.iter().map(|&(begun, position)| SeenPlace {
+                begun,
+                answered: begun + 1,
+                position,
+            });
+            let places = [("a".to_owned(), places.collect())].into();
+            laws(&PoolHistory {
+                places,
+                ..PoolHistory::default()
+            })
+            .len()
+        };
+        assert_eq!(alarms(&[(0, Some(2)), (10, Some(1)), (20, None)]), 0);
+        assert_eq!(alarms(&[(0, Some(1)), (10, Some(2))]), 1);
+        assert_eq!(alarms(&[(0, Some(1)), (10, None), (20, Some(1))]), 1);
+        assert_eq!(alarms(&[(0, Some(1)), (100, None), (110, Some(3))]), 0);
+    }
+}
