@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use crate::catalogue::HolderPolicy;
 use crate::invariant::broken::{Verdict, require};
+use crate::invariant::seats::seats_now;
 use crate::invariant::step::{Step, assigned};
-use crate::invariant::temporary::seats_now;
 
 /// NeverOverassigned: seats are assigned one at a time, and never more than the license has.
 pub fn never_overassigned(step: Step<'_>) -> Verdict {

@@ -12,6 +12,7 @@ mod denial;
 mod kept;
 mod loans;
 mod machines;
+mod seats;
 mod sharing;
 mod site;
 mod step;

@@ -5,20 +5,9 @@ use crate::dates::SetLicense;
 use crate::id::LicenseId;
 use crate::invariant::broken::{Verdict, require};
 use crate::invariant::step::Step;
-use crate::ledger::Ledger;
 use crate::outcome::Outcome;
 use crate::temporary::OldKey;
 use crate::time::At;
-
-/// The seats that may be granted or assigned now, without overage. Extra seats count only before their end.
-pub(super) fn seats_now(ledger: &Ledger, id: LicenseId) -> u32 {
-    let license = ledger.license(id);
-    let regular = license.and_then(|license| license.seats.or(Some(ledger.plan(license.plan)?.terms.seats)));
-    let extra = ledger.extra_seats(id).filter(|extra| extra.until > ledger.at());
-    regular
-        .unwrap_or(0)
-        .saturating_add(extra.map_or(0, |extra| extra.seats))
-}
 
 /// The command of a step, if it was accepted.
 fn accepted(step: Step<'_>) -> Option<&Command> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::id::{HolderKey, LicenseId, SessionNo};
-use crate::invariant::temporary::seats_now;
+use crate::invariant::seats::seats_now;
 use crate::ledger::Ledger;
 use crate::sharing::queue::{Ticket, Turn};
 use crate::sharing::rules::{Effect, Rule, RuleKey};
