@@ -111,7 +111,9 @@ def run(simulate: pathlib.Path, bug: str | None, seeds: int, jobs: int) -> tuple
 def build_ledger_tests(target: pathlib.Path, tree: pathlib.Path) -> pathlib.Path:
     arguments = ["--quiet", "--no-run", "--package=licensing", "--test=ledger"]
     command = ["cargo", "test", *arguments, "--message-format=json-render-diagnostics"]
-    built = subprocess.run(command, cwd=tree, env=cargo_environment(target), check=True, stdout=subprocess.PIPE)
+    # In the usual folder, cargo would take this build for an up-to-date one without bugs.
+    environment = cargo_environment(target / "planted/ledger")
+    built = subprocess.run(command, cwd=tree, env=environment, check=True, stdout=subprocess.PIPE)
     programs = [json.loads(line).get("executable") for line in built.stdout.splitlines()]
     return pathlib.Path(next(filter(None, programs)))
 

@@ -70,7 +70,7 @@ impl Borrowers {
     async fn borrow(&self, license: &str, machine: u64) -> Result<Option<Us>> {
         let at = time(&self.ask(Method::GET, "/retention", Value::Null).await["at"])?;
         let until = Timestamp(at.after(Span::from_secs(2 + self.world.below(20))));
-        let (begun, body) = (now(), json!({"request": request(machine), "until": until}));
+        let (begun, body) = (now(), json!({"request": request(machine, 1), "until": until}));
         let loan = self
             .ask(Method::POST, &format!("/licenses/{license}/borrow"), body)
             .await;
@@ -95,9 +95,11 @@ pub(super) fn return_code(machine: u64) -> String {
     format!("return_{machine:032x}")
 }
 
-pub(super) fn request(machine: u64) -> String {
+/// The request of a machine whose SDK speaks this protocol.
+pub(super) fn request(machine: u64, protocol: u32) -> String {
     let return_hash = URL_SAFE_NO_PAD.encode(Sha256::digest(return_code(machine)));
-    let facts = json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash}).to_string();
+    let facts = json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash, "protocol": protocol});
+    let facts = facts.to_string();
     format!(
         "borrow_{}",
         URL_SAFE_NO_PAD.encode([facts.as_bytes(), &Sha256::digest(&facts)[..4]].concat())

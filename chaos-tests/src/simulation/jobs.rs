@@ -97,6 +97,7 @@ impl Jobs {
 
     async fn run_jobs(&self, license: &Value, goes_on: &impl Fn() -> bool) -> Result<()> {
         while goes_on() {
+            self.pause().await;
             let project = *self
                 .world
                 .one_of(&[Project::Reserved, Project::Limited, Project::Other]);
@@ -112,12 +113,12 @@ impl Jobs {
             let number = self.seen.borrow().jobs.len() as u64;
             let holder = format!("job-{number:04}");
             self.seen.borrow_mut().jobs.insert(holder.clone(), job);
-            if self.has_queue && job.cores == 1 && self.world.below(4) == 0 {
+            // A loan cannot wait, so mostly the first one finds room.
+            if self.has_queue && (number == 0 || self.world.below(8) == 0) {
                 self.borrow(license, number, holder, job).await?;
             } else if let Some(session) = self.acquire(license, &holder, job, goes_on).await? {
                 self.hold(session, goes_on).await;
             }
-            self.pause().await;
         }
         Ok(())
     }
@@ -234,11 +235,15 @@ impl Jobs {
     async fn borrow(&self, license: &Value, machine: u64, holder: String, job: Job) -> Result<()> {
         let at = time(&self.admin(Method::GET, "/retention", Value::Null).await["at"])?;
         let body = json!({
-            "request": request(machine), "until": Timestamp(at.after(Span::from_secs(43_200))),
+            "request": request(machine, 2), "until": Timestamp(at.after(Span::from_secs(43_200))),
             "use": {"cores": job.cores}, "project": name_of(job.project),
         });
         let (begun, session) = (now(), holder.clone());
-        if self.admin(Method::POST, &path_of(license, "borrow"), body).await["file"].is_null() {
+        let loan = self.admin(Method::POST, &path_of(license, "borrow"), body).await;
+        if loan["file"].is_null() {
+            // Only a step of the clock can make the request invalid.
+            let field = &loan["errors"][0]["field"];
+            ensure!(field.is_null() || field == "until", "no loan of cores: {loan}");
             return Ok(());
         }
         self.world.count("cores borrowed");
@@ -255,7 +260,7 @@ impl Jobs {
             },
             held,
         );
-        self.pause().await;
+        sleep(Duration::from_millis(self.world.below(4_000))).await;
         self.record(now(), Asked::Release { session }, Told::Unknown);
         self.admin(
             Method::POST,
