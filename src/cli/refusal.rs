@@ -154,6 +154,7 @@ fn reason(item: &Value) -> String {
         .collect();
     match text(item, "/reason") {
         reason if about.is_empty() => reason,
+        reason if reason == "other" => format!("too large ({})", about.join(", ")),
         reason => format!("{reason} ({})", about.join(", ")),
     }
 }

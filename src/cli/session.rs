@@ -7,6 +7,7 @@ use super::Answered;
 use super::connection::Connection;
 use super::output::{Cell, Output};
 use super::resource::{Kind, Paging, cell, minute, span, state, text};
+use super::unit_flags::counts;
 
 /// Manage sessions: who holds seats now, and how sessions ended
 #[derive(Debug, Args)]
@@ -81,6 +82,9 @@ const KIND: Kind = Kind {
         ("reason", |item| cell(item, "/reason")),
         ("license", |item| cell(item, "/license")),
         ("user", |item| cell(item, "/user/email")),
+        ("system user", |item| cell(item, "/system_user")),
+        ("project", |item| cell(item, "/project")),
+        ("units", |item| counts(&item["units"])),
         ("holder", |item| cell(item, "/holder")),
         ("host", |item| cell(item, "/client/hostname")),
         ("instance", |item| cell(item, "/client/instance")),

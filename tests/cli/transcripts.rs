@@ -29,6 +29,39 @@ fn products_plans_and_customers() {
 }
 
 #[test]
+fn units_and_rules() {
+    let dev = Dev::start();
+    let plan = "plan create coditect hpc --seats unlimited --unit cores=64 --counted-feature solver=25:cores";
+    let mut text = dev.transcript(&[
+        plan,
+        "plan update coditect:hpc --unit gpus=4:largest --default-use cores=1",
+    ]);
+    let sold = dev
+        .usher("license create --plan coditect:hpc --customer EXAMPLE-1 -o json")
+        .json();
+    let lines = [
+        "add-units LIC cores=32 --until 2099-12-31 -o json",
+        "units LIC --set tpus=8",
+        "rules group LIC cfd --system-user Ann --host 'ws-*'",
+        "rules add LIC reserve 16 --unit cores --group cfd",
+        "rules add LIC reserve 99 --unit cores --project wing",
+        "rules add LIC deny --user eve",
+        "rules add LIC allow --network 10.1.0.0/16 --at 1",
+        "rules test LIC --use solver=2 --system-user ann --address 10.1.2.3",
+        "rules test LIC --system-user ann",
+        "rules remove LIC 9",
+        "rules group LIC cfd --remove",
+        "queue LIC",
+        "free cores",
+    ];
+    let [addition, lines @ ..] =
+        lines.map(|line| format!("license {}", line.replace("LIC", sold["id"].as_str().unwrap())));
+    assert_eq!(dev.usher(&addition).json()["units"][1]["amount"], 96);
+    text += &dev.transcript(&lines.each_ref().map(String::as_str));
+    compare("units_and_rules", &text);
+}
+
+#[test]
 fn the_life_of_a_license() {
     let dev = Dev::start();
     dev.acquire("the-first-laptop");

@@ -34,6 +34,8 @@ def test_new_features_wait_for_the_upgrade(binary: Path, tmp_path: Path, expecte
             ("POST", "/billing/prices", {"plan": "coditect:pro", "currency": "usd", **once}),
             ("POST", "/mail/test", {"to": "ann@acme.example", "kind": "updates_ending"}),
             ("POST", "/plans", {"product": "coditect", "code": "desk", "name": "Desk", "seat": "activation"}),
+            ("PATCH", "/plans/coditect:pro", {"units": {"cores": {"amount": 8}}}),
+            ("PUT", f"/licenses/{sold}/rules", {"rules": [{"effect": "deny"}]}),
             ("PATCH", f"/licenses/{sold}", {"updates_until": "2030-01-01"}),
             ("POST", f"/licenses/{sold}/extend", {"by": "1y"}),
             ("POST", f"/licenses/{sold}/move", {"customer": "another"}),

@@ -85,6 +85,8 @@ fn every_admin_operation_needs_a_token_and_the_seat_calls_do_not() {
             "/sites/renewals",
             "/setup/preview",
             "/licenses/check",
+            "/licenses/free",
+            "/licenses/wait",
             "/licenses/return",
             "/refusals/explain",
             "POST /api/v1/logins",

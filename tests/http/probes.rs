@@ -225,6 +225,7 @@ fn body(method: &str, path: &str) -> Value {
         }
         ("POST", "/licenses/{id}/billing/change") => json!({"proration_date": 1}),
         ("POST", "/licenses/{id}/share-key") => json!({"shared": true}),
+        ("PUT", "/licenses/{id}/rules") => json!({"rules": []}),
         ("PATCH", "/people/{id}") => json!({"name": "Probed"}),
         ("POST", "/licenses/{id}/assign" | "/licenses/{id}/unassign") => json!({"email": "probed@elsewhere.example"}),
         _ => json!({}),

@@ -93,10 +93,10 @@ impl From<Permit> for Answered {
         "Usher-Wait" = Option<String>, Header, nullable = false, pattern = "^(true|false)$",
         description = "`true` if the request gets a ticket when it does not fit.",
     ), (
-        "Usher-User" = Option<String>, Header, nullable = false,
+        "Usher-User" = Option<String>, Header, nullable = false, pattern = "^([A-Za-z0-9._~-]|%[0-9A-Fa-f]{2})+$",
         description = "The user's name in the operating system, percent-encoded. It is for rules and is not verified.",
     ), (
-        "Usher-Project" = Option<String>, Header, nullable = false,
+        "Usher-Project" = Option<String>, Header, nullable = false, pattern = "^([A-Za-z0-9._~-]|%[0-9A-Fa-f]{2})+$",
         description = "The project, percent-encoded. It is for rules and chargeback, and is not verified.",
     )),
     request_body = AcquireRequest,

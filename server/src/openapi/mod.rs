@@ -289,6 +289,7 @@ const MAY_BE_LEFT_OUT: &[&str] = &[
     "post /api/v1/licenses/{id}/deactivate",
     "post /api/v1/licenses/{id}/extend",
     "post /api/v1/licenses/{id}/rotate-key",
+    "post /api/v1/licenses/{id}/rules/test",
     "post /api/v1/me/user-tokens",
     "post /api/v1/webhooks/{id}/rotate-secret",
     "put /api/v1/branding",

@@ -254,12 +254,12 @@ struct Test {
     #[arg(long, value_name = "ADDRESS")]
     user: Option<String>,
 
-    /// A group in the claim of the user's token; can be repeated
+    /// A group in the claim of the user's token; can be repeated. Other groups follow from the facts below
     #[arg(long = "group", value_name = "NAME")]
     groups: Vec<String>,
 
     /// The client's IP address
-    #[arg(long)]
+    #[arg(long, alias = "network")]
     address: Option<String>,
 
     /// The user's name in the operating system

@@ -50,15 +50,21 @@ fn row(position: usize, rule: &Value) -> Vec<Cell> {
     ]
 }
 
-/// Whether a rule also hits requests that lack a fact. Every request has an address.
-fn hits_missing_facts(rule: &Value) -> bool {
-    let needs_fact = LISTS
-        .iter()
-        .any(|(member, _)| *member != "networks" && rule["match"][member].is_array());
-    needs_fact
-        && ["deny", "maximum", "maximum_each"]
-            .iter()
-            .any(|effect| rule["effect"] == *effect)
+/// The lists whose fact a request can lack, and who lacks it. Every request has an address.
+const LACKED: [(&str, &str); 5] = [
+    (
+        "users",
+        "a user's token. For names in the operating system, use --system-user",
+    ),
+    ("groups", "a fact that the group asks for"),
+    ("system_users", "a system user, as from SDKs before 0.3.0"),
+    ("hosts", "a host name"),
+    ("projects", "a project"),
+];
+
+/// Whether a rule also hits requests that lack the fact of a list.
+fn hits_missing(rule: &Value, list: &str) -> bool {
+    rule["match"][list].is_array() && matches!(rule["effect"].as_str(), Some("deny" | "maximum" | "maximum_each"))
 }
 
 pub(super) fn rules_text(page: Page, answer: &Value) -> String {
@@ -81,18 +87,20 @@ pub(super) fn rules_text(page: Page, answer: &Value) -> String {
 
 /// A warning about the rules that refuse or limit more requests than they name.
 pub(super) fn warning(answer: &Value) -> Option<String> {
-    let rules = (1..)
-        .zip(items(answer, "rules"))
-        .filter(|(_, rule)| hits_missing_facts(rule));
-    let positions: Vec<_> = rules.map(|(position, _): (u32, _)| position.to_string()).collect();
-    let subject = match positions.as_slice() {
-        [] => return None,
-        [one] => format!("Rule {one} also matches"),
-        several => format!("Rules {} also match", several.join(", ")),
+    let line = |(list, lacked): &(&str, &str)| {
+        let rules = (1_u32..)
+            .zip(items(answer, "rules"))
+            .filter(|(_, rule)| hits_missing(rule, list));
+        let positions: Vec<_> = rules.map(|(position, _)| position.to_string()).collect();
+        let subject = match positions.as_slice() {
+            [] => return None,
+            [one] => format!("Rule {one} also matches"),
+            several => format!("Rules {} also match", several.join(", ")),
+        };
+        Some(format!("{subject} every request without {lacked}."))
     };
-    Some(format!(
-        "{subject} every request that lacks the fact. SDKs before 0.3.0 send no system user and no project."
-    ))
+    let lines: Vec<_> = LACKED.iter().filter_map(line).collect();
+    (!lines.is_empty()).then(|| lines.join("\n"))
 }
 
 pub(super) fn test_text(page: Page, rules: &Value, result: &Value) -> String {
@@ -114,7 +122,7 @@ pub(super) fn test_text(page: Page, rules: &Value, result: &Value) -> String {
     let met: Vec<_> = items(result, "met").map(met).collect();
     let verdict = if result["allowed"] == true {
         page.details(&[
-            ("result", Cell::new("allowed").styled(Style::Good)),
+            ("result", Cell::new("allowed when enough is free").styled(Style::Good)),
             ("cost", counts(&result["units"])),
             ("priority", cell(result, "/priority")),
         ])

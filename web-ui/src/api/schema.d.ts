@@ -868,6 +868,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/free": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Count what is free of a unit, for a job scheduler. */
+        post: operations["count_free"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/heartbeat": {
         parameters: {
             query?: never;
@@ -913,7 +930,7 @@ export interface paths {
         put?: never;
         /** Release a seat. For clients and proxies that drop the body of a DELETE request. */
         post: operations["release_seat_by_post"];
-        /** Release a seat. Repeating the call changes nothing and is not an error. */
+        /** Release a seat, or give up a ticket. Repeating the call changes nothing and is not an error. */
         delete: operations["release_seat"];
         options?: never;
         head?: never;
@@ -931,6 +948,23 @@ export interface paths {
         put?: never;
         /** Return a borrowed seat. The return code authorises the call. For ten minutes, repeating it is not an error. */
         post: operations["return_seat"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/wait": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Wait for the turn of a ticket. Call it again until `ready` is true: that also keeps the ticket alive. */
+        post: operations["wait_for_turn"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1006,6 +1040,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/add-units": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Add to a unit of a license until a date. Additions add up, and end by themselves. */
+        post: operations["add_units"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/analytics/activations": {
         parameters: {
             query?: never;
@@ -1015,6 +1066,23 @@ export interface paths {
         };
         /** Show how many computers were activated and deactivated on each day. */
         get: operations["get_activations_by_day"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/analytics/chargeback": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Show the sessions, seat-hours and unit-hours of each project, group or user. */
+        get: operations["get_chargeback"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1108,6 +1176,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/analytics/units": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Show the peak and the average use of each unit per day, with its amount and the refusals. */
+        get: operations["get_unit_usage"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/analytics/versions": {
         parameters: {
             query?: never;
@@ -1125,6 +1210,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/analytics/waiting": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Show how long requests waited in the queue, in total and per day. */
+        get: operations["get_waiting_times"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/analytics/what-if": {
         parameters: {
             query?: never;
@@ -1132,10 +1234,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /**
-         * Show how many refusals more seats would have avoided. The recorded history is replayed with the code that grants
-         *     seats.
-         */
+        /** Show how many refusals and waits more seats, or more of a unit, would have avoided. The recorded history is replayed. */
         get: operations["get_what_if"];
         put?: never;
         post?: never;
@@ -1341,6 +1440,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/end-addition": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** End an addition now. Live sessions continue. */
+        post: operations["end_addition"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/end-extra-seats": {
         parameters: {
             query?: never;
@@ -1426,6 +1542,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/free-token": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Get the token with which a job scheduler counts what is free of a license. */
+        post: operations["get_free_token"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/ghosts": {
         parameters: {
             query?: never;
@@ -1494,6 +1627,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/queue": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the first tickets of a license's queue, and the sessions that they wait for. */
+        get: operations["get_queue"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/reinstate": {
         parameters: {
             query?: never;
@@ -1542,6 +1692,41 @@ export interface paths {
          *     before an earlier rotation always stops working.
          */
         post: operations["rotate_license_key"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/rules": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the rules of a license. */
+        get: operations["get_rules"];
+        /** Replace the rules of a license. They apply to new requests, and end no session. */
+        put: operations["set_rules"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/rules/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Show which rules a request would meet. Nothing is changed. */
+        post: operations["test_rules"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1617,6 +1802,24 @@ export interface paths {
         options?: never;
         head?: never;
         patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/units": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get how much of its seats and units a license has, and how much is used, reserved and free. */
+        get: operations["get_units"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        /** Give a license its own amounts of units. A smaller amount ends no session. */
+        patch: operations["set_own_units"];
         trace?: never;
     };
     "/api/v1/licenses/{id}/usage": {
@@ -2999,6 +3202,7 @@ export interface components {
             license_key: components["schemas"]["LicenseKey"];
             replaces?: components["schemas"]["SessionSecret"] | null;
             request_id?: components["schemas"]["RequestName"] | null;
+            use?: components["schemas"]["Counts"] | null;
         };
         /** @description A session, or a permit for a client that takes permits. */
         Acquired: components["schemas"]["Seat"] | components["schemas"]["Permit"];
@@ -3093,6 +3297,13 @@ export interface components {
             kept_from?: components["schemas"]["Timestamp"] | null;
             license: components["schemas"]["LicenseId"];
         };
+        /** @description More of a unit until a date. */
+        Addition: {
+            /** Format: int32 */
+            count: number;
+            id: string;
+            until: components["schemas"]["Timestamp"];
+        };
         /** @description A subscription, and the license that it gets. */
         Adoption: {
             action: components["schemas"]["AdoptionAction"];
@@ -3132,6 +3343,13 @@ export interface components {
         ApiTokenId: string;
         /** @description A permit or a certificate, as a compact JWS. */
         Artefact: string;
+        /** @description Who asks. `user` is proven; the others are what the client claims. */
+        Asker: {
+            hostname?: string | null;
+            project?: string | null;
+            system_user?: string | null;
+            user?: string | null;
+        };
         /** @description A person with an assigned seat. */
         Assignee: {
             id: components["schemas"]["PersonId"];
@@ -3222,6 +3440,30 @@ export interface components {
              * @description The number of records, including deleted ones.
              */
             size: number;
+        };
+        /** @description A request on a license with units, rules or a queue. A member is missing if it is empty. */
+        AuditShare: {
+            /** @description The first group of the license's rules that it belonged to. */
+            group?: string | null;
+            /** @description The project that the client reported. */
+            project?: string | null;
+            /** @description The system user that the client reported. */
+            system_user?: string | null;
+            /** @description Its cost by unit. */
+            units?: {
+                [key: string]: number;
+            };
+            /** @description The units and counted features that it named. */
+            use?: {
+                [key: string]: number;
+            };
+            /** @description The user of its token. */
+            user?: string | null;
+            /**
+             * Format: int64
+             * @description How long it was in the queue.
+             */
+            waited_seconds?: number | null;
         };
         /** @description The state of the audit log. */
         AuditTree: {
@@ -3388,10 +3630,13 @@ export interface components {
         /** @description A request to borrow a seat. */
         BorrowRequest: {
             email?: components["schemas"]["Email"] | null;
+            project?: components["schemas"]["ClientText"] | null;
             /** @description The machine's request, `borrow_…`, as `python -m usher_client borrow request` prints it. */
             request: components["schemas"]["LoanText"];
+            system_user?: components["schemas"]["ClientText"] | null;
             /** @description When the loan ends: within the license's `borrow_days`, and not after its end. */
             until: components["schemas"]["Timestamp"];
+            use?: components["schemas"]["Counts"] | null;
         };
         /** @description A borrowed seat with its token. */
         Borrowed: components["schemas"]["Loan"] & {
@@ -3508,6 +3753,37 @@ export interface components {
             link?: string | null;
             /** @description Whether the new link is also sent to the person by mail. */
             mailed?: boolean | null;
+        };
+        /** @description The use of a license by project, group or user. */
+        Chargeback: components["schemas"]["AboutFigure"] & {
+            by: components["schemas"]["ChargebackBy"];
+            items: components["schemas"]["ChargebackRow"][];
+            /** @description The units that were used in the period. */
+            units: string[];
+        };
+        /**
+         * @description What sessions are grouped by.
+         * @enum {string}
+         */
+        ChargebackBy: "project" | "group" | "user";
+        /** @description The use of one project, group or user. The rows add up to the use of the license. */
+        ChargebackRow: {
+            /** @description `null` for the sessions without one; `unknown` in a table. */
+            name?: string | null;
+            /**
+             * Format: double
+             * @description Its seats multiplied by their hours in the period.
+             */
+            seat_hours: number;
+            /**
+             * Format: int64
+             * @description The sessions that ran at any time of the period.
+             */
+            sessions: number;
+            /** @description The same for each unit that it used. */
+            unit_hours: {
+                [key: string]: number;
+            };
         };
         /** @description Information from the client. It is not verified. */
         Client: {
@@ -3631,6 +3907,12 @@ export interface components {
          *     - `SEAT_LIMIT_REACHED` (409): Every seat is in use. Wait for `retry_after`, close the application on another device, or buy more seats.
          *     - `GHOST_LIMIT_REACHED` (409): Seats are free, but too many disconnected clients may still be running in their offline grace.
          *     - `HOLDER_LIMIT_REACHED` (409): The holder has reached the plan's limit of sessions.
+         *     - `UNIT_LIMIT_REACHED` (409): Not enough of `unit` is free. Try again later, wait in the queue, or use fewer.
+         *     - `RULE_LIMIT_REACHED` (409): The maximum in `rule` of the license's rules is reached. Try again later, or ask the license administrator.
+         *     - `QUEUE_FULL` (409): The request would wait, but its holder or its license has the maximum number of tickets. Try again later.
+         *     - `DENIED_BY_RULE` (403): The `rule` of the license's rules denies the request. Ask the license administrator.
+         *     - `USE_TOO_LARGE` (403): The request does not fit even if nobody else uses the license. Use at most `limit` of `unit`.
+         *     - `USE_REQUIRED` (403): The plan has units and no default use, so the request needs `use`.
          *     - `SEAT_NOT_ASSIGNED` (403): The license's seats are assigned by name, and this user has none. Ask the license administrator to assign one.
          *     - `SEATS_ALL_ASSIGNED` (409): All seats of the license are assigned. Unassign one first, or add seats to the license.
          *     - `LICENSE_EXPIRED` (403): The license has expired. Renew it, at `renewal_url` if present.
@@ -3663,13 +3945,36 @@ export interface components {
          *     - `INTERNAL` (500): An unexpected error occurred in the server. Report it with the `request_id`.
          * @enum {string}
          */
-        Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "UPDATES_ENDED" | "FINGERPRINT_NOT_ALLOWED" | "MOVES_USED_UP" | "ACTIVATION_ENDED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "NODE_SEALED" | "PROVIDER_UNAVAILABLE" | "STRIPE_UNAVAILABLE" | "STRIPE_REFUSED" | "CERTIFICATE_EXPIRED" | "RECENTLY_RESTORED" | "NO_LICENSES_YET" | "OUTCOME_UNKNOWN" | "INTERNAL";
+        Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED" | "QUEUE_FULL" | "DENIED_BY_RULE" | "USE_TOO_LARGE" | "USE_REQUIRED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "UPDATES_ENDED" | "FINGERPRINT_NOT_ALLOWED" | "MOVES_USED_UP" | "ACTIVATION_ENDED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "NODE_SEALED" | "PROVIDER_UNAVAILABLE" | "STRIPE_UNAVAILABLE" | "STRIPE_REFUSED" | "CERTIFICATE_EXPIRED" | "RECENTLY_RESTORED" | "NO_LICENSES_YET" | "OUTCOME_UNKNOWN" | "INTERNAL";
         /** @description A colour in hexadecimal, such as `#0b7a5e`. */
         Colour: string;
         /** @description The current time, from a reliable source. */
         Confirmation: {
             /** @description The current time, or today's date. It may differ from the system clocks of the nodes by up to two days. */
             time: components["schemas"]["Timestamp"];
+        };
+        /** @description A counted feature: a name for so many of a unit. */
+        CountedFeature: {
+            /**
+             * Format: int32
+             * @description How much of the unit one use costs.
+             */
+            cost: number;
+            unit: string;
+        };
+        /**
+         * @description How the sessions of one holder combine: `sum` adds them up, and with `largest` only the largest use counts.
+         * @enum {string}
+         */
+        Counting: "sum" | "largest";
+        /**
+         * @description Counts by the name of a unit or a counted feature. A request names at most 16, each with a count from 1 to 1,000,000,000.
+         * @example {
+         *       "cores": 16
+         *     }
+         */
+        Counts: {
+            [key: string]: number;
         };
         /** @description For which share of the time how many seats were in use. */
         Curve: components["schemas"]["AboutFigure"] & {
@@ -3803,14 +4108,14 @@ export interface components {
          * @description Types of events.
          * @enum {string}
          */
-        EventKind: "granted" | "ended" | "changed" | "refused" | "identified" | "dropped" | "linked" | "activated" | "deactivated";
+        EventKind: "granted" | "ended" | "changed" | "refused" | "identified" | "dropped" | "linked" | "activated" | "deactivated" | "charged" | "left_queue";
         /** @description The refusal to explain. */
         ExplainRequest: {
             /** @description The complete link, or the part after its `#`. */
             link: components["schemas"]["RefusalLinkText"];
         };
         /** @description Why an acquire was refused. */
-        Explanation: {
+        Explanation: components["schemas"]["RefusalLack"] & {
             /** @description The time of the refusal. */
             at: components["schemas"]["Timestamp"];
             free_by?: components["schemas"]["Timestamp"] | null;
@@ -3846,6 +4151,7 @@ export interface components {
              * @description How many times this user or machine was refused around that time; `null` if this node does not have the records.
              */
             tries?: number | null;
+            unit_now?: components["schemas"]["UnitNow"] | null;
         };
         /** @description A new end. Give one of the two members. */
         Extension: {
@@ -3976,6 +4282,27 @@ export interface components {
          * @enum {string}
          */
         Format: "json" | "csv";
+        /** @description How much is free. */
+        Free: {
+            /**
+             * Format: int32
+             * @description What a request without a reservation can get now; 0 while the license cannot be used.
+             */
+            free: number;
+            unit: string;
+        };
+        /** @description What to count. */
+        FreeRequest: {
+            /** @description The license's token, `free_…`. */
+            token: components["schemas"]["Handle"];
+            /** @description A unit, a counted feature, or `seats`. */
+            unit: components["schemas"]["UnitName"];
+        };
+        /** @description A token that can only count what is free of one license. */
+        FreeToken: {
+            /** @description It works until the license's key is replaced. */
+            token: string;
+        };
         /** @description The dates of a license beside its start and end. Each is missing if it does not apply. */
         FurtherDates: {
             /**
@@ -4055,6 +4382,11 @@ export interface components {
          */
         Holder: "fingerprint" | "fingerprint_and_instance" | "user" | "user_and_fingerprint" | "named_user";
         HolderKey: string;
+        /**
+         * @description What holds seats or units.
+         * @enum {string}
+         */
+        HolderKind: "session" | "loan" | "ghost";
         /** @description Totals over a customer's licenses. */
         Holding: {
             /**
@@ -4084,6 +4416,11 @@ export interface components {
             /** @description This server's client ID at the provider. Without it, people cannot sign in with this provider. */
             client_id?: string | null;
             created_at: components["schemas"]["Timestamp"];
+            customer?: components["schemas"]["CustomerId"] | null;
+            /** @description That customer's name. */
+            customer_name?: string | null;
+            /** @description The claim of its tokens that lists the user's groups. Missing if it has none. */
+            groups_claim?: string | null;
             /** @description Whether a client secret is stored. The secret is never shown. */
             has_secret: boolean;
             id: components["schemas"]["ProviderId"];
@@ -4115,6 +4452,7 @@ export interface components {
             audience?: components["schemas"]["Audience"] | null;
             client_id?: components["schemas"]["ClientId"] | null;
             client_secret?: components["schemas"]["ClientSecret"] | null;
+            groups_claim?: components["schemas"]["Name"] | null;
             /**
              * Format: int32
              * @description The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
@@ -4366,7 +4704,7 @@ export interface components {
             grant?: components["schemas"]["SiteGrant"] | null;
             /** @description Whether the cluster's certificate allows it to issue grants to sites. */
             issues_grants: boolean;
-            /** @description The pools that this call has reduced, and granted seats that no pool has. */
+            /** @description The pools that this call has reduced, and granted seats and units that no pool has. */
             notices: string[];
             /** @description The licenses that share the granted seats. */
             pools: components["schemas"]["Pool"][];
@@ -4496,6 +4834,8 @@ export interface components {
             product: components["schemas"]["LicensedProduct"];
             /** @description The operator's reason for the suspension or revocation. */
             reason?: string | null;
+            /** @description The number of its rules. Missing if it has none. */
+            rules?: number | null;
             /** @description The kind of its seats. */
             seat: components["schemas"]["SeatKind"];
             seats: components["schemas"]["SeatCount"];
@@ -4505,11 +4845,17 @@ export interface components {
             status: components["schemas"]["Status"];
             /** @description `true` for a trial without an account: its key is public, and each computer has its own end. Missing otherwise. */
             trial?: boolean | null;
+            units?: components["schemas"]["Counts"] | null;
             /**
              * Format: int32
              * @description Starts at 1 and increases with every change. Also sent as `ETag`.
              */
             version: number;
+            /**
+             * Format: int32
+             * @description The number of tickets in its queue. Missing if there are none.
+             */
+            waiting?: number | null;
         };
         /** @description How to start using a license. */
         LicenseActivation: {
@@ -4587,7 +4933,7 @@ export interface components {
         };
         LicenseId: string;
         /** @description A license in a grant. Its terms apply to all pools together. */
-        LicenseInGrant: {
+        LicenseInGrant: components["schemas"]["PlanUnits"] & {
             activation?: components["schemas"]["ActivationSettings"] | null;
             expires_at: components["schemas"]["Timestamp"];
             /** @description The vendor's id of the license. */
@@ -4609,6 +4955,21 @@ export interface components {
             /** @description The customer's id or reference. */
             customer: components["schemas"]["Handle"];
         };
+        /** @description The rules of a license. */
+        LicenseRules: {
+            groups: components["schemas"]["RuleGroup"][];
+            /**
+             * Format: int64
+             * @description How long smaller requests may pass a ticket in the queue.
+             */
+            patience_seconds: number;
+            rules: components["schemas"]["Rule"][];
+            /**
+             * Format: int32
+             * @description 0 until they are first set; increases with every change. Also sent as `ETag`.
+             */
+            version: number;
+        };
         /**
          * @description The sort fields for licenses.
          * @enum {string}
@@ -4619,6 +4980,16 @@ export interface components {
          * @enum {string}
          */
         LicenseSource: "manual" | "free" | "trial" | "subscription" | "one_time";
+        /** @description The seats and units of a license. */
+        LicenseUnits: {
+            /** @description The plan's counted features by name. */
+            counted_features: {
+                [key: string]: components["schemas"]["CountedFeature"];
+            };
+            default_use?: components["schemas"]["Counts"] | null;
+            /** @description Its seats first, then its units by name. */
+            units: components["schemas"]["UnitLevel"][];
+        };
         /** @description A license with its key. The key is shown only once. */
         LicenseWithKey: components["schemas"]["License"] & {
             /** @description The complete license key. It is not stored and cannot be shown again, except when this same call is repeated. */
@@ -4725,6 +5096,8 @@ export interface components {
             host?: string | null;
             /** @description The public name of its session. */
             session: components["schemas"]["SessionName"];
+            /** @description The units that it holds. Missing if there are none. */
+            units?: components["schemas"]["Counts"];
             /** @description When its token expires. */
             until: components["schemas"]["Timestamp"];
         };
@@ -4905,6 +5278,16 @@ export interface components {
             /** @description Whether the person has a second factor. */
             totp?: boolean | null;
         };
+        /** @description A rule that decides for a request. */
+        MetRule: {
+            /** @description Whether it matches only because a fact is missing. */
+            by_missing_fact: boolean;
+            /**
+             * Format: int32
+             * @description Its position, from 1.
+             */
+            rule: number;
+        };
         /** @default 0 */
         MinutesAhead: number;
         /** @description An amount in the smallest unit of its currency. */
@@ -4952,6 +5335,14 @@ export interface components {
             /** @description The part of the link after the `#`. */
             secret: components["schemas"]["LinkSecret"];
         };
+        /** @description More of a unit until a date. */
+        NewAddition: {
+            /** Format: int32 */
+            count: number;
+            unit: components["schemas"]["UnitName"];
+            /** @description When it ends. A date without a time means its last moment in the vendor's time zone. */
+            until: components["schemas"]["Timestamp"];
+        };
         /** @description The new branding. A missing `name`, `colour` or `support` is removed. A missing link is kept, and `null` removes it. */
         NewBranding: {
             colour?: components["schemas"]["Colour"] | null;
@@ -4965,6 +5356,15 @@ export interface components {
             support?: components["schemas"]["Support"] | null;
             terms_url?: components["schemas"]["WebAddress"] | null;
             website_url?: components["schemas"]["WebAddress"] | null;
+        };
+        /** @description A counted feature in a request. */
+        NewCountedFeature: {
+            /**
+             * Format: int32
+             * @description How much of the unit one use costs.
+             */
+            cost: number;
+            unit: components["schemas"]["UnitName"];
         };
         /** @description A customer to create. */
         NewCustomer: {
@@ -5016,6 +5416,8 @@ export interface components {
             audience?: components["schemas"]["Audience"] | null;
             client_id?: components["schemas"]["ClientId"] | null;
             client_secret?: components["schemas"]["ClientSecret"] | null;
+            customer?: components["schemas"]["Handle"] | null;
+            groups_claim?: components["schemas"]["Name"] | null;
             issuer?: components["schemas"]["IssuerUrl"] | null;
             keys?: components["schemas"]["KeySet"] | null;
             kind: components["schemas"]["IdentityProviderKind"];
@@ -5171,6 +5573,11 @@ export interface components {
              */
             check_every_seconds?: number | null;
             code: components["schemas"]["ShortName"];
+            /** @description Counted features by name, at most 64: each costs so many of a unit. Replaces all existing ones. */
+            counted_features?: {
+                [key: string]: components["schemas"]["NewCountedFeature"];
+            } | null;
+            default_use?: components["schemas"]["Counts"] | null;
             entitlements?: components["schemas"]["Entitlements"] | null;
             /**
              * Format: int64
@@ -5249,6 +5656,13 @@ export interface components {
              * @description How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360.
              */
             ttl_seconds?: number | null;
+            /**
+             * @description Counted units by name, at most 16. Replaces all existing ones. With units, a new plan is `strict` by
+             *     default.
+             */
+            units?: {
+                [key: string]: components["schemas"]["PlanUnit"];
+            } | null;
         };
         /** @description A new pool. */
         NewPool: {
@@ -5261,6 +5675,10 @@ export interface components {
              * @description Its seats. Default: all seats of the granted license, also after renewals.
              */
             seats?: number | null;
+            /** @description Its amounts of the granted units. Default for each unit: what the other pools leave. */
+            units?: {
+                [key: string]: number;
+            };
         };
         /** @description A price to create at Stripe. Amounts are in the currency's smallest unit. */
         NewPrice: {
@@ -5320,6 +5738,21 @@ export interface components {
              * @description How many days to keep hourly usage. Default: forever.
              */
             usage_days?: number | null;
+        };
+        /** @description New rules. They replace the old ones. */
+        NewRules: {
+            groups?: components["schemas"]["RuleGroup"][];
+            /**
+             * Format: int32
+             * @description The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
+             */
+            if_version?: number | null;
+            /**
+             * Format: int64
+             * @description How long smaller requests may pass a ticket in the queue. Default: 600.
+             */
+            patience_seconds?: number | null;
+            rules: components["schemas"]["Rule"][];
         };
         /** @description A request for a link that signs in. */
         NewSignInLink: {
@@ -5603,6 +6036,18 @@ export interface components {
          * @enum {string}
          */
         Order: "asc" | "desc";
+        /** @description A license's own amounts. */
+        OwnUnits: {
+            /**
+             * Format: int32
+             * @description The license's expected version. If the current version differs, the change fails with a conflict.
+             */
+            if_version?: number | null;
+            /** @description Amounts by unit; `null` returns to the plan's. Units that are not named stay as they are. */
+            own: {
+                [key: string]: number | null;
+            };
+        };
         /** @description A page of a list. */
         Page_ActivatedMachine: {
             /** @description The items of this page. */
@@ -5746,6 +6191,11 @@ export interface components {
                 /** @description This server's client ID at the provider. Without it, people cannot sign in with this provider. */
                 client_id?: string | null;
                 created_at: components["schemas"]["Timestamp"];
+                customer?: components["schemas"]["CustomerId"] | null;
+                /** @description That customer's name. */
+                customer_name?: string | null;
+                /** @description The claim of its tokens that lists the user's groups. Missing if it has none. */
+                groups_claim?: string | null;
                 /** @description Whether a client secret is stored. The secret is never shown. */
                 has_secret: boolean;
                 id: components["schemas"]["ProviderId"];
@@ -5853,6 +6303,8 @@ export interface components {
                 product: components["schemas"]["LicensedProduct"];
                 /** @description The operator's reason for the suspension or revocation. */
                 reason?: string | null;
+                /** @description The number of its rules. Missing if it has none. */
+                rules?: number | null;
                 /** @description The kind of its seats. */
                 seat: components["schemas"]["SeatKind"];
                 seats: components["schemas"]["SeatCount"];
@@ -5862,11 +6314,17 @@ export interface components {
                 status: components["schemas"]["Status"];
                 /** @description `true` for a trial without an account: its key is public, and each computer has its own end. Missing otherwise. */
                 trial?: boolean | null;
+                units?: components["schemas"]["Counts"] | null;
                 /**
                  * Format: int32
                  * @description Starts at 1 and increases with every change. Also sent as `ETag`.
                  */
                 version: number;
+                /**
+                 * Format: int32
+                 * @description The number of tickets in its queue. Missing if there are none.
+                 */
+                waiting?: number | null;
             })[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -5892,6 +6350,8 @@ export interface components {
                 host?: string | null;
                 /** @description The public name of its session. */
                 session: components["schemas"]["SessionName"];
+                /** @description The units that it holds. Missing if there are none. */
+                units?: components["schemas"]["Counts"];
                 /** @description When its token expires. */
                 until: components["schemas"]["Timestamp"];
             }[];
@@ -6078,7 +6538,7 @@ export interface components {
         /** @description A page of a list. */
         Page_Plan: {
             /** @description The items of this page. */
-            items: (components["schemas"]["Terms"] & {
+            items: (components["schemas"]["Terms"] & components["schemas"]["PlanUnits"] & {
                 activation?: components["schemas"]["ActivationSettings"] | null;
                 /**
                  * Format: int64
@@ -6177,12 +6637,20 @@ export interface components {
                 plan: components["schemas"]["LicensedPlan"];
                 /** @description The license's product. */
                 product: components["schemas"]["LicensedProduct"];
+                /** @description The project that the client named. It is not verified. */
+                project?: string | null;
                 /** @description The operator's reason for the revocation. */
                 reason?: string | null;
                 /** @description The public name. */
                 session: components["schemas"]["SessionName"];
                 /** @description Whether the session is live, or how it ended. */
                 status: components["schemas"]["SessionStatus"];
+                /**
+                 * @description The user's name in the operating system, on a license with units or rules, or if it could wait or named a
+                 *     project. It is not verified.
+                 */
+                system_user?: string | null;
+                units?: components["schemas"]["Counts"] | null;
                 user?: components["schemas"]["SessionUser"] | null;
             }[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
@@ -6371,7 +6839,7 @@ export interface components {
         /** @description A page of history. Old history may have been deleted. */
         PastPage_Refusal: {
             /** @description The items of this page. */
-            items: {
+            items: (components["schemas"]["RefusalLack"] & {
                 /** @description The time of the latest attempt. */
                 at: components["schemas"]["Timestamp"];
                 /** @description The code in the answer to the client. */
@@ -6414,7 +6882,7 @@ export interface components {
                  * @description The number of attempts.
                  */
                 tries: number;
-            }[];
+            })[];
             kept_from?: components["schemas"]["Timestamp"] | null;
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -6644,7 +7112,7 @@ export interface components {
             mailed: boolean;
         };
         /** @description A plan: an edition of a product. */
-        Plan: components["schemas"]["Terms"] & {
+        Plan: components["schemas"]["Terms"] & components["schemas"]["PlanUnits"] & {
             activation?: components["schemas"]["ActivationSettings"] | null;
             /**
              * Format: int64
@@ -6692,6 +7160,11 @@ export interface components {
              *     license exceed 256 bytes.
              */
             confirm_large_entitlements?: boolean;
+            /** @description Counted features by name, at most 64: each costs so many of a unit. Replaces all existing ones. */
+            counted_features?: {
+                [key: string]: components["schemas"]["NewCountedFeature"];
+            } | null;
+            default_use?: components["schemas"]["Counts"] | null;
             entitlements?: components["schemas"]["Entitlements"] | null;
             /**
              * Format: int64
@@ -6776,6 +7249,13 @@ export interface components {
              * @description How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360.
              */
             ttl_seconds?: number | null;
+            /**
+             * @description Counted units by name, at most 16. Replaces all existing ones. With units, a new plan is `strict` by
+             *     default.
+             */
+            units?: {
+                [key: string]: components["schemas"]["PlanUnit"];
+            } | null;
         };
         PlanId: string;
         /** @description The plan of a license. */
@@ -6784,6 +7264,27 @@ export interface components {
             code: string;
             /** @description The display name. */
             name: string;
+        };
+        /** @description A unit of a plan, such as cores. */
+        PlanUnit: {
+            /**
+             * Format: int32
+             * @description The amount of a license that does not set its own.
+             */
+            amount: number;
+            counting?: components["schemas"]["Counting"];
+        };
+        /** @description The units of a plan. All members are missing if it has none. */
+        PlanUnits: {
+            /** @description Its counted features by name. */
+            counted_features?: {
+                [key: string]: components["schemas"]["CountedFeature"];
+            };
+            default_use?: components["schemas"]["Counts"] | null;
+            /** @description Its units by name. */
+            units?: {
+                [key: string]: components["schemas"]["PlanUnit"];
+            };
         };
         /** @description A share of a granted license. */
         Pool: {
@@ -6799,6 +7300,17 @@ export interface components {
              * @description The seats that it takes from the grant.
              */
             seats: number;
+            /** @description What it takes of the granted units. Missing without units. */
+            units?: {
+                [key: string]: components["schemas"]["PoolUnit"];
+            };
+        };
+        /** @description A pool's share of a granted unit. */
+        PoolUnit: {
+            /** Format: int32 */
+            amount: number;
+            /** Format: int32 */
+            in_use: number;
         };
         /** @description A key that was replaced and still works. */
         PreviousKey: {
@@ -6893,6 +7405,11 @@ export interface components {
             retry_after?: number | null;
             /**
              * Format: int32
+             * @description The position of the rule that refused the request, from 1.
+             */
+            rule?: number | null;
+            /**
+             * Format: int32
              * @description The HTTP status.
              */
             status: number;
@@ -6900,7 +7417,14 @@ export interface components {
             title: string;
             /** @description A URI that identifies the code. */
             type: string;
+            /** @description The unit that the refusal is about, or `seats`. */
+            unit?: string | null;
             updates_until?: components["schemas"]["Timestamp"] | null;
+            /**
+             * Format: int32
+             * @description How much of it the request needs.
+             */
+            wanted?: number | null;
         };
         /** @description A licensed product. */
         Product: {
@@ -6963,6 +7487,67 @@ export interface components {
          * @enum {string}
          */
         PurchaseStatus: "checkout" | "pending" | "complete" | "expired";
+        /** @description The queue of a license. */
+        Queue: {
+            /** @description The sessions that hold what these tickets wait for, the largest first. */
+            holders: components["schemas"]["QueueHolder"][];
+            /** @description The first tickets, in the order in which they are served. */
+            tickets: components["schemas"]["QueuedTicket"][];
+            /**
+             * Format: int32
+             * @description The number of tickets.
+             */
+            total: number;
+        };
+        /** @description A session that tickets wait for. */
+        QueueHolder: components["schemas"]["Asker"] & {
+            kind: components["schemas"]["HolderKind"];
+            session?: components["schemas"]["SessionName"] | null;
+            /** @description When it was granted. */
+            since: components["schemas"]["Timestamp"];
+            units: components["schemas"]["Counts"];
+        };
+        /** @description The place of a ticket. */
+        QueuePlace: {
+            /**
+             * Format: int32
+             * @description Its position, from 1.
+             */
+            position: number;
+            /** @description Whether its share is set aside. Repeat the acquire within 10 seconds to take it. */
+            ready: boolean;
+            /**
+             * Format: int64
+             * @description Seconds to pause before the next call, because this node holds no more calls open.
+             */
+            retry_after?: number | null;
+        };
+        /** @description A request that waits. */
+        Queued: components["schemas"]["QueuePlace"] & {
+            /** @description The ticket's secret, for waiting and for giving up. It becomes the `session_id`. */
+            ticket: string;
+        };
+        /** @description A request that waits. */
+        QueuedTicket: components["schemas"]["Asker"] & {
+            /**
+             * Format: int32
+             * @description Its position, from 1.
+             */
+            position: number;
+            /**
+             * Format: int32
+             * @description Higher ones are served first.
+             */
+            priority: number;
+            /** @description When it arrived. */
+            since: components["schemas"]["Timestamp"];
+            state: components["schemas"]["TicketState"];
+            /** @description What it will cost. */
+            units: components["schemas"]["Counts"];
+            /** @description The units and counted features that it named. */
+            use: components["schemas"]["Counts"];
+            waits_for?: components["schemas"]["WaitsFor"] | null;
+        };
         /** @description The operator's reason for an action. It is shown to clients. */
         Reason: string;
         /** @description The reason for an action. */
@@ -7022,6 +7607,7 @@ export interface components {
              * @description The number of its command.
              */
             seq: number;
+            share?: components["schemas"]["AuditShare"] | null;
             /** @description The id of the object. */
             subject?: string | null;
             user?: components["schemas"]["SessionUser"] | null;
@@ -7036,7 +7622,7 @@ export interface components {
         /** @description The vendor's own identifier for a customer, such as a CRM id. */
         Reference: string;
         /** @description Refused acquires of one holder for the same reason, each within ten minutes of the previous one. */
-        Refusal: {
+        Refusal: components["schemas"]["RefusalLack"] & {
             /** @description The time of the latest attempt. */
             at: components["schemas"]["Timestamp"];
             /** @description The code in the answer to the client. */
@@ -7081,27 +7667,48 @@ export interface components {
             tries: number;
         };
         RefusalId: string;
+        /** @description The unit and the rule of a refusal. A member is missing if it does not apply. */
+        RefusalLack: {
+            /**
+             * Format: int32
+             * @description How much of it was not in use, but reserved for others or set aside for the queue.
+             */
+            kept?: number | null;
+            /**
+             * Format: int32
+             * @description The position that the refusing rule had at that time, from 1.
+             */
+            rule?: number | null;
+            /** @description The unit that the refusal is about, or `seats`. */
+            unit?: string | null;
+            /**
+             * Format: int32
+             * @description How much of it the request needed.
+             */
+            wanted?: number | null;
+        };
         /** @description The link of a refusal: the complete address, or the part after its `#`. */
         RefusalLinkText: string;
         /**
          * @description Why an acquire was refused.
          * @enum {string}
          */
-        RefusalReason: "seat_limit_reached" | "ghost_limit_reached" | "holder_limit_reached" | "license_expired" | "license_not_started" | "license_suspended" | "license_revoked" | "seat_not_assigned" | "other";
+        RefusalReason: "seat_limit_reached" | "ghost_limit_reached" | "holder_limit_reached" | "license_expired" | "license_not_started" | "license_suspended" | "license_revoked" | "seat_not_assigned" | "unit_limit_reached" | "rule_limit_reached" | "denied_by_rule" | "other";
         /** @description Why an acquire was refused, as far as the history contains it. */
         RefusalView: components["schemas"]["Refusal"] & {
             /** @description The explanation that the client received. */
             detail: string;
             free_by?: components["schemas"]["Timestamp"] | null;
             /**
-             * @description Who held the seats at that time, at most 200 holders, the oldest first. `null` if the reason has nothing to do
-             *     with other holders, or if there are too many records since then.
+             * @description Who held the seats or the unit at that time, at most 200 holders, the oldest first. `null` if the reason has nothing
+             *     to do with other holders, or if there are too many records since then.
              */
             holders?: components["schemas"]["SeatHolder"][] | null;
             /** @description What to do next. */
             next: string[];
             /** @description The license's seats now. */
             now: components["schemas"]["SeatsNow"];
+            unit_now?: components["schemas"]["UnitNow"] | null;
         };
         /** @description Rejected acquires of the last 24 hours, in full hours. */
         Refusals: {
@@ -7210,6 +7817,105 @@ export interface components {
             /** @description The keys, ordered by id. */
             keys: Record<string, never>[];
         };
+        /** @description A rule. For each unit and kind of effect, the first matching rule decides. */
+        Rule: {
+            /**
+             * Format: int32
+             * @description For `reserve`, `maximum` and `maximum_each`.
+             */
+            count?: number | null;
+            /**
+             * Format: int32
+             * @description For `borrow`: the longest loan; 0 allows none.
+             */
+            days?: number | null;
+            effect: components["schemas"]["RuleEffect"];
+            match?: components["schemas"]["RuleMatch"] | null;
+            per?: components["schemas"]["RulePer"] | null;
+            /**
+             * Format: int32
+             * @description For `priority`: higher ones are served first, and requests without a rule have 0.
+             */
+            priority?: number | null;
+            unit?: components["schemas"]["UnitName"] | null;
+        };
+        /**
+         * @description What a rule does.
+         * @enum {string}
+         */
+        RuleEffect: "allow" | "deny" | "reserve" | "maximum" | "maximum_each" | "priority" | "borrow";
+        /** @description A name for some users, hosts, networks or projects. */
+        RuleGroup: {
+            members?: components["schemas"]["RuleMatch"] | null;
+            name: components["schemas"]["RuleValue"];
+        };
+        /** @description Any of these. Case is ignored, and one `*` in a user, host or project stands for any characters. */
+        RuleMatch: {
+            /**
+             * @description The names of groups.
+             * @default []
+             */
+            groups?: components["schemas"]["RuleValue"][];
+            /**
+             * @description Claimed: host names.
+             * @default []
+             */
+            hosts?: components["schemas"]["RuleValue"][];
+            /**
+             * @description Proven: addresses and networks, such as `10.1.0.0/16`.
+             * @default []
+             */
+            networks?: components["schemas"]["RuleValue"][];
+            /**
+             * @description Claimed: projects.
+             * @default []
+             */
+            projects?: components["schemas"]["RuleValue"][];
+            /**
+             * @description Claimed: the user's name in the operating system.
+             * @default []
+             */
+            system_users?: components["schemas"]["RuleValue"][];
+            /**
+             * @description Proven: the verified e-mail address in a user's token, or else its account.
+             * @default []
+             */
+            users?: components["schemas"]["RuleValue"][];
+        };
+        /**
+         * @description What a maximum for each counts by.
+         * @enum {string}
+         */
+        RulePer: "user" | "system_user" | "host" | "project";
+        /** @description A request to try. What is left out is a missing fact. */
+        RuleTestRequest: {
+            address?: components["schemas"]["RuleValue"] | null;
+            /** @description The groups in the claim of the user's token. */
+            groups?: components["schemas"]["RuleValue"][] | null;
+            host?: components["schemas"]["RuleValue"] | null;
+            project?: components["schemas"]["RuleValue"] | null;
+            system_user?: components["schemas"]["RuleValue"] | null;
+            use?: components["schemas"]["Counts"] | null;
+            user?: components["schemas"]["RuleValue"] | null;
+        };
+        /** @description What the rules say about a request. */
+        RuleTestResult: {
+            /** @description Whether it would be granted if nobody else used the license. */
+            allowed: boolean;
+            /** @description The rules that decide, in their order. */
+            met: components["schemas"]["MetRule"][];
+            /**
+             * Format: int32
+             * @description Its priority in the queue.
+             */
+            priority: number;
+            /** @description Why not, as its user would read it. */
+            problem?: string | null;
+            /** @description What it would cost. */
+            units: components["schemas"]["Counts"];
+        };
+        /** @description A user, group, network, host or project in a rule or in a request that is tried. */
+        RuleValue: string;
         /** @description What was sold, and what is at risk. */
         SalesFigures: {
             /** @description The time for which the figures hold. */
@@ -7278,6 +7984,8 @@ export interface components {
              * @description The token's lifetime in seconds, counted from when the request was sent.
              */
             ttl_seconds: number;
+            /** @description The units that the session holds. Missing if there are none. */
+            units?: components["schemas"]["Counts"];
         };
         /** @description Seat calls of one kind. */
         SeatCalls: {
@@ -7338,6 +8046,11 @@ export interface components {
         };
         /** @description The holder of a seat. */
         SeatHolder: {
+            /**
+             * Format: int32
+             * @description How much of the refusal's `unit` it held. Missing for seats.
+             */
+            count?: number | null;
             ended_at?: components["schemas"]["Timestamp"] | null;
             holder: components["schemas"]["HolderKey"];
             /** @description The host name that its client reported. */
@@ -7436,12 +8149,20 @@ export interface components {
             plan: components["schemas"]["LicensedPlan"];
             /** @description The license's product. */
             product: components["schemas"]["LicensedProduct"];
+            /** @description The project that the client named. It is not verified. */
+            project?: string | null;
             /** @description The operator's reason for the revocation. */
             reason?: string | null;
             /** @description The public name. */
             session: components["schemas"]["SessionName"];
             /** @description Whether the session is live, or how it ended. */
             status: components["schemas"]["SessionStatus"];
+            /**
+             * @description The user's name in the operating system, on a license with units or rules, or if it could wait or named a
+             *     project. It is not verified.
+             */
+            system_user?: string | null;
+            units?: components["schemas"]["Counts"] | null;
             user?: components["schemas"]["SessionUser"] | null;
         };
         /** @description An event of the stream. */
@@ -7818,6 +8539,11 @@ export interface components {
             to: components["schemas"]["Email"];
         };
         /**
+         * @description The state of a ticket.
+         * @enum {string}
+         */
+        TicketState: "waiting" | "saving" | "ready" | "missed";
+        /**
          * Format: date-time
          * @example 2026-11-22T10:00:00.000Z
          */
@@ -7933,6 +8659,100 @@ export interface components {
              */
             sessions: number;
         };
+        /** @description The use of a unit in some time. */
+        UnitFigures: {
+            /**
+             * Format: int32
+             * @description The amount at the end of that time; `null` if it is not known.
+             */
+            amount?: number | null;
+            /**
+             * Format: double
+             * @description Their average use, weighted by time.
+             */
+            mean: number;
+            /**
+             * Format: int64
+             * @description The most that sessions and loans held at any moment.
+             */
+            peak: number;
+            /**
+             * Format: int64
+             * @description Refusals because not enough of it was free; repeated attempts count once.
+             */
+            refusals: number;
+        };
+        /** @description The seats or a unit of a license, now. */
+        UnitLevel: {
+            /** @description The additions that have not ended, the oldest first. */
+            additions: components["schemas"]["Addition"][];
+            /**
+             * Format: int32
+             * @description All that the license has, with its additions.
+             */
+            amount: number;
+            counting: components["schemas"]["Counting"];
+            /**
+             * Format: int32
+             * @description What a request without a reservation can get.
+             */
+            free: number;
+            /**
+             * Format: int32
+             * @description What sessions and loans hold, and for units also ghosts.
+             */
+            in_use: number;
+            /**
+             * Format: int32
+             * @description The license's own amount; `null` if the plan's applies.
+             */
+            own?: number | null;
+            /**
+             * Format: int32
+             * @description The license's own amount, or else its plan's.
+             */
+            regular: number;
+            /**
+             * Format: int32
+             * @description The unused part of reservations.
+             */
+            reserved: number;
+            /**
+             * Format: int32
+             * @description What is set aside or saved for the queue.
+             */
+            set_aside: number;
+            /** @description The unit's name, or `seats`. */
+            unit: string;
+        };
+        /** @description The name of a unit or of a counted feature, such as `cores`. */
+        UnitName: string;
+        /** @description The unit of a refusal, or the seats, now. */
+        UnitNow: {
+            /**
+             * Format: int32
+             * @description What a request without a reservation can get.
+             */
+            free: number;
+            /** Format: int32 */
+            in_use: number;
+            /**
+             * Format: int32
+             * @description The license's amount.
+             */
+            limit: number;
+        };
+        /** @description The use of a unit on one day. */
+        UnitOnDay: components["schemas"]["UnitFigures"] & {
+            /** Format: date */
+            day: string;
+        };
+        UnitStep: number;
+        /** @description The use of a license's units. */
+        UnitUsage: components["schemas"]["AboutFigure"] & {
+            /** @description The units, by name. */
+            items: components["schemas"]["UsageOfUnit"][];
+        };
         /** @description What a renewal of updates would cost and give now. */
         UpdatesRenewal: {
             /**
@@ -8009,6 +8829,11 @@ export interface components {
              */
             renewals: number;
         };
+        /** @description The use of one unit in the whole period, and on each day. */
+        UsageOfUnit: components["schemas"]["UnitFigures"] & {
+            days: components["schemas"]["UnitOnDay"][];
+            unit: string;
+        };
         /** @description A usage report. */
         UsageReport: {
             /** @description The text of the signed file. It has these totals for each hour, and no names. */
@@ -8077,10 +8902,63 @@ export interface components {
             /** Format: int32 */
             unit_amount: number;
         };
+        /** @description Some waits, however they ended. The times are rounded up to seconds, and `null` if there were no waits. */
+        WaitFigures: {
+            /** @description Those whose client gave up or stopped asking. */
+            gave_up: number;
+            /** Format: int64 */
+            longest_seconds?: number | null;
+            /** Format: int64 */
+            median_seconds?: number | null;
+            /**
+             * Format: int64
+             * @description 95 % of the waits were not longer than this.
+             */
+            p95_seconds?: number | null;
+            /** @description Those that were refused after a change of the license. All others got their session. */
+            refused: number;
+            /** @description Their number. */
+            waits: number;
+        };
+        /** @description A ticket to wait for. */
+        WaitRequest: {
+            /**
+             * Format: int32
+             * @description The last position that the client has seen. The call also ends soon after it changes.
+             */
+            position?: number | null;
+            /**
+             * Format: int64
+             * @description The longest time to wait. Default: 20.
+             */
+            seconds?: number | null;
+            /** @description The `ticket` from the acquire response. */
+            ticket: components["schemas"]["SessionSecret"];
+        };
         /** @description The queues of a node. */
         Waiting: {
             heartbeats: number;
             proposals: number;
+        };
+        /** @description The waits that ended in a period. */
+        WaitingTimes: components["schemas"]["AboutFigure"] & components["schemas"]["WaitFigures"] & {
+            /** @description The days, in order. */
+            days: components["schemas"]["WaitsOnDay"][];
+        };
+        /** @description What stops a ticket. */
+        WaitsFor: {
+            /**
+             * Format: int32
+             * @description The position of the rule whose maximum is reached; `null` if not enough is free.
+             */
+            rule?: number | null;
+            /** @description A unit, or `seats`. */
+            unit: string;
+        };
+        /** @description The waits that ended on one day. */
+        WaitsOnDay: components["schemas"]["WaitFigures"] & {
+            /** Format: date */
+            day: string;
         };
         /** @description An `https://` URL. */
         WebAddress: string;
@@ -8142,7 +9020,7 @@ export interface components {
          * @description The type of an event.
          * @enum {string}
          */
-        WebhookEventType: "license.created" | "license.updated" | "license.suspended" | "license.reinstated" | "license.revoked" | "license.expiring_soon" | "license.expired" | "license.seat_limit_reached" | "customer.created" | "customer.updated" | "subscription.created" | "subscription.updated" | "subscription.payment_failed" | "subscription.cancelled" | "subscription.ended" | "ping" | "activation.created" | "activation.ended";
+        WebhookEventType: "license.created" | "license.updated" | "license.suspended" | "license.reinstated" | "license.revoked" | "license.expiring_soon" | "license.expired" | "license.seat_limit_reached" | "customer.created" | "customer.updated" | "subscription.created" | "subscription.updated" | "subscription.payment_failed" | "subscription.cancelled" | "subscription.ended" | "ping" | "activation.created" | "activation.ended" | "license.unit_limit_reached";
         /** @description The events to send again. */
         WebhookReplay: {
             /** @description Whether events that were delivered are sent again too. Default: false. */
@@ -8172,9 +9050,21 @@ export interface components {
             items: components["schemas"]["WithMore"][];
             /**
              * Format: int64
-             * @description Refusals because no seat was free; repeated attempts count once.
+             * @description Refusals because no seat, or not enough of the unit, was free; repeated attempts count once.
              */
             refusals: number;
+            /** @description The unit that is added. Missing for seats. */
+            unit?: string | null;
+            /**
+             * Format: int64
+             * @description Requests that waited in the queue for the same reason. Missing if there were none.
+             */
+            waits?: number | null;
+        };
+        /** @description The addition to end. */
+        WhichAddition: {
+            /** @description Its id. */
+            id: components["schemas"]["Handle"];
         };
         /** @description The effect of a number of additional seats. */
         WithMore: {
@@ -8190,9 +9080,14 @@ export interface components {
             left: number;
             /**
              * Format: int32
-             * @description Additional seats.
+             * @description Additional seats, or the additional amount of the unit.
              */
             seats: number;
+            /**
+             * Format: int64
+             * @description Waits that would have been avoided. Missing if there were no waits.
+             */
+            waits_avoided?: number | null;
         };
     };
     responses: {
@@ -8259,8 +9154,17 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `FORBIDDEN`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED` */
-        "FORBIDDEN-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED": {
+        /** @description `FORBIDDEN`, `DENIED_BY_RULE`, `USE_TOO_LARGE`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED` */
+        "FORBIDDEN-DENIED_BY_RULE-USE_TOO_LARGE-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `FORBIDDEN`, `DENIED_BY_RULE`, `USE_TOO_LARGE`, `USE_REQUIRED`, `SEAT_NOT_ASSIGNED`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED`, `UPDATES_ENDED`, `FINGERPRINT_NOT_ALLOWED` */
+        "FORBIDDEN-DENIED_BY_RULE-USE_TOO_LARGE-USE_REQUIRED-SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-UPDATES_ENDED-FINGERPRINT_NOT_ALLOWED": {
             headers: {
                 [name: string]: unknown;
             };
@@ -8270,15 +9174,6 @@ export interface components {
         };
         /** @description `FORBIDDEN`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED`, `FINGERPRINT_NOT_ALLOWED` */
         "FORBIDDEN-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-FINGERPRINT_NOT_ALLOWED": {
-            headers: {
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `FORBIDDEN`, `SEAT_NOT_ASSIGNED`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED`, `UPDATES_ENDED`, `FINGERPRINT_NOT_ALLOWED` */
-        "FORBIDDEN-SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-UPDATES_ENDED-FINGERPRINT_NOT_ALLOWED": {
             headers: {
                 [name: string]: unknown;
             };
@@ -8495,8 +9390,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `SEAT_LIMIT_REACHED`, `GHOST_LIMIT_REACHED`, `HOLDER_LIMIT_REACHED`, `CONFLICT`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
-        "SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
+        /** @description `SEAT_LIMIT_REACHED`, `GHOST_LIMIT_REACHED`, `HOLDER_LIMIT_REACHED`, `UNIT_LIMIT_REACHED`, `RULE_LIMIT_REACHED`, `CONFLICT`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
+        "SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-UNIT_LIMIT_REACHED-RULE_LIMIT_REACHED-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -8506,8 +9401,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `SEAT_LIMIT_REACHED`, `GHOST_LIMIT_REACHED`, `HOLDER_LIMIT_REACHED`, `MOVES_USED_UP`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
-        "SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-MOVES_USED_UP-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
+        /** @description `SEAT_LIMIT_REACHED`, `GHOST_LIMIT_REACHED`, `HOLDER_LIMIT_REACHED`, `UNIT_LIMIT_REACHED`, `RULE_LIMIT_REACHED`, `QUEUE_FULL`, `MOVES_USED_UP`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
+        "SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-UNIT_LIMIT_REACHED-RULE_LIMIT_REACHED-QUEUE_FULL-MOVES_USED_UP-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -10813,6 +11708,12 @@ export interface operations {
                 "Usher-Released"?: string;
                 /** @description The activation to end if no seat is free. It costs a move. */
                 "Usher-Replace"?: string;
+                /** @description `true` if the request gets a ticket when it does not fit. */
+                "Usher-Wait"?: string;
+                /** @description The user's name in the operating system, percent-encoded. It is for rules and is not verified. */
+                "Usher-User"?: string;
+                /** @description The project, percent-encoded. It is for rules and chargeback, and is not verified. */
+                "Usher-Project"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10832,12 +11733,21 @@ export interface operations {
                     "application/json": components["schemas"]["Acquired"];
                 };
             };
+            /** @description The request waits. Repeat it when its ticket is ready. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Queued"];
+                };
+            };
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["TOKEN_INVALID-USER_REQUIRED"];
-            403: components["responses"]["FORBIDDEN-SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-UPDATES_ENDED-FINGERPRINT_NOT_ALLOWED"];
+            403: components["responses"]["FORBIDDEN-DENIED_BY_RULE-USE_TOO_LARGE-USE_REQUIRED-SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-UPDATES_ENDED-FINGERPRINT_NOT_ALLOWED"];
             404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-MOVES_USED_UP-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-UNIT_LIMIT_REACHED-RULE_LIMIT_REACHED-QUEUE_FULL-MOVES_USED_UP-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             410: components["responses"]["SESSION_EXPIRED-SESSION_REVOKED-SESSION_RELEASED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
@@ -10877,6 +11787,39 @@ export interface operations {
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-NO_LICENSES_YET"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    count_free: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FreeRequest"];
+            };
+        };
+        responses: {
+            /** @description The free count. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Free"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["TOKEN_INVALID"];
+            408: components["responses"]["INVALID_REQUEST"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11042,6 +11985,39 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             404: components["responses"]["SESSION_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    wait_for_turn: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["WaitRequest"];
+            };
+        };
+        responses: {
+            /** @description The ticket's place. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["QueuePlace"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["REQUEST_TOO_LATE"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
@@ -11232,6 +12208,48 @@ export interface operations {
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
+    add_units: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewAddition"];
+            };
+        };
+        responses: {
+            /** @description The seats and units. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseUnits"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     get_activations_by_day: {
         parameters: {
             query?: {
@@ -11258,6 +12276,46 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ActivationsByDay"];
+                    "text/csv": string;
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
+    get_chargeback: {
+        parameters: {
+            query?: {
+                /** @description What to group the sessions by. Default: `project`. */
+                by?: components["schemas"]["ChargebackBy"];
+                /** @description The start. Default: 30 days before the end. At most 366 days before it. */
+                from?: components["schemas"]["Timestamp"];
+                /** @description The end. Default: now. */
+                to?: components["schemas"]["Timestamp"];
+                /** @description `json`, or `csv` for a table. */
+                format?: components["schemas"]["Format"];
+            };
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A row for each name, in order, and then one for sessions without a name. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Chargeback"];
                     "text/csv": string;
                 };
             };
@@ -11464,6 +12522,46 @@ export interface operations {
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
+    get_unit_usage: {
+        parameters: {
+            query?: {
+                /** @description The start. Default: 30 days before the end. At most 366 days before it. */
+                from?: components["schemas"]["Timestamp"];
+                /** @description The end. Default: now. */
+                to?: components["schemas"]["Timestamp"];
+                /** @description `json`, or `csv` for a table. */
+                format?: components["schemas"]["Format"];
+                /** @description Minutes ahead of UTC: 60 for UTC+1. Default: 0. */
+                utc_offset?: components["schemas"]["MinutesAhead"];
+            };
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The units by name, each with its days in order. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["UnitUsage"];
+                    "text/csv": string;
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
     get_versions: {
         parameters: {
             query?: {
@@ -11498,6 +12596,46 @@ export interface operations {
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
+    get_waiting_times: {
+        parameters: {
+            query?: {
+                /** @description The start. Default: 30 days before the end. At most 366 days before it. */
+                from?: components["schemas"]["Timestamp"];
+                /** @description The end. Default: now. */
+                to?: components["schemas"]["Timestamp"];
+                /** @description `json`, or `csv` for a table. */
+                format?: components["schemas"]["Format"];
+                /** @description Minutes ahead of UTC: 60 for UTC+1. Default: 0. */
+                utc_offset?: components["schemas"]["MinutesAhead"];
+            };
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The waits that ended in the period. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WaitingTimes"];
+                    "text/csv": string;
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
     get_what_if: {
         parameters: {
             query?: {
@@ -11507,13 +12645,17 @@ export interface operations {
                 to?: components["schemas"]["Timestamp"];
                 /** @description `json`, or `csv` for a table. */
                 format?: components["schemas"]["Format"];
-                /** @description The maximum number of additional seats. */
+                /** @description The number of rows. For seats, this is the maximum number of additional seats. */
                 seats?: components["schemas"]["MoreSeats"];
                 /**
                  * @description How long a refused user would have kept a seat. Default: the median duration of the license's sessions that
                  *     ended in the period.
                  */
                 hold_seconds?: components["schemas"]["HoldSeconds"];
+                /** @description A unit of the license, to show the effect of more of it instead of more seats. */
+                unit?: components["schemas"]["Handle"];
+                /** @description With `unit`: how much each row adds. Default: the median need of the requests that lacked it. */
+                step?: components["schemas"]["UnitStep"];
             };
             header?: never;
             path: {
@@ -11915,10 +13057,10 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["UNAUTHENTICATED"];
-            403: components["responses"]["FORBIDDEN-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED"];
+            403: components["responses"]["FORBIDDEN-DENIED_BY_RULE-USE_TOO_LARGE-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED"];
             404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-UNIT_LIMIT_REACHED-RULE_LIMIT_REACHED-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
@@ -11959,6 +13101,48 @@ export interface operations {
             404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["MOVES_USED_UP-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    end_addition: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["WhichAddition"];
+            };
+        };
+        responses: {
+            /** @description The seats and units. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseUnits"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
@@ -12169,6 +13353,44 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    get_free_token: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The token. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FreeToken"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     list_ghosts: {
         parameters: {
             query?: {
@@ -12312,6 +13534,39 @@ export interface operations {
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
+    get_queue: {
+        parameters: {
+            query?: {
+                /** @description The maximum number of tickets, and of holders. */
+                limit?: components["schemas"]["Limit"];
+            };
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The queue. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Queue"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
     reinstate_license: {
         parameters: {
             query?: never;
@@ -12418,6 +13673,122 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["LicenseWithKey"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_rules: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The rules. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseRules"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
+    set_rules: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewRules"];
+            };
+        };
+        responses: {
+            /** @description The rules. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseRules"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    test_rules: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["RuleTestRequest"];
+            };
+        };
+        responses: {
+            /** @description The rules that decide, and the result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RuleTestResult"];
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];
@@ -12586,6 +13957,80 @@ export interface operations {
             401: components["responses"]["UNAUTHENTICATED"];
             403: components["responses"]["FORBIDDEN"];
             404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_units: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The seats and units. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseUnits"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
+    set_own_units: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OwnUnits"];
+            };
+        };
+        responses: {
+            /** @description The seats and units. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LicenseUnits"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             413: components["responses"]["INVALID_REQUEST"];

@@ -98,7 +98,7 @@ export function AddUnitsForm({ license, units, onClose }: Props) {
           {...form.getInputProps('unit')}
         />
       </SimpleGrid>
-      <LastDayInput description="Additions add up, and each ends by itself." {...form.getInputProps('until')} />
+      <LastDayInput description="Additions add up, and each ends automatically." {...form.getInputProps('until')} />
     </FormDialog>
   );
 }

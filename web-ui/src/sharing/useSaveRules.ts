@@ -5,7 +5,7 @@ import { useSave } from '../api/useSave';
 
 export type RulesChange = Partial<Omit<Rules, 'version'>>;
 
-/** Saves a change of `base`. It fails with a conflict if somebody else has changed the rules since. */
+/** Saves a change of `base`. It fails with a conflict if another person has changed the rules since. */
 export function useSaveRules(license: string, base: Rules, onDone?: () => void) {
   return useSave({
     send: (change: RulesChange, header) => {

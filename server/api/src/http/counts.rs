@@ -86,13 +86,17 @@ impl<'de> Deserialize<'de> for CountsBody {
 
 impl PartialSchema for CountsBody {
     fn schema() -> RefOr<Schema> {
+        let count = ObjectBuilder::new()
+            .schema_type(Type::Integer)
+            .minimum(Some(0))
+            .maximum(Some(u32::MAX));
         ObjectBuilder::new()
             .schema_type(Type::Object)
             .description(Some(
                 "Counts by the name of a unit or a counted feature. A request names at most 16, each with a count \
                  from 1 to 1,000,000,000.",
             ))
-            .additional_properties(Some(ObjectBuilder::new().schema_type(Type::Integer).minimum(Some(0))))
+            .additional_properties(Some(count))
             .examples([serde_json::json!({"cores": 16})])
             .into()
     }

@@ -291,6 +291,10 @@ text!(
     EntitlementName: 1..=64, exact, compact, "^[A-Za-z0-9_.-]*$", "1 to 64 of A-Z a-z 0-9 _ . -"
 );
 text!(
+    /// A user, group, network, host or project in a rule or in a request that is tried.
+    RuleValue: 1..=255, trimmed, is_readable, READABLE, "1 to 255 characters without control characters"
+);
+text!(
     /// The name of a unit or of a counted feature, such as `cores`.
     UnitName: 1..=32, name, plain, r"^\s*[A-Za-z0-9_-]+\s*$", "1 to 32 of a-z 0-9 _ and -"
 );

@@ -170,10 +170,10 @@ macro_rules! request_with_terms {
             entitlements: Option<EntitlementsBody>,
             /// Counted units by name, at most 16. Replaces all existing ones. With units, a new plan is `strict` by
             /// default.
-            #[schema(value_type = Option<BTreeMap<String, PlanUnit>>)]
+            #[schema(value_type = Option<BTreeMap<usher_api::http::text::UnitName, PlanUnit>>)]
             units: Option<ByName<PlanUnit>>,
             /// Counted features by name, at most 64: each costs so many of a unit. Replaces all existing ones.
-            #[schema(value_type = Option<BTreeMap<String, NewCountedFeature>>)]
+            #[schema(value_type = Option<BTreeMap<usher_api::http::text::UnitName, NewCountedFeature>>)]
             counted_features: Option<ByName<NewCountedFeature>>,
             /// For a plan with units: what a request is charged if it names nothing. `{}` is only a seat. With `null`,
             /// the default, such a request is refused.

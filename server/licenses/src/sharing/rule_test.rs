@@ -1,7 +1,5 @@
 //! Shows which rules a request would meet.
 
-use std::sync::Arc;
-
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::sharing::facts::Facts;
@@ -9,34 +7,32 @@ use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::counts::CountsBody;
-use usher_api::http::extract::{InPath, Json, maybe_object};
+use usher_api::http::extract::{InPath, MaybeJson};
 use usher_api::http::problem::ApiError;
+use usher_api::http::text::RuleValue;
 use utoipa::ToSchema;
 
 use super::facts;
-use super::rules::{BODY_BYTES_MAX, NewRules, stored};
+use super::rules::stored;
 use crate::licenses::view::named;
 
 /// A request to try. What is left out is a missing fact.
-#[derive(Deserialize, ToSchema)]
+#[derive(Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RuleTestRequest {
     /// Its units and counted features. Default: the plan's default use.
     #[serde(rename = "use")]
     named: Option<CountsBody>,
     /// The e-mail address in the user's token.
-    user: Option<String>,
+    user: Option<RuleValue>,
     /// The groups in the claim of the user's token.
     #[schema(max_items = 1_000)]
-    groups: Option<Vec<String>>,
+    groups: Option<Vec<RuleValue>>,
     /// The client's IP address.
-    address: Option<String>,
-    system_user: Option<String>,
-    host: Option<String>,
-    project: Option<String>,
-    /// Rules to try instead of the license's. They are not saved.
-    #[serde(default, deserialize_with = "maybe_object")]
-    draft: Option<NewRules>,
+    address: Option<RuleValue>,
+    system_user: Option<RuleValue>,
+    host: Option<RuleValue>,
+    project: Option<RuleValue>,
 }
 
 /// What the rules say about a request.
@@ -74,14 +70,11 @@ pub(super) async fn test_rules(
     State(api): State<Api>,
     caller: Caller,
     InPath(text): InPath,
-    request: Json<RuleTestRequest, BODY_BYTES_MAX>,
+    request: MaybeJson<RuleTestRequest>,
 ) -> Result<Answer<RuleTestResult>, ApiError> {
     let (license, request) = (named(&api, &caller, &text).await?, request.value);
-    let rules = match &request.draft {
-        Some(draft) => Arc::new(draft.read(&api, license)?),
-        None => stored(&api, license).0,
-    };
-    let fact = |text: &Option<String>| text.as_deref().and_then(facts::fact);
+    let rules = stored(&api, license).0;
+    let fact = |text: &Option<RuleValue>| text.as_deref().and_then(facts::fact);
     let address = fact(&request.address)
         .map(|text| text.parse().map(facts::address))
         .transpose();
@@ -89,7 +82,7 @@ pub(super) async fn test_rules(
         user: fact(&request.user),
         groups: request
             .groups
-            .map(|names| facts::groups(Some(&rules), names.iter().map(String::as_str))),
+            .map(|names| facts::groups(Some(&rules), names.iter().map(|name| &**name))),
         address: address.map_err(|_| ApiError::field("address", "expected an IP address, such as 10.1.2.3"))?,
         system_user: fact(&request.system_user),
         host: fact(&request.host),

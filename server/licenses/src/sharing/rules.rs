@@ -20,7 +20,7 @@ use super::rules_body::{Rule, RuleGroup};
 use crate::licenses::view::named;
 
 /// The maximum size of a body with rules.
-pub(super) const BODY_BYTES_MAX: usize = 1024 * 1024;
+const BODY_BYTES_MAX: usize = 1024 * 1024;
 
 /// The rules of a license.
 #[derive(Debug, Serialize, ToSchema)]
@@ -51,7 +51,7 @@ pub(super) struct NewRules {
 
 impl NewRules {
     /// The rules for the ledger. What it would reject does not enter the log.
-    pub(super) fn read(&self, api: &Api, license: LicenseId) -> Result<Rules, ApiError> {
+    fn read(&self, api: &Api, license: LicenseId) -> Result<Rules, ApiError> {
         let rules = Rules {
             patience: self.patience_seconds.map_or(Rules::default().patience, Span::from_secs),
             groups: RuleGroup::read_all(&self.groups)?,

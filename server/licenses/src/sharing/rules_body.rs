@@ -10,6 +10,7 @@ use licensing::sharing::rules::{self, Effect};
 use serde::{Deserialize, Serialize};
 use usher_api::http::extract::{Object, maybe_object};
 use usher_api::http::problem::ApiError;
+use usher_api::http::text::{RuleValue, UnitName};
 use utoipa::ToSchema;
 
 use super::facts;
@@ -23,21 +24,27 @@ const MAPPED_BITS: u8 = 96;
 pub(super) struct RuleMatch {
     /// Proven: the verified e-mail address in a user's token, or else its account.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<RuleValue>)]
     users: Vec<String>,
     /// The names of groups.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<RuleValue>)]
     groups: Vec<String>,
     /// Proven: addresses and networks, such as `10.1.0.0/16`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<RuleValue>)]
     networks: Vec<String>,
     /// Claimed: the user's name in the operating system.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<RuleValue>)]
     system_users: Vec<String>,
     /// Claimed: host names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<RuleValue>)]
     hosts: Vec<String>,
     /// Claimed: projects.
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<RuleValue>)]
     projects: Vec<String>,
 }
 
@@ -119,6 +126,7 @@ fn network_text(Network { address, prefix }: Network) -> String {
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RuleGroup {
+    #[schema(value_type = RuleValue)]
     name: String,
     /// `null` if the claim of an identity provider says who belongs to it.
     #[serde(default, deserialize_with = "maybe_object")]
@@ -185,6 +193,7 @@ pub(super) struct Rule {
     effect: RuleEffect,
     /// The rule applies to requests that use this unit. Default: `seats`, which all requests use.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<UnitName>)]
     unit: Option<String>,
     /// For `reserve`, `maximum` and `maximum_each`.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -151,7 +151,7 @@ pub(super) struct OwnUnits {
     if_version: Option<u32>,
     /// Amounts by unit; `null` returns to the plan's. Units that are not named stay as they are.
     #[serde(deserialize_with = "by_name")]
-    #[schema(value_type = BTreeMap<String, Option<u32>>)]
+    #[schema(value_type = BTreeMap<UnitName, Option<u32>>)]
     own: BTreeMap<Arc<str>, Option<u32>>,
 }
 
