@@ -101,6 +101,7 @@ impl Fixture {
             "entitlements": {"gpu": true}, "borrow_days": 0, "seat": "activation", "offline_for_seconds": 60,
             "check_every_seconds": 10, "free_after_seconds": 600, "moves": 1, "moves_period_seconds": 60,
             "allow_chosen_fingerprints": true, "list_machines": true, "trial_seconds": 60,
+            "units": {"cores": {"amount": 8}}, "counted_features": {}, "default_use": {"cores": 1},
         });
         let with_terms = |own: Value| {
             let mut body = own;
@@ -116,6 +117,7 @@ impl Fixture {
             "AcquireRequest" => json!({
                 "license_key": self.sold.key, "hardware_id": "other-fingerprint", "jwt_token": "a.b.c",
                 "request_id": "request-1", "replaces": self.seat["session_id"], "client": {"instance": "1"},
+                "use": {"cores": 1},
             }),
             "SessionRequest" => json!({"session_id": self.seat["session_id"]}),
             "BatchRequest" => json!({"session_ids": [self.seat["session_id"]], "tokens": true}),
@@ -147,7 +149,10 @@ impl Fixture {
             "ReasonRequest" => json!({"reason": "because"}),
             "NewExtraSeats" => json!({"if_version": 1, "seats": 1, "until": "2999-01-01T00:00:00Z"}),
             "KeyRotation" => json!({"old_key_until": "2999-01-01T00:00:00Z", "end_sessions": false}),
-            "BorrowRequest" => json!({"request": "borrow_0", "until": "2999-01-01T00:00:00Z", "email": "a@b.example"}),
+            "BorrowRequest" => json!({
+                "request": "borrow_0", "until": "2999-01-01T00:00:00Z", "email": "a@b.example", "use": {"cores": 1},
+                "project": "wing", "system_user": "ann",
+            }),
             "ReturnRequest" => json!({"return_code": "return_0"}),
             "SetUpLink" => json!({"secret": "inv_0"}),
             "AssignmentRequest" => json!({"email": "a@b.example"}),
@@ -162,12 +167,12 @@ impl Fixture {
             "NewIdentityProvider" => json!({
                 "name": "new", "kind": "oidc", "issuer": "https://id.example", "client_id": "usher", "client_secret": "s",
                 "scopes": ["openid"], "self_registration": true, "accept_on_acquire": true, "audience": "coditect",
-                "keys": {"keys": [key]}, "trust_email": true,
+                "keys": {"keys": [key]}, "trust_email": true, "customer": "crm-1", "groups_claim": "groups",
             }),
             "IdentityProviderChange" => json!({
                 "if_version": 1, "name": "New", "client_id": "usher", "client_secret": "s", "scopes": ["openid"],
                 "self_registration": true, "accept_on_acquire": true, "audience": "coditect",
-                "keys": {"keys": [key]}, "trust_email": true,
+                "keys": {"keys": [key]}, "trust_email": true, "groups_claim": "groups",
             }),
             "NewLoginCode" => json!({"challenge": "A".repeat(43)}),
             "RedeemedCode" => json!({"code": "code", "verifier": "A".repeat(43)}),
@@ -182,7 +187,7 @@ impl Fixture {
                 "file": "a.b.c", "licenses": [self.sold.license], "expires_at": "2999-01-01", "allow": true,
                 "self_renewal": true,
             }),
-            "NewPool" => json!({"name": "New", "plan": "pro", "seats": 1}),
+            "NewPool" => json!({"name": "New", "plan": "pro", "seats": 1, "units": {"cores": 1}}),
             "NewUsageReport" => json!({"from": "2020-01-01", "to": "2020-02-01"}),
             "KeyCheck" | "MachinesRequest" => json!({"license_key": self.sold.key}),
             "ExplainRequest" => json!({"link": "why_0000"}),
@@ -194,6 +199,7 @@ impl Fixture {
                 .or_else(|| valid_for_branding(other))
                 .or_else(|| valid_for_moving_in(other))
                 .or_else(|| valid_for_activations(other))
+                .or_else(|| valid_for_sharing(other, &self.seat))
                 .or_else(|| valid_for_billing(other, &self.sold))
                 .unwrap_or_else(|| panic!("say what a valid {other} is")),
         }
@@ -275,6 +281,22 @@ fn valid_for_activations(schema: &str) -> Option<Value> {
         "DeactivateRequest" => json!({"activation": activation, "return_code": "return_0"}),
         "TrialExtension" => json!({"activation": activation, "ends_at": "2999-01-01"}),
         "NewEndlessCertificate" => json!({"certificate": "a.b.c"}),
+        _ => return None,
+    })
+}
+
+fn valid_for_sharing(schema: &str, seat: &Value) -> Option<Value> {
+    Some(match schema {
+        "WaitRequest" => json!({"ticket": seat["session_id"], "position": 1, "seconds": 0}),
+        "FreeRequest" => json!({"token": "free_0", "unit": "cores"}),
+        "OwnUnits" => json!({"if_version": 1, "own": {"cores": 1}}),
+        "NewAddition" => json!({"unit": "cores", "count": 1, "until": "2999-01-01"}),
+        "WhichAddition" => json!({"id": "1"}),
+        "NewRules" => json!({"if_version": 0, "patience_seconds": 1, "groups": [], "rules": []}),
+        "RuleTestRequest" => json!({
+            "use": {"cores": 1}, "user": "a@b.example", "groups": ["cfd"], "address": "10.0.0.1", "system_user": "ann",
+            "host": "lab-1", "project": "wing",
+        }),
         _ => return None,
     })
 }
@@ -379,8 +401,10 @@ fn wrong_values(name: &str, valid: &Value) -> Vec<String> {
         Value::Array(_) if ["features", "license_keys", "remove_entitlements"].contains(&name) => {
             &["{}", "\"GPU\"", "null", "[null]", "[5]", "[\"\"]"]
         }
+        Value::Array(names) if name == "groups" && !names.is_empty() => &["{}", "\"cfd\"", "[null]", "[5]", "[\"\"]"],
         Value::Array(_) if name == "scopes" => &["{}", "\"openid\"", "null", "[null]", "[5]", "[\"two words\"]"],
         Value::Array(_) => &["{}", "\"sid\"", "null", "[null]", "[5]", "[\"sid_short\"]"],
+        Value::Object(_) if name == "own" => &["5", "null", "{\"cores\": false}", "{\"cores\": -1}"],
         Value::Object(_) => &[
             "5",
             "\"x\"",

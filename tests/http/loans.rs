@@ -15,8 +15,14 @@ fn return_code(machine: u8) -> String {
 }
 
 fn borrow(machine: u8, days: u64) -> Value {
+    borrow_with_protocol(machine, days, 1)
+}
+
+fn borrow_with_protocol(machine: u8, days: u64, protocol: u32) -> Value {
     let return_hash = URL_SAFE_NO_PAD.encode(Sha256::digest(return_code(machine)));
-    let request = json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash}).to_string();
+    let request =
+        json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash, "protocol": protocol})
+            .to_string();
     let request = [request.as_bytes(), &Sha256::digest(&request)[..4]].concat();
     let until = licensing::time::At::from_ms(SystemClock.unix_ms()).after(Span::from_secs(days * 86_400));
     json!({"request": format!("borrow_{}", URL_SAFE_NO_PAD.encode(request)), "until": usher_api::Timestamp(until)})
@@ -123,14 +129,14 @@ async fn a_loan_holds_its_units_and_is_on_no_network() {
     let server = TestServer::start().await;
     let terms = json!({"seats": 9, "units": {"cores": {"amount": 8}}, "entitlements": {"usher.borrow_days": 7}});
     let license = format!("/licenses/{}", server.sell(terms).await.license);
-    let rules = json!({"groups": [{"name": "guests"}], "rules": [
-        {"effect": "deny", "match": {"networks": ["10.9.0.0/16"], "groups": ["guests"]}},
+    let rules = json!({"rules": [
+        {"effect": "deny", "match": {"networks": ["10.9.0.0/16"]}},
         {"effect": "borrow", "days": 2, "match": {"projects": ["wing"]}},
     ]});
     let set = server.request("PUT", &format!("{license}/rules")).json(&rules);
     Answer::of(set).await.expect(200);
     let ask = async |machine, project: &str| {
-        let mut body = borrow(machine, 3);
+        let mut body = borrow_with_protocol(machine, 3, 2);
         (body["use"], body["project"]) = (json!({"cores": 5}), json!(project));
         server.post(&format!("{license}/borrow"), body).await
     };

@@ -150,6 +150,6 @@ async fn a_released_client_finds_a_license_full_whose_seats_are_all_reserved() {
     let pool = Pool::with(json!({"seats": 2}), Options::default()).await;
     let rules = json!({"rules": [{"effect": "reserve", "count": 2, "match": {"system_users": ["ann"]}}]});
     pool.put_rules(rules).await.expect(200);
-    let refused = pool.server.acquire(&pool.sold.key, "old").await;
+    let refused = pool.server.acquire(&pool.sold.key, "an-old-laptop").await;
     refused.problem(409, "SEAT_LIMIT_REACHED");
 }

@@ -69,7 +69,7 @@ async fn additions_stack_and_end_without_stopping_a_session() {
 #[tokio::test]
 async fn a_released_client_is_charged_the_default_use_and_gets_codes_that_it_knows() {
     let pool = Pool::of_cores().await;
-    let old = async |name: &str| pool.server.acquire(&pool.sold.key, name).await;
+    let old = async |name: &str| pool.server.acquire(&pool.sold.key, &format!("laptop-{name}")).await;
     let session = pool.run("a", 7).await;
     old("first").await.expect(200);
     old("second").await.problem(409, "SEAT_LIMIT_REACHED");
@@ -99,7 +99,7 @@ async fn the_token_of_a_scheduler_counts_what_is_free_and_does_nothing_else() {
 
     let read = server.client.get(server.url(&pool.path("units"))).bearer_auth(&token);
     Answer::of(read).await.expect(401);
-    assert_ne!(server.acquire(&token, "b").await.status, 200);
+    assert_ne!(server.acquire(&token, "a-laptop").await.status, 200);
 
     let reason = json!({"reason": "unpaid"});
     server.post(&pool.path("suspend"), reason).await.expect(200);

@@ -175,7 +175,7 @@ fn validate_subjects(field: &str, subjects: &[Subject], groups: Option<&BTreeSet
         let problem = match (subject, groups) {
             (Subject::Group(_), None) => "a group cannot contain groups".to_owned(),
             (Subject::Group(name), Some(groups)) if !groups.contains(&**name) => {
-                format!("there is no group `{name}`; add it to the groups first")
+                format!("there is no group `{name}` for this rule; add or keep that group, or change the rule")
             }
             (Subject::Group(_), _) => continue,
             (Subject::Network(network), _) if network.prefix > 128 => "give a prefix of at most 128 bits".to_owned(),

@@ -291,7 +291,7 @@ text!(
     EntitlementName: 1..=64, exact, compact, "^[A-Za-z0-9_.-]*$", "1 to 64 of A-Z a-z 0-9 _ . -"
 );
 text!(
-    /// A user, group, network, host or project in a rule or in a request that is tried.
+    /// A user, group, network, host or project, as rules match it.
     RuleValue: 1..=255, trimmed, is_readable, READABLE, "1 to 255 characters without control characters"
 );
 text!(

@@ -21,8 +21,7 @@ use usher_api::http::counts::CountsBody;
 use usher_api::http::email_text::Email;
 use usher_api::http::extract::{InPath, Json};
 use usher_api::http::problem::ApiError;
-use usher_api::http::seat_text::ClientText;
-use usher_api::http::text::LoanText;
+use usher_api::http::text::{LoanText, RuleValue};
 use usher_api::http::time::{Timestamp, until};
 use usher_licenses::licenses::assignments::Target;
 use usher_licenses::licenses::view::named;
@@ -51,9 +50,9 @@ pub(crate) struct BorrowRequest {
     #[serde(rename = "use")]
     named: Option<CountsBody>,
     /// The project, for rules and chargeback.
-    project: Option<ClientText>,
+    project: Option<RuleValue>,
     /// The user's name in the operating system, for rules and chargeback.
-    system_user: Option<ClientText>,
+    system_user: Option<RuleValue>,
 }
 
 /// A borrowed seat with its token.
