@@ -3630,10 +3630,10 @@ export interface components {
         /** @description A request to borrow a seat. */
         BorrowRequest: {
             email?: components["schemas"]["Email"] | null;
-            project?: components["schemas"]["ClientText"] | null;
+            project?: components["schemas"]["RuleValue"] | null;
             /** @description The machine's request, `borrow_…`, as `python -m usher_client borrow request` prints it. */
             request: components["schemas"]["LoanText"];
-            system_user?: components["schemas"]["ClientText"] | null;
+            system_user?: components["schemas"]["RuleValue"] | null;
             /** @description When the loan ends: within the license's `borrow_days`, and not after its end. */
             until: components["schemas"]["Timestamp"];
             use?: components["schemas"]["Counts"] | null;
@@ -7914,7 +7914,7 @@ export interface components {
             /** @description What it would cost. */
             units: components["schemas"]["Counts"];
         };
-        /** @description A user, group, network, host or project in a rule or in a request that is tried. */
+        /** @description A user, group, network, host or project, as rules match it. */
         RuleValue: string;
         /** @description What was sold, and what is at risk. */
         SalesFigures: {
