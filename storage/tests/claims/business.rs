@@ -8,10 +8,10 @@ use licensing::audit::AuditRecord;
 use licensing::catalogue::{Entitlement, HolderPolicy, OfflineMode, PlanTerms};
 use licensing::cluster::Scope;
 use licensing::command::{
-    AcceptInvitation, Acquire, AcquireByAddress, AcquireByUser, Acquirer, Actor, CheckPermit, Command, CreateCustomer,
-    CreateIdentityProvider, CreateLicense, CreatePerson, CreatePlan, CreateProduct, Detail, EndActivation, Entry,
-    NewInvitation, NewNode, Presented, Proposal, Request, SetBranding, SetPlan, SetRetention, SignIn, SignInByProvider,
-    Write,
+    AcceptInvitation, Acquire, AcquireByAddress, AcquireByUser, Acquirer, Actor, ChangeUnits, CheckPermit, Command,
+    CreateCustomer, CreateIdentityProvider, CreateLicense, CreatePerson, CreatePlan, CreateProduct, Detail,
+    EndActivation, Entry, NewInvitation, NewNode, Presented, Proposal, Request, SetBranding, SetPlan, SetPlanUnits,
+    SetProvider, SetRetention, SignIn, SignInByProvider, UnitChange, Write,
 };
 use licensing::dates::{Dates, SetLicense};
 use licensing::digest::Digest;
@@ -27,6 +27,7 @@ use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
 use licensing::machine::Mark;
 use licensing::person::Role;
 use licensing::row::Row;
+use licensing::sharing::units::{Counting, Unit, UnitTerms};
 use licensing::time::{At, Hour, Span};
 use licensing::usage::UsageHour;
 use licensing::version::ClusterVersion;
@@ -264,6 +265,86 @@ impl Business {
             client: None,
         };
         self.apply(vec![(None, Command::CheckPermit(check.into()))]);
+    }
+
+    /// Makes a license with units, rules, a job and a ticket, and a provider for its customer.
+    pub(crate) fn share(&mut self, nth: u8) {
+        let (like, plan) = (self.ledger.license(license(0)).unwrap(), PlanId::from_bytes([nth; 16]));
+        let cores = Unit {
+            amount: 2,
+            counting: Counting::Sum,
+        };
+        let set_plan = SetPlanUnits {
+            plan: Write::Create(CreatePlan {
+                id: plan,
+                product: self.ledger.plan(like.plan).unwrap().product,
+                code: format!("plan{nth}").into(),
+                name: "Pool".into(),
+                terms: terms(),
+            }),
+            units: UnitTerms {
+                units: [("cores".into(), cores)].into(),
+                features: BTreeMap::new(),
+                default_use: Some([("cores".into(), 2)].into()),
+            },
+        };
+        let create = CreateLicense {
+            id: license(nth),
+            plan,
+            customer: like.customer,
+            key: SecretHash::from_bytes([nth; 32]),
+            key_hint: "POOL1".into(),
+            seats: None,
+            starts_at: None,
+            expires_at: None,
+            entitlements: BTreeMap::new(),
+        };
+        let own = ChangeUnits {
+            license: license(nth),
+            if_version: None,
+            change: UnitChange::Own([("cores".into(), Some(3))].into()),
+        };
+        let provider = SetProvider {
+            provider: Write::Create(CreateIdentityProvider {
+                id: ProviderId::from_bytes(self.id()),
+                name: "Works".into(),
+                kind: ProviderKind::Oidc,
+                issuer: "https://id.works.example".into(),
+                terms: ProviderTerms {
+                    client_id: None,
+                    scopes: Vec::new(),
+                    self_registration: false,
+                    accept_on_acquire: true,
+                    audience: Some("coditect".into()),
+                    keys: None,
+                },
+                client_secret: None,
+            }),
+            trust_email: None,
+            customer: Some(like.customer),
+            groups_claim: Some("groups".into()),
+        };
+        let job = || {
+            let ask = Acquire {
+                license: license(nth),
+                ..self.ask()
+            };
+            Acquirer::Machine(ask).with(vec![Detail::MayWait])
+        };
+        let commands = [
+            Command::SetPlanUnits(set_plan.into()),
+            Command::CreateLicense(create),
+            Command::ChangeUnits(own.into()),
+            Command::SetRules {
+                license: license(nth),
+                if_version: None,
+                rules: Arc::default(),
+            },
+            Command::SetProvider(provider.into()),
+            job(),
+            job(),
+        ];
+        self.apply(commands.map(|command| (None, command)).into());
     }
 
     /// Borrows a seat of a new license.

@@ -78,6 +78,7 @@ fn the_random_commands_fill_every_table() {
     business.borrow_seat();
     business.acquire_with_mark();
     business.activate(201);
+    business.share(202);
     let (license, until) = (license(0), business.ledger.at().after(Span::from_secs(30 * 86_400)));
     let extra = ExtraSeats {
         license,
