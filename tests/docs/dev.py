@@ -57,6 +57,10 @@ class Dev:
         """Runs the commands of a block."""
         return self.machine.run(fill(block.text, self._stands_for))
 
+    def type_and_remember(self, block: Block) -> str:
+        """The same, and later blocks have its shell variables."""
+        return self.machine.run(f"set -a\n{fill(block.text, self._stands_for)}")
+
     def python(self, block: Block) -> str:
         """Runs a block as part of a reader's program."""
         text = fill(block.text, self._stands_for)

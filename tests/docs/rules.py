@@ -135,7 +135,7 @@ RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("docs/manage/license-dates.md", "sh", "", lambda reader: reader.activator.type),
     ("docs/manage/schedulers.md", "sh", "sacctmgr", Elsewhere("it needs Slurm")),
     ("docs/manage/schedulers.md", "sh", "#!/bin/sh", Elsewhere("a scheduler runs it")),
-    *((f"docs/manage/{page}.md", "sh", "", lambda reader: reader.pool.type) for page in POOL_PAGES),
+    *((f"docs/manage/{page}.md", "sh", "", lambda reader: reader.pool.type_and_remember) for page in POOL_PAGES),
     ("docs/manage/audit.md", "sh", "python", lambda reader: reader.with_scripts),
     ("docs/sell/sites.md", "sh", "", Elsewhere("`make sites` runs it")),
     ("docs/operate/kubernetes.md", "sh", "", Elsewhere("`make pods-test` runs it")),

@@ -83,6 +83,7 @@ EXPECTED = [
     Expected("one of two", "deactivate_machine", "activation", "^give either this or"),
     # Units, counted features and groups are named by the plan and by the rules themselves.
     Expected("unknown unit", "*", "*", "has no unit|has no units|^a name has 1 to 32 of"),
+    Expected("does not match the units", "*_plan", "*", "^only a plan with (units|floating)|^a unit has this name"),
     Expected("no count", "*", "*use", "^give 1 to 1000000000 of|^name at most"),
     Expected("no text when decoded", "acquire_seat", "Usher-[UP]*", ""),
     Expected("in the past", "add_units", "until", "^give a date in the future"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Mapping, Optional, Union
 
-from ._announcer import Callback, Callbacks, PositionCallback
+from ._announcer import Callback, PositionCallback
 from ._clock import Clock
 from ._seat import Seat
 from ._settings import Day, Root, Urls, resolve
@@ -98,7 +98,7 @@ def seat(
         wait=wait,
         project=project,
     )
-    return Seat(settings, Callbacks(on_state, on_lost, on_position), clock)
+    return Seat(settings, on_state, on_lost, clock, on_position)
 
 
 def aseat(
@@ -153,4 +153,4 @@ def aseat(
         wait=wait,
         project=project,
     )
-    return AsyncSeat(settings, Callbacks(on_state, on_lost, on_position), clock)
+    return AsyncSeat(settings, on_state, on_lost, clock, on_position)

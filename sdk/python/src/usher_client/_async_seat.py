@@ -9,7 +9,7 @@ from types import TracebackType
 from typing import Any, Awaitable, Callable, List, Optional, Set, Type
 
 from ._activated import ActivatedMachine
-from ._announcer import Announcer, Callbacks, Event, log_failure
+from ._announcer import Announcer, Callback, Callbacks, Event, PositionCallback, log_failure
 from ._clock import Clock
 from ._log import log
 from ._seat import RELEASE_SECONDS, _Seat
@@ -21,9 +21,16 @@ class AsyncSeat(_Seat):
 
     _loop: Optional[asyncio.AbstractEventLoop] = None
 
-    def __init__(self, settings: Settings, callbacks: Callbacks, clock: Optional[Clock]) -> None:
+    def __init__(
+        self,
+        settings: Settings,
+        on_state: Optional[Callback],
+        on_lost: Optional[Callback],
+        clock: Optional[Clock],
+        on_position: Optional[PositionCallback] = None,
+    ) -> None:
         """Callbacks and `jwt_token` may be coroutine functions."""
-        super().__init__(settings, callbacks, clock)
+        super().__init__(settings, on_state, on_lost, clock, on_position)
         settings.user_token.wait_for = self._wait_for
         # An event loop keeps only weak references to its tasks.
         self._tasks: Set[asyncio.Future[object]] = set()

@@ -14,7 +14,7 @@ from typing import Iterator, List, Mapping, Optional, Type
 from . import _exit
 from ._activated import ActivatedMachine
 from ._allowance import parse_time, utc
-from ._announcer import Announcer, Callbacks
+from ._announcer import Announcer, Callback, Callbacks, PositionCallback
 from ._checks import Checks
 from ._claims import Entitlement
 from ._clock import Clock, SystemClock
@@ -52,10 +52,17 @@ class LicenseInfo:
 class _Seat:
     """What both classes share. The properties never block and may be read from any thread."""
 
-    def __init__(self, settings: Settings, callbacks: Callbacks, clock: Optional[Clock]) -> None:
+    def __init__(
+        self,
+        settings: Settings,
+        on_state: Optional[Callback],
+        on_lost: Optional[Callback],
+        clock: Optional[Clock],
+        on_position: Optional[PositionCallback] = None,
+    ) -> None:
         self._settings = settings
         self._clock = clock or SystemClock()
-        self._callbacks = callbacks
+        self._callbacks = Callbacks(on_state, on_lost, on_position)
         self._engine: Optional[Engine] = None
         self._claimed_by: Optional[int] = None
         self._guard = threading.RLock()
