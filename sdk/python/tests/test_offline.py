@@ -33,6 +33,8 @@ def crash(seat: usher_client.Seat) -> None:
     """End a seat as a killed process does: without a release, and the system removes the lock."""
     engine = seat._engine
     assert engine is not None
+    # Its thread must make no further call.
+    vars(engine).update(_is_over=lambda: True, _perform=lambda _: None)
     engine._store.close()
     seat._engine = None
     usher_client._exit.forget(seat)
