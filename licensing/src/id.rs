@@ -2,6 +2,7 @@
 //!
 //! The API generates ids, never `apply`; the ledger only compares them.
 
+use std::cmp::Ordering;
 use std::fmt;
 use std::str::FromStr;
 
@@ -81,11 +82,34 @@ pub fn decode_base32<const N: usize>(text: &str) -> Option<[u8; N]> {
     (at == N && window == 0).then_some(bytes)
 }
 
+/// The order of two ids' bytes. The derived order calls `memcmp` at each step of a search in a tree.
+#[inline]
+fn compare<const N: usize>(one: &[u8; N], other: &[u8; N]) -> Ordering {
+    match (one.first_chunk(), other.first_chunk()) {
+        (Some(one), Some(other)) if N == 16 => u128::from_be_bytes(*one).cmp(&u128::from_be_bytes(*other)),
+        _ => one.cmp(other),
+    }
+}
+
 macro_rules! id {
     ($(#[$doc:meta])* $name:ident, $prefix:literal, $bytes:literal) => {
         $(#[$doc])*
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+        #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
         pub struct $name([u8; $bytes]);
+
+        impl Ord for $name {
+            #[inline]
+            fn cmp(&self, other: &Self) -> Ordering {
+                compare(&self.0, &other.0)
+            }
+        }
+
+        impl PartialOrd for $name {
+            #[inline]
+            fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+                Some(self.cmp(other))
+            }
+        }
 
         impl $name {
             /// The part before the underscore.

@@ -8,7 +8,7 @@ use crate::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo};
 use crate::time::{At, SessionTime};
 
 /// Information that a client reports. It is shown to operators and not verified.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ClientInfo {
     /// The instance, if several run on the machine.
     pub instance: Option<Arc<str>>,

@@ -128,7 +128,7 @@ impl Demo {
         }
         let client = match scale {
             None => self.found(layout, progress).await?,
-            Some(scale) => self.create_in_the_past(layout, scale, progress).await?,
+            Some(scale) => Box::pin(self.create_in_the_past(layout, scale, progress)).await?,
         };
         progress("usher license    creates a product, plans, a customer and licenses");
         self.fill(&client).await.map_err(|error| call_error(&error))?;

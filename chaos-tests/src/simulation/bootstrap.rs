@@ -63,7 +63,7 @@ pub fn bootstrap(seed: u64, loud: bool) -> Outcome {
 }
 
 async fn power_on(name: &'static str, machines: Machines, world: Arc<World>, tuning: Tuning) -> turmoil::Result {
-    if let Err(error) = serve(name, &machines, &world, tuning).await {
+    if let Err(error) = Box::pin(serve(name, &machines, &world, tuning)).await {
         change(&machines, name, |machine| {
             machine.ended = Some(Ended::Failed(format!("{error:#}")));
         });

@@ -8,6 +8,7 @@ mod administration;
 mod catalogue;
 mod document;
 mod entry;
+mod growth;
 mod identity;
 mod name;
 mod people;

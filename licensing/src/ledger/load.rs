@@ -1,7 +1,7 @@
 //! Builds a ledger from its rows, for restarts and snapshots.
 
 use crate::id::LicenseId;
-use crate::ledger::Ledger;
+use crate::ledger::{Ledger, RecentChanges};
 use crate::row::{Row, RowKey};
 use crate::sharing::Tenure;
 use crate::state::LoadError;
@@ -35,6 +35,7 @@ impl Ledger {
         if count > 0 {
             ledger.meta = meta.ok_or(LoadError::NoMeta)?;
         }
+        ledger.recent = RecentChanges::loaded_at(ledger.meta.seq);
         ledger.build_indexes()?;
         ledger.check_rows()?;
         Ok(ledger)

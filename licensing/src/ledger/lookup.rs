@@ -301,6 +301,15 @@ impl Ledger {
     ) -> impl Iterator<Item = &Session> {
         self.sessions.of_license(license, after)
     }
+
+    /// The holders and numbers of [`Self::sessions_of`], without reading the rows.
+    pub fn session_numbers_of(
+        &self,
+        license: LicenseId,
+        after: Option<(HolderKey, SessionNo)>,
+    ) -> impl Iterator<Item = (HolderKey, SessionNo)> {
+        self.sessions.numbers_of(license, after)
+    }
 }
 
 /// The cluster.

@@ -11,11 +11,13 @@ mod load;
 mod loans;
 mod lookup;
 mod people;
+mod recent;
 mod sharing;
 
 pub use crate::apply::preview::Preview;
 pub use crate::seats::Seats;
 pub use crate::state::{LoadError, SessionState};
+pub use recent::{Change, ChangePosition, RecentChanges};
 pub use sharing::RuleTest;
 
 use crate::audit::AuditRecord;
@@ -63,6 +65,7 @@ pub struct Ledger {
     pub(crate) audit: Vec<AuditRecord>,
     /// Whether an entry was applied since the last [`Ledger::take_changes`].
     applied: bool,
+    recent: RecentChanges,
 }
 
 /// The changes since the last call.
@@ -95,6 +98,7 @@ impl Ledger {
             .map(|proposal| self.apply_proposal(proposal))
             .collect();
         self.forget(entry.proposals.len());
+        self.note_recent_changes();
         self.applied = true;
         applied
     }
@@ -120,6 +124,11 @@ impl Ledger {
             at: self.meta.at,
             outcome,
         }
+    }
+
+    /// What the latest entries have changed.
+    pub const fn recent_changes(&self) -> &RecentChanges {
+        &self.recent
     }
 
     /// Whether anything was applied since the last [`Ledger::take_changes`].
@@ -151,6 +160,17 @@ macro_rules! all_tables {
         impl Ledger {
             fn take_changed_rows(&mut self, into: &mut Vec<(RowKey, Option<Row>)>) {
                 $(self.$($field).+.take_changes(into);)+
+            }
+
+            fn note_recent_changes(&mut self) {
+                $(self.recent.extend(self.$($field).+.take_touched().map(Change::Row));)+
+                self.sessions.touched.dedup();
+                self.recent.extend(self.sessions.touched.drain(..).map(Change::Sessions));
+            }
+
+            /// The memory of all rows without their texts and indexes. It shows whether the ledger grows or shrinks.
+            pub fn row_bytes(&self) -> usize {
+                0 $(+ self.$($field).+.len() * size_of::<crate::$module::$row>())+
             }
 
             /// The number of rows that [`Ledger::take_changes`] would return, or slightly more.

@@ -63,3 +63,23 @@ impl fmt::Display for Table {
         f.write_str(self.name())
     }
 }
+
+impl Table {
+    /// Whether lists are sorted or filtered by its rows, so that their [changes](crate::ledger::Change) are reported.
+    pub const fn is_listed(self) -> bool {
+        matches!(
+            self,
+            Self::Products
+                | Self::Plans
+                | Self::Customers
+                | Self::Licenses
+                | Self::LicenseDates
+                | Self::ExtraSeats
+                | Self::PreviousKeys
+                | Self::Activations
+                | Self::Assignments
+                | Self::People
+                | Self::Documents
+        )
+    }
+}

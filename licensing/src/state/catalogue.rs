@@ -9,6 +9,8 @@ use crate::dates::{Dates, LicenseDates};
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::row::{RowKey, Table};
 use crate::seats::SeatLimit;
+use crate::state::bulk::bulk;
+use crate::state::by_hash::ByHash;
 use crate::state::entitlements::{json_bytes, merge};
 use crate::state::load_error::LoadError;
 use crate::state::rows::Rows;
@@ -33,7 +35,7 @@ struct Index {
     products: BTreeMap<Arc<str>, ProductId>,
     plans: BTreeMap<(ProductId, Arc<str>), PlanId>,
     customers: BTreeMap<Arc<str>, CustomerId>,
-    licenses: BTreeMap<SecretHash, LicenseId>,
+    licenses: ByHash<LicenseId>,
     of_customer: BTreeSet<(CustomerId, LicenseId)>,
     /// Each plan's entitlements, shared by all its grants.
     of_plan: BTreeMap<PlanId, Arc<Entitlements>>,
@@ -92,7 +94,7 @@ impl Catalogue {
     }
 
     pub(crate) fn license_by_key(&self, key: &SecretHash) -> Option<&License> {
-        self.licenses.get(*self.index.licenses.get(key)?)
+        self.index.license_by_key(&self.licenses, key)
     }
 
     /// A customer's licenses in id order.
@@ -230,6 +232,9 @@ impl Catalogue {
     pub(crate) fn put_license(&mut self, license: License) {
         if let Some(before) = self.licenses.get(license.id) {
             self.index.remove_license(before);
+            if before.customer != license.customer {
+                self.customers.touch(before.customer);
+            }
         }
         self.index.add_license(&license, self.plans.get(license.plan));
         self.licenses.put(license);
@@ -257,17 +262,23 @@ impl Catalogue {
             .iter()
             .filter(|customer| customer.reference.is_some())
             .count();
-        for (table, field, distinct, rows) in [
-            (Table::Products, "code", self.index.products.len(), self.products.len()),
-            (Table::Plans, "code", self.index.plans.len(), self.plans.len()),
-            (Table::Customers, "reference", self.index.customers.len(), references),
-            (Table::Licenses, "key", self.index.licenses.len(), self.licenses.len()),
+        let key = |id| self.licenses.get(id).map(|license| license.key);
+        for (table, field, is_unique) in [
+            (
+                Table::Products,
+                "code",
+                self.index.products.len() == self.products.len(),
+            ),
+            (Table::Plans, "code", self.index.plans.len() == self.plans.len()),
+            (Table::Customers, "reference", self.index.customers.len() == references),
+            (Table::Licenses, "key", self.index.licenses.is_unique(key)),
         ] {
-            if distinct != rows {
+            if !is_unique {
                 return Err(LoadError::Clash { table, field });
             }
         }
-        self.temporary.build_index(|key| self.index.licenses.contains_key(key))
+        self.temporary
+            .build_index(|key| self.index.license_by_key(&self.licenses, key).is_some())
     }
 
     pub(crate) fn index_follows_rows(&self) -> bool {
@@ -275,18 +286,34 @@ impl Catalogue {
     }
 
     fn index_of_rows(&self) -> Index {
-        let mut index = Index::default();
+        // The nodes of a tree that is built at once are full, which saves a third of its memory.
+        let references = self
+            .customers
+            .iter()
+            .filter_map(|customer| Some((customer.reference.clone()?, customer.id)));
+        let mut index = Index {
+            customers: bulk(references),
+            licenses: ByHash::of(self.licenses.iter().map(|license| (license.key.as_bytes(), license.id))),
+            of_customer: bulk(self.licenses.iter().map(|license| (license.customer, license.id))),
+            ..Index::default()
+        };
         self.products.iter().for_each(|product| index.add_product(product));
         self.plans.iter().for_each(|plan| index.add_plan(plan));
-        self.customers.iter().for_each(|customer| index.add_customer(customer));
         self.licenses
             .iter()
-            .for_each(|license| index.add_license(license, self.plans.get(license.plan)));
+            .for_each(|license| index.add_entitlements(license, self.plans.get(license.plan)));
         index
     }
 }
 
 impl Index {
+    fn license_by_key<'a>(&self, rows: &'a Rows<License>, key: &SecretHash) -> Option<&'a License> {
+        let candidates = self.licenses.candidates(key.as_bytes(), LicenseId::from_bytes([0; 16]));
+        candidates
+            .filter_map(|id| rows.get(id))
+            .find(|license| license.key == *key)
+    }
+
     fn add_product(&mut self, product: &Product) {
         self.products.insert(Arc::clone(&product.code), product.id);
     }
@@ -313,8 +340,12 @@ impl Index {
     }
 
     fn add_license(&mut self, license: &License, plan: Option<&Plan>) {
-        self.licenses.insert(license.key, license.id);
+        self.licenses.insert(license.key.as_bytes(), license.id);
         self.of_customer.insert((license.customer, license.id));
+        self.add_entitlements(license, plan);
+    }
+
+    fn add_entitlements(&mut self, license: &License, plan: Option<&Plan>) {
         if let Some(plan) = plan
             && !license.entitlements.is_empty()
         {
@@ -326,7 +357,7 @@ impl Index {
     }
 
     fn remove_license(&mut self, license: &License) {
-        self.licenses.remove(&license.key);
+        self.licenses.remove(license.key.as_bytes(), license.id);
         self.of_customer.remove(&(license.customer, license.id));
         self.of_license.remove(&license.id);
         self.own_bytes

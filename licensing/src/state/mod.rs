@@ -7,6 +7,7 @@ mod activations;
 mod answers;
 mod assignments;
 mod bulk;
+mod by_hash;
 mod catalogue;
 mod entitlements;
 mod footprint;

@@ -24,6 +24,8 @@ pub(crate) struct Rows<R: Record> {
     /// Keys of rows that changed since the changes were last taken. A key can occur twice if its row was removed and
     /// added again.
     changed: Vec<R::Key>,
+    /// Keys of rows that the current entry has changed, if the table is listed.
+    touched: Vec<R::Key>,
     sum: Sum,
 }
 
@@ -39,6 +41,7 @@ impl<R: Record> Default for Rows<R> {
         Self {
             slots: BTreeMap::new(),
             changed: Vec::new(),
+            touched: Vec::new(),
             sum: Sum::default(),
         }
     }
@@ -68,6 +71,7 @@ impl<R: Record> Rows<R> {
     /// Adds a row or replaces the one with the same key.
     pub(crate) fn put(&mut self, row: R) {
         let key = row.key();
+        self.touch(key);
         self.sum += row.sum();
         let before = self.slots.insert(key, Box::new(Slot { row, changed: true }));
         if before.as_ref().is_none_or(|slot| !slot.changed) {
@@ -80,6 +84,7 @@ impl<R: Record> Rows<R> {
 
     pub(crate) fn remove(&mut self, key: R::Key) -> Option<R> {
         let slot = self.slots.remove(&key)?;
+        self.touch(key);
         if !slot.changed {
             self.changed.push(key);
         }
@@ -90,6 +95,7 @@ impl<R: Record> Rows<R> {
     /// Changes a row in place. `edit` returns the difference of the row's part of the digest, so that a small change to
     /// a large row needs one short hash instead of two long ones.
     pub(crate) fn edit(&mut self, key: R::Key, edit: impl FnOnce(&mut R) -> Sum) -> Option<&R> {
+        self.touch(key);
         let slot = self.slots.get_mut(&key)?;
         self.sum += edit(&mut slot.row);
         if !slot.changed {
@@ -97,6 +103,17 @@ impl<R: Record> Rows<R> {
             self.changed.push(key);
         }
         Some(&slot.row)
+    }
+
+    /// Reports a row among the ledger's recent changes.
+    pub(crate) fn touch(&mut self, key: R::Key) {
+        if R::row_key(key).table().is_listed() {
+            self.touched.push(key);
+        }
+    }
+
+    pub(crate) fn take_touched(&mut self) -> impl Iterator<Item = RowKey> {
+        self.touched.drain(..).map(R::row_key)
     }
 
     /// Adds a row that was loaded from disk, which does not count as a change. Returns whether its key was free.

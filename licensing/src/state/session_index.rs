@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::id::{HolderKey, LicenseId, SessionHash, SessionNo};
+use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::session::{EndedSession, Session};
 use crate::state::bulk::bulk;
+use crate::state::by_hash::ByHash;
 use crate::state::footprint::{Footprint, weight};
 use crate::state::holder::HolderSessions;
 use crate::state::rows::Rows;
@@ -14,7 +15,7 @@ use crate::time::{At, SessionTime};
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Index {
     /// Live and ended sessions by the hash of their secret. A public name is the start of a hash.
-    pub(super) by_hash: BTreeMap<SessionHash, SessionNo>,
+    pub(super) by_hash: ByHash<SessionNo>,
     /// Live sessions by license and holder.
     pub(super) by_holder: BTreeMap<(LicenseId, HolderKey), HolderSessions>,
     /// Live sessions by license, ordered by deadline.
@@ -53,8 +54,8 @@ impl Index {
         ends_at: impl Fn(LicenseId) -> Option<At>,
     ) -> Self {
         // One index after the other, so that each can reuse the temporary memory of the previous one.
-        let hashes = live.iter().map(|session| (session.hash, session.no));
-        let by_hash = bulk(hashes.chain(ended.iter().map(|session| (session.hash, session.no))));
+        let hashes = live.iter().map(|session| (session.hash.as_bytes(), session.no));
+        let by_hash = ByHash::of(hashes.chain(ended.iter().map(|session| (session.hash.as_bytes(), session.no))));
         let by_deadline = bulk(
             live.iter()
                 .map(|session| (session.license, session.deadline, session.no)),
@@ -108,7 +109,7 @@ impl Index {
             ..
         } = *session;
         self.footprint.add(license, weight(session));
-        self.by_hash.insert(session.hash, no);
+        self.by_hash.insert(session.hash.as_bytes(), no);
         self.by_deadline.insert((license, deadline, no));
         let held = self.held.entry(license).or_insert_with(|| {
             self.due.insert((deadline, license));
@@ -143,7 +144,7 @@ impl Index {
             ..
         } = *session;
         self.footprint.remove(license, weight(session));
-        self.by_hash.remove(&session.hash);
+        self.by_hash.remove(session.hash.as_bytes(), no);
         self.by_deadline.remove(&(license, deadline, no));
         let gone = self
             .by_holder
@@ -188,13 +189,13 @@ impl Index {
 
     pub(super) fn add_ended(&mut self, ended: &EndedSession) {
         self.footprint.add(ended.license, 1);
-        self.by_hash.insert(ended.hash, ended.no);
+        self.by_hash.insert(ended.hash.as_bytes(), ended.no);
         self.forget.insert((ended.forget_at, ended.no));
     }
 
     pub(super) fn remove_ended(&mut self, ended: &EndedSession) {
         self.footprint.remove(ended.license, 1);
-        self.by_hash.remove(&ended.hash);
+        self.by_hash.remove(ended.hash.as_bytes(), ended.no);
         self.forget.remove(&(ended.forget_at, ended.no));
     }
 }

@@ -37,6 +37,8 @@ pub(crate) struct Sessions {
     pub(crate) live: Rows<Session>,
     pub(crate) ended: Rows<EndedSession>,
     pub(crate) loans: Loans,
+    /// The licenses of the sessions that the current entry has started or ended.
+    pub(crate) touched: Vec<LicenseId>,
     index: Index,
 }
 
@@ -70,6 +72,15 @@ impl Sessions {
         license: LicenseId,
         after: Option<(HolderKey, SessionNo)>,
     ) -> impl Iterator<Item = &Session> {
+        self.numbers_of(license, after).filter_map(|(_, no)| self.live.get(no))
+    }
+
+    /// Their holders and numbers.
+    pub(crate) fn numbers_of(
+        &self,
+        license: LicenseId,
+        after: Option<(HolderKey, SessionNo)>,
+    ) -> impl Iterator<Item = (HolderKey, SessionNo)> {
         let first = after.map_or(HolderKey::from_bytes([0; 16]), |(holder, _)| holder);
         self.index
             .by_holder
@@ -77,7 +88,6 @@ impl Sessions {
             .take_while(move |((of, _), _)| *of == license)
             .flat_map(|((_, holder), sessions)| sessions.as_slice().iter().map(|no| (*holder, *no)))
             .filter(move |place| after.is_none_or(|after| *place > after))
-            .filter_map(|(_, no)| self.live.get(no))
     }
 
     /// The live sessions of a license, ordered by deadline.
@@ -116,15 +126,25 @@ impl Sessions {
 
     /// The session with the hash of this secret, live or ended.
     pub(crate) fn by_hash(&self, hash: &SessionHash, now: SessionTime) -> Option<SessionState<'_>> {
-        self.state(*self.index.by_hash.get(hash)?, now)
+        self.state(self.find(hash.as_bytes())?, now)
     }
 
     /// The session with this public name, live or ended.
     pub(crate) fn by_name(&self, name: &SessionName, now: SessionTime) -> Option<SessionState<'_>> {
-        let mut first = [0; 32];
-        first[..10].copy_from_slice(name.as_bytes());
-        let (hash, no) = self.index.by_hash.range(SessionHash::from_bytes(first)..).next()?;
-        (hash.public() == *name).then(|| self.state(*no, now))?
+        self.state(self.find(name.as_bytes())?, now)
+    }
+
+    /// The stored session with the lowest hash that starts with these bytes.
+    fn find(&self, start: &[u8]) -> Option<SessionNo> {
+        let candidates = self.index.by_hash.candidates(start, SessionNo::default());
+        let hashes = candidates.filter_map(|no| Some((self.hash(no)?, no)));
+        let (_, no) = hashes.filter(|(hash, _)| hash.as_bytes().starts_with(start)).min()?;
+        Some(no)
+    }
+
+    fn hash(&self, no: SessionNo) -> Option<&SessionHash> {
+        let live = self.live.get(no).map(|session| &session.hash);
+        live.or_else(|| Some(&self.ended.get(no)?.hash))
     }
 
     /// The session with this number, live or ended.
@@ -141,10 +161,11 @@ impl Sessions {
     /// Adds a session of a license that ends at `ends_at`.
     pub(crate) fn add(&mut self, session: Session, ends_at: Option<At>) {
         // An ended session with this hash is outdated; otherwise the request would have been answered with it.
-        if let Some(before) = self.index.by_hash.get(&session.hash) {
-            self.forget(*before);
+        if let Some(before) = self.find(session.hash.as_bytes()) {
+            self.forget(before);
         }
         self.index.add_live(&session, ends_at);
+        self.touched.push(session.license);
         self.live.put(session);
     }
 
@@ -167,6 +188,7 @@ impl Sessions {
     pub(crate) fn remove(&mut self, no: SessionNo) -> Option<Session> {
         let session = self.live.remove(no)?;
         self.index.remove_live(&session);
+        self.touched.push(session.license);
         self.loans.remove(no);
         Some(session)
     }
@@ -222,8 +244,7 @@ impl Sessions {
     pub(crate) fn build_index(&mut self, ends_at: impl Fn(LicenseId) -> Option<At>) -> Result<(), LoadError> {
         self.index = self.index_of_rows(ends_at);
         self.loans.build_index();
-        let sessions = self.live.len() + self.ended.len();
-        if self.index.by_hash.len() == sessions {
+        if self.index.by_hash.is_unique(|no| self.hash(no)) {
             Ok(())
         } else {
             Err(LoadError::Clash {

@@ -11,35 +11,42 @@ const TEXTS_MAX: usize = 4_096;
 
 /// One copy of each frequent text. It is not part of the state and only saves memory.
 #[derive(Debug, Default)]
-pub(crate) struct Texts(BTreeSet<Arc<str>>);
+pub(crate) struct Texts {
+    texts: Shared<str>,
+    /// Information that says nothing about one machine.
+    clients: Shared<ClientInfo>,
+}
+
+type Shared<T> = BTreeSet<Arc<T>>;
 
 impl Texts {
     /// The client's information with shared copies of common texts. Texts that are specific to a machine are not
     /// shared.
     pub(crate) fn share_client(&mut self, client: &ClientInfo) -> Arc<ClientInfo> {
-        Arc::new(ClientInfo {
+        let mut common = |text: &Option<Arc<str>>| text.as_ref().map(|text| share(&mut self.texts, text));
+        let client = Arc::new(ClientInfo {
             instance: client.instance.clone(),
             hostname: client.hostname.clone(),
-            app: self.share_optional(client.app.as_ref()),
-            version: self.share_optional(client.version.as_ref()),
-            os: self.share_optional(client.os.as_ref()),
-            sdk: self.share_optional(client.sdk.as_ref()),
-        })
-    }
-
-    fn share_optional(&mut self, text: Option<&Arc<str>>) -> Option<Arc<str>> {
-        text.map(|text| self.share(text))
-    }
-
-    fn share(&mut self, text: &Arc<str>) -> Arc<str> {
-        if let Some(known) = self.0.get(text) {
-            return Arc::clone(known);
+            app: common(&client.app),
+            version: common(&client.version),
+            os: common(&client.os),
+            sdk: common(&client.sdk),
+        });
+        if client.instance.is_some() || client.hostname.is_some() {
+            return client;
         }
-        if self.0.len() < TEXTS_MAX {
-            self.0.insert(Arc::clone(text));
-        }
-        Arc::clone(text)
+        share(&mut self.clients, &client)
     }
+}
+
+fn share<T: Ord + ?Sized>(shared: &mut Shared<T>, value: &Arc<T>) -> Arc<T> {
+    if let Some(known) = shared.get(value) {
+        return Arc::clone(known);
+    }
+    if shared.len() < TEXTS_MAX {
+        shared.insert(Arc::clone(value));
+    }
+    Arc::clone(value)
 }
 
 #[cfg(test)]
@@ -48,13 +55,13 @@ mod tests {
 
     #[test]
     fn equal_texts_are_shared_until_the_limit_is_reached() {
-        let mut texts = Texts::default();
-        let first = texts.share(&Arc::from("3.11"));
-        assert!(Arc::ptr_eq(&first, &texts.share(&Arc::from("3.11"))));
+        let mut texts = Shared::<str>::new();
+        let first = share(&mut texts, &Arc::from("3.11"));
+        assert!(Arc::ptr_eq(&first, &share(&mut texts, &Arc::from("3.11"))));
         for n in 0..2 * TEXTS_MAX {
-            texts.share(&Arc::from(n.to_string()));
+            share(&mut texts, &Arc::from(n.to_string()));
         }
-        assert_eq!(texts.0.len(), TEXTS_MAX);
-        assert_eq!(&*texts.share(&Arc::from("past the bound")), "past the bound");
+        assert_eq!(texts.len(), TEXTS_MAX);
+        assert_eq!(&*share(&mut texts, &Arc::from("past the bound")), "past the bound");
     }
 }

@@ -139,7 +139,7 @@ impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {
         let client = || self.connection.client();
         match self.verb {
-            Verb::Recover(recover) => recover.run(output).await,
+            Verb::Recover(recover) => Box::pin(recover.run(output)).await,
             Verb::CanStop { node } => can_stop(&client()?, output, &node).await,
             Verb::Limits => limits::run(&client()?, output).await,
             Verb::Status => status::print(&client()?, output).await,

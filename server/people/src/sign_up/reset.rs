@@ -102,12 +102,12 @@ mod tests {
             expires_at: sent.after(LIFE),
         };
         assert_eq!(version(&with_person(email, member, sent), &link), Some(2));
-        for other in [
-            with_person("new.hire@example.com", member, sent),
-            with_person(email, Role::Operator, sent),
-            with_person(email, member, At::from_ms(1_001)),
+        for (email, role, at) in [
+            ("new.hire@example.com", member, sent),
+            (email, Role::Operator, sent),
+            (email, member, At::from_ms(1_001)),
         ] {
-            assert_eq!(version(&other, &link), None);
+            assert_eq!(version(&with_person(email, role, at), &link), None);
         }
     }
 }
