@@ -10,8 +10,8 @@ use openraft::entry::RaftEntry;
 
 use crate::types::LogEntry;
 
-/// The memory of the cache: about 50,000 acquires and releases, more than a second of the highest load.
-const MEMORY_MAX: usize = 32 << 20;
+/// The memory of the cache: about 25,000 acquires and releases, about a second of the highest load.
+const MEMORY_MAX: usize = 16 << 20;
 
 /// What an entry takes without its commands: its place in the map, and the allocation that it shares.
 const ENTRY_BYTES: usize = 256;

@@ -38,6 +38,7 @@ mod node;
 mod peers;
 mod pending_connections;
 mod propose;
+mod purge;
 mod reads;
 mod recovery;
 pub mod runtime;

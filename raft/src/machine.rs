@@ -175,7 +175,7 @@ impl Machine {
     /// checkpoint. Without a snapshot of these entries, this node could not bring any other up to date.
     pub(crate) async fn cover(&self, log_ends_at: u64) -> Result<(), storage::Error> {
         let (file, snapshots) = (&self.shared.file, &self.shared.snapshots);
-        let covered = snapshots.current().map_or(0, |snapshot| snapshot.applied_index());
+        let covered = self.snapshot_index();
         if self.applied() > log_ends_at.max(covered) {
             snapshots.build(file).await?;
         }
@@ -200,6 +200,19 @@ impl Machine {
     /// When this process last built a snapshot, and how long that took.
     pub(crate) fn last_snapshot(&self) -> Option<(At, Duration)> {
         *self.shared.built.borrow()
+    }
+
+    /// Changes when this process has built a snapshot.
+    pub(crate) fn watch_snapshots(&self) -> watch::Receiver<Option<(At, Duration)>> {
+        self.shared.built.subscribe()
+    }
+
+    /// The last entry that the current snapshot covers; 0 if there is none.
+    pub(crate) fn snapshot_index(&self) -> u64 {
+        self.shared
+            .snapshots
+            .current()
+            .map_or(0, |snapshot| snapshot.applied_index())
     }
 
     /// Opens a file for a snapshot that a leader sends.

@@ -28,6 +28,8 @@ pub struct ClusterStatus {
     pub applied: u64,
     /// The newest entry its snapshot covers.
     pub snapshot: u64,
+    /// The last entry that was removed from the log.
+    pub purged: u64,
     pub member_list: MemberList,
     /// The nodes whose ledger may be wrong. The node that answers can be one of them.
     pub suspects: BTreeSet<NodeId>,
@@ -86,6 +88,7 @@ impl ClusterStatus {
             last_log: metrics.last_log_index.unwrap_or(0),
             applied: machine.applied(),
             snapshot: metrics.snapshot.as_ref().map_or(0, openraft::LogId::index),
+            purged: metrics.purged.as_ref().map_or(0, openraft::LogId::index),
             system_time: member_list.system_time(peers),
             member_list,
             suspects: peers.fence.suspects(),
@@ -216,6 +219,7 @@ mod tests {
             last_log: 10,
             applied: 10,
             snapshot: 0,
+            purged: 0,
             member_list: MemberList {
                 seen_by: NodeId::new(1),
                 members: everybody.iter().map(member).collect(),

@@ -451,3 +451,23 @@ async fn a_leader_transfers_leadership_before_it_stops() {
     .await;
     other.barrier().await.unwrap();
 }
+
+#[tokio::test]
+async fn the_log_is_purged_in_steps_up_to_the_entries_that_are_kept() {
+    let tuning = Tuning {
+        snapshot_entries: 600,
+        log_entries_kept: 50,
+        ..Tuning::default()
+    };
+    let all = Cluster3::start_tuned(tuning).await;
+    let cluster = all.cluster(0);
+    let mut seen = std::collections::BTreeSet::new();
+    while cluster.status().purged < 500 || cluster.status().purged + 50 < cluster.status().snapshot {
+        ask(&cluster, Command::Tick).await;
+        seen.insert(cluster.status().purged);
+        assert!(cluster.status().last_log < 5_000, "purged: {seen:?}");
+    }
+    assert!(seen.len() > 2, "purged: {seen:?}");
+    let status = cluster.status();
+    assert!(status.purged + 50 <= status.snapshot);
+}

@@ -65,8 +65,8 @@ pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, StartError> {
         election_timeout_max: ms(tuning.election_max),
         install_snapshot_timeout: 10_000,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(tuning.snapshot_entries),
-        max_in_snapshot_log_to_keep: tuning.log_entries_kept,
-        purge_batch_size: (tuning.log_entries_kept / 10).max(1),
+        // `purge` removes old entries instead.
+        max_in_snapshot_log_to_keep: u64::MAX,
         // By default, the pause after a failed request doubles up to a second, and a restarted node waits that long for
         // its entries. Three equal values keep it constant.
         backoff: "200ms 200ms 200ms".to_owned(),

@@ -29,6 +29,7 @@ use crate::members;
 use crate::network::Network;
 use crate::peers::Peers;
 use crate::propose::{Carrier, Proposer};
+use crate::purge;
 use crate::reads::{Reads, Rounds};
 use crate::recovery::Recovery;
 use crate::seams::{BoxFuture, Seams};
@@ -191,6 +192,8 @@ impl Node {
         tasks.spawn(ends_never(rounds.run(waiters)));
         tasks.spawn(ends_never(Arc::clone(&leadership).tick()));
         tasks.spawn(ends_never(machine.clone().write_checkpoints()));
+        let kept = config.tuning.log_entries_kept;
+        tasks.spawn(ends_never(purge::after_snapshots(raft.clone(), machine.clone(), kept)));
         tasks.spawn(ends_never(members::follow_ledger(
             raft.clone(),
             machine.clone(),

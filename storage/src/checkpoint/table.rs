@@ -21,7 +21,7 @@ use crate::disk::{Backend, File, guarded};
 use crate::error::{Context, Error};
 
 /// The ledger is in memory already. This cache is for the pages above the changed rows.
-const CACHE_BYTES: usize = 64 << 20;
+const CACHE_BYTES: usize = 32 << 20;
 
 pub(crate) struct StateTables {
     /// `None` only while it is being dropped.

@@ -20,7 +20,7 @@ const ENTRIES: TableDefinition<u64, &[u8]> = TableDefinition::new("entries");
 const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
 
 /// The needed entries are in the raft crate's memory. This cache is for the pages above them.
-const CACHE_BYTES: usize = 16 << 20;
+const CACHE_BYTES: usize = 4 << 20;
 
 /// A value that exists once. Its name is its key.
 #[derive(Debug, Clone, Copy)]

@@ -3,12 +3,17 @@
 
 use std::sync::Arc;
 
-use super::format::append;
+use tokio::time::{Instant, sleep};
+
+use super::format::{append, completes_piece};
 use super::frames::Frames;
 use super::{Snapshot, Snapshots};
 use crate::checkpoint::StateFile;
 use crate::disk::{Lane, run};
 use crate::error::{Context, Error};
+
+/// After each piece, the build leaves the disk and the processor to others for this many times as long as the piece took.
+const PAUSE_TIMES: u32 = 2;
 
 impl Snapshots {
     /// Builds a snapshot of the newest checkpoint, or returns the current one if it is as recent. It is durable when
@@ -28,7 +33,7 @@ impl Snapshots {
         }
         let (unfinished, file) = self.unfinished("build").await?;
         let name: Arc<str> = unfinished.name.as_str().into();
-        let mut next = Some(0);
+        let (mut next, mut resumed) = (Some(0), Instant::now());
         while let Some(offset) = next {
             let (file, name) = (Arc::clone(&file), Arc::clone(&name));
             (frames, next) = run(&self.shared.disk, Lane::Snapshot, &unfinished.name, move || {
@@ -39,6 +44,10 @@ impl Snapshots {
                 Ok((frames, Some(append(&*file, &name, offset, &wrapped)?)))
             })
             .await?;
+            if next.is_some_and(|end| completes_piece(offset, end)) {
+                sleep(resumed.elapsed() * PAUSE_TIMES).await;
+                resumed = Instant::now();
+            }
         }
         let snapshot = Snapshot {
             disk: Arc::clone(&self.shared.disk),

@@ -169,7 +169,17 @@ pub(super) fn append(file: &dyn File, name: &str, end: u64, bytes: &[u8]) -> Res
     let new_end = end + bytes.len() as u64;
     file.set_len(new_end).context(name, "extend")?;
     file.write_at(end, bytes).context(name, "write")?;
+    // The log is on the same disk, and would wait for all of a snapshot that is synced at once.
+    if completes_piece(end, new_end) {
+        file.sync().context(name, "sync")?;
+    }
     Ok(new_end)
+}
+
+/// Whether a file that grows from `end` to `new_end` has another piece for the disk.
+pub(super) const fn completes_piece(end: u64, new_end: u64) -> bool {
+    const PIECE_BYTES: u64 = 512 << 10;
+    new_end / PIECE_BYTES > end / PIECE_BYTES
 }
 
 #[cfg(test)]

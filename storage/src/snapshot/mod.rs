@@ -150,7 +150,15 @@ impl Snapshots {
             _unfinished: None,
             ..snapshot
         };
-        *lock(&self.shared.current) = Some(snapshot.clone());
+        let before = lock(&self.shared.current)
+            .replace(snapshot.clone())
+            .map(|before| before.file);
+        // The kernel frees a removed file when it is closed, which blocks the thread.
+        let close = move || {
+            drop(before);
+            Ok(())
+        };
+        run(&self.shared.disk, Lane::Snapshot, &snapshot.name, close).await?;
         Ok(snapshot)
     }
 
