@@ -31,7 +31,7 @@ const TICK_PAUSE_MIN: Duration = Duration::from_millis(1);
 /// A pause lasts this many times as long as the tick before it, but never so long that time stops. Expired sessions can
 /// wait, because those of a license are ended before its seats are counted. Without the pause, other requests would
 /// wait for all nodes to apply and write the ends.
-const TICK_PAUSE_TIMES: u32 = 24;
+const TICK_PAUSE_TIMES: u32 = 3;
 
 /// The leader's side of proposing. It exists on every node and refuses where the node does not lead.
 pub(crate) struct Leadership {
