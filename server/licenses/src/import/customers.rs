@@ -1,6 +1,6 @@
 //! Finds the customer of each row, among the stored customers and those of the rows above.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
 use licensing::catalogue;
@@ -118,33 +118,56 @@ pub(super) struct Customers<'a> {
 }
 
 impl<'a> Customers<'a> {
-    pub(super) fn stored(api: &Api) -> Self {
-        let mut customers = Self::default();
+    /// The stored customers that these rows can mean by their references, addresses and names.
+    pub(super) fn stored<'s>(api: &Api, rows: impl Iterator<Item = &'s Said>) -> Self {
+        let texts = rows
+            .flat_map(|said| [&said.reference, &said.email, &said.name])
+            .flatten();
+        let texts: HashSet<String> = texts.map(|text| email::canonical(text)).collect();
+        let ids: HashSet<CustomerId> = texts.iter().filter_map(|text| text.parse().ok()).collect();
+        let is_meant = |stored: &catalogue::Customer| {
+            let own = [stored.reference.as_ref(), stored.email.as_ref(), Some(&stored.name)];
+            ids.contains(&stored.id)
+                || own
+                    .into_iter()
+                    .flatten()
+                    .any(|text| texts.contains(&email::canonical(text.trim())))
+        };
+        let (mut customers, mut after) = (Self::default(), None);
         loop {
-            let after = customers.all.last().map(|last| last.id);
             let page: Vec<_> = api
                 .cluster()
                 .ledger(|ledger| ledger.customers(after).take(PAGE).cloned().collect());
-            if page.is_empty() {
-                return customers;
-            }
-            for stored in page {
-                let at = customers.all.len();
-                customers.by_id.insert(stored.id, at);
-                customers.by_reference.add(stored.reference.as_deref(), at);
-                customers.by_email.add(stored.email.as_deref(), at);
-                if stored.reference.is_none() || stored.reference == stored.email {
-                    customers.free_by_email.add(stored.email.as_deref(), at);
-                    customers.free_by_name.add(Some(&stored.name), at);
-                }
-                customers.all.push(Customer {
-                    id: stored.id,
-                    stored: Some(Arc::new(stored)),
-                    row: None,
-                    said: Said::default(),
-                });
+            let Some(last) = page.last() else { return customers };
+            after = Some(last.id);
+            for stored in page.into_iter().filter(is_meant) {
+                customers.add_stored(stored);
             }
         }
+    }
+
+    fn add_stored(&mut self, stored: catalogue::Customer) -> usize {
+        let at = self.all.len();
+        self.by_id.insert(stored.id, at);
+        self.by_reference.add(stored.reference.as_deref(), at);
+        self.by_email.add(stored.email.as_deref(), at);
+        if stored.reference.is_none() || stored.reference == stored.email {
+            self.free_by_email.add(stored.email.as_deref(), at);
+            self.free_by_name.add(Some(&stored.name), at);
+        }
+        self.all.push(Customer {
+            id: stored.id,
+            stored: Some(Arc::new(stored)),
+            row: None,
+            said: Said::default(),
+        });
+        at
+    }
+
+    /// The position of a stored customer, which no row needs to name.
+    fn with_id(&mut self, api: &Api, id: CustomerId) -> Option<usize> {
+        let known = self.by_id.get(&id).copied();
+        known.or_else(|| Some(self.add_stored(api.cluster().ledger(|ledger| ledger.customer(id).cloned())?)))
     }
 
     /// The customer with this id, or with this reference in any case.
@@ -157,7 +180,7 @@ impl<'a> Customers<'a> {
 
     /// The position of a row's customer. `owner` has the stored license with the row's id or key.
     pub(super) fn find(&mut self, api: &Api, row: Row<'a>, said: Said, owner: Option<CustomerId>) -> Option<usize> {
-        let owner = owner.and_then(|id| self.by_id.get(&id)).copied();
+        let owner = owner.and_then(|id| self.with_id(api, id));
         let has_reference = said.reference.is_some();
         let at = match (&said.reference, &said.email) {
             (Some(reference), _) => self.by_new_reference(api, row, reference, &said),

@@ -61,12 +61,12 @@ type PlanCache<'a> = BTreeMap<(Option<&'a str>, Option<&'a str>), Result<&'a Pla
 
 impl<'a> Wanted<'a> {
     pub(super) fn of(rows: &[Row<'a>], context: &Context<'a>) -> Self {
+        let mut rows_by_clarity: Vec<_> = rows.iter().map(|row| (*row, Said::of(*row))).collect();
         let mut wanted = Self {
-            customers: Customers::stored(context.api),
+            customers: Customers::stored(context.api, rows_by_clarity.iter().map(|(_, said)| said)),
             licenses: Vec::new(),
         };
         // The clearest rows come first, so that the order of the table does not decide whose customer a vague one gets.
-        let mut rows_by_clarity: Vec<_> = rows.iter().map(|row| (*row, Said::of(*row))).collect();
         rows_by_clarity.sort_by_cached_key(|(_, said)| {
             let reference = said.reference.as_deref();
             reference.map_or(2, |reference| {
