@@ -312,6 +312,23 @@ groups:
           summary: "{{ $labels.instance }} uses more than 75 % of its room for sessions."
           runbook: docs/operate/limits.md#room-for-sessions
 
+      - alert: UsherMemoryLow
+        expr: usher_memory_used_bytes > 0.65 * usher_memory_limit_bytes
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 65 % of its memory."
+          runbook: docs/operate/sizing.md#when-memory-runs-short
+
+      - alert: UsherMemoryFull
+        expr: max_over_time(usher_memory_full[5m]) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses new sessions and licenses because its memory is nearly full."
+          runbook: docs/operate/sizing.md#when-memory-runs-short
+
       - alert: UsherTrialsFull
         expr: max by (job, product) (usher_trials_full) > 0
         for: 15m

@@ -18,4 +18,7 @@ pub enum ProposeError {
     /// The command is newer than the cluster version, so a node may be unable to decode it; nothing was proposed.
     #[error("this is available after the upgrade is finished; see `usher cluster upgrade status`")]
     NotUpgraded,
+    /// The command would grow the ledger, and a node has no memory for that; nothing was proposed.
+    #[error("a node's memory is nearly full; nothing was changed")]
+    MemoryFull,
 }

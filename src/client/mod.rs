@@ -123,7 +123,7 @@ struct SoFar {
 impl SoFar {
     /// Whether it makes sense to try all nodes again.
     fn calls_for_more(&self, call: &Call<'_>) -> bool {
-        !call.once && (self.problem.is_some() || (self.open && call.changes()))
+        !call.once && (self.problem.as_ref().is_some_and(|problem| !problem.lasts()) || (self.open && call.changes()))
     }
 
     fn into_error(self, call: &Call<'_>, key: Option<String>, within: Duration) -> CallError {

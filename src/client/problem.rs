@@ -102,6 +102,11 @@ impl Problem {
         matches!(self.status, 502..=504)
     }
 
+    /// Whether an attempt in a few seconds would get the same answer from this node.
+    pub(super) fn lasts(&self) -> bool {
+        self.code == "MEMORY_FULL"
+    }
+
     /// Whether the error is not about the call itself, so that an earlier attempt may still have been executed.
     pub(super) fn tells_nothing(&self) -> bool {
         self.status == 429 || self.status >= 500
@@ -146,6 +151,9 @@ impl Problem {
             "FORBIDDEN" => "use a token with the scope that this call needs; `usher token list` shows them",
             "NO_LEADER" => "`usher status` shows which nodes are available; a majority is required",
             "OVERLOADED" | "RATE_LIMITED" => "wait a moment and try again",
+            "MEMORY_FULL" => {
+                "`usher status` names the nodes with little memory, and `usher cluster limits` shows how much one uses"
+            }
             "NOT_FOUND" => return self.resource.as_deref().and_then(where_listed),
             "LICENSE_NOT_FOUND" => "`usher license list` shows the existing ones",
             "SESSION_NOT_FOUND" => "`usher session list` shows the existing ones",

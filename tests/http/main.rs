@@ -32,6 +32,7 @@ mod limits;
 mod lists;
 mod loans;
 mod machines;
+mod memory;
 mod moving_in;
 mod named;
 mod numbers;

@@ -230,6 +230,10 @@ impl TestServer {
 
     /// The same with a network of the test.
     pub(crate) async fn join_over(&self, net: Arc<dyn Net>) -> Self {
+        self.join_with(net, ApiLimits::default()).await
+    }
+
+    pub(crate) async fn join_with(&self, net: Arc<dyn Net>, api_limits: ApiLimits) -> Self {
         let token = self.post("/cluster/join-tokens", json!({})).await.expect(201);
         let token = text(&token["token"]).parse().unwrap();
         let cluster = self.server.node().cluster();
@@ -250,9 +254,11 @@ impl TestServer {
             .await
             .unwrap();
         let keys = Keys::load(dir.path()).unwrap();
-        let server = Server::start(on_loopback(peer_address), &keys, seams.clone())
-            .await
-            .unwrap();
+        let config = ServerConfig {
+            api_limits,
+            ..on_loopback(peer_address)
+        };
+        let server = Server::start(config, &keys, seams.clone()).await.unwrap();
         Self {
             server,
             keys,

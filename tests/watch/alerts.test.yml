@@ -361,6 +361,28 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{alertname="UsherSessionRoomLow",job="bad"}', value: 1}]
 
+  - name: little memory
+    interval: 1m
+    input_series:
+      - {series: 'usher_memory_used_bytes{job="bad"}', values: 66x20}
+      - {series: 'usher_memory_used_bytes{job="good"}', values: 64x20}
+      - {series: 'usher_memory_limit_bytes{job="bad"}', values: 100x20}
+      - {series: 'usher_memory_limit_bytes{job="good"}', values: 100x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="UsherMemoryLow",job="bad"}', value: 1}]
+
+  - name: full memory
+    interval: 1m
+    input_series:
+      - {series: 'usher_memory_full{job="bad"}', values: 0x17 1 0 0}
+      - {series: 'usher_memory_full{job="good"}', values: 1 0x19}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="UsherMemoryFull",job="bad"}', value: 1}]
+
   - name: a full trial
     interval: 1m
     input_series:

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use licensing::command::Proposal;
@@ -60,6 +61,7 @@ pub struct Cluster {
     pub(super) member: Arc<Member>,
     pub(super) secrets: watch::Sender<Arc<[u8]>>,
     pub(super) authority: watch::Sender<Authority>,
+    pub(super) is_memory_full: Arc<AtomicBool>,
 }
 
 impl Cluster {
@@ -70,7 +72,24 @@ impl Cluster {
     /// Proposes a command and waits for its outcome. Works on any node.
     pub async fn propose(&self, proposal: Proposal) -> Result<Applied, ProposeError> {
         self.require(proposal.command.since()).await?;
+        if self.is_memory_full() && proposal.command.adds_rows() {
+            // A repeated request gets the result of its first attempt.
+            self.barrier().await?;
+            let is_repeated = |ledger: &Ledger| proposal.request.is_some_and(|request| ledger.has_answered(request.id));
+            if !self.ledger(is_repeated) {
+                return Err(ProposeError::MemoryFull);
+            }
+        }
         self.proposer.propose(proposal).await
+    }
+
+    /// Whether this node refuses to propose commands that [add rows](licensing::command::Command::adds_rows).
+    pub fn is_memory_full(&self) -> bool {
+        self.is_memory_full.load(Relaxed)
+    }
+
+    pub fn set_memory_full(&self, is_full: bool) {
+        self.is_memory_full.store(is_full, Relaxed);
     }
 
     /// Fails with [`ProposeError::NotUpgraded`] unless the cluster has reached a version.

@@ -233,6 +233,7 @@ impl Node {
             member,
             secrets,
             authority,
+            is_memory_full: Arc::default(),
         };
         Ok(Self {
             cluster,

@@ -7,6 +7,7 @@ use licensing::ledger::{Ledger, Preview};
 use licensing::outcome::Kind;
 use licensing::time::Span;
 use licensing::usage::Refusal;
+use raft::ProposeError;
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::problem::ApiError;
@@ -24,7 +25,7 @@ pub(crate) enum Admission {
     Heartbeat(SessionNo),
 }
 
-/// Admits an acquire, or returns its answer: the ledger's refusal, or 429 instead of a new session.
+/// Admits an acquire, or returns its answer: the ledger's refusal, or 429 or 503 instead of a new session.
 pub(crate) async fn admit(
     api: &Api,
     source: Source,
@@ -32,7 +33,7 @@ pub(crate) async fn admit(
     proposal: &Proposal,
 ) -> Result<Admission, ApiError> {
     let case = Case::of(api, license, proposal)?;
-    if case.is_new_trial() {
+    if case.is_new_trial() && !case.is_memory_full {
         source.new_trial(api)?;
     }
     if case.charge(api).is_ok() {
@@ -49,11 +50,12 @@ pub(crate) async fn admit(
         Preview::Refusal(rejection) => {
             let reason = Refusal::of(&rejection);
             // Ended trials are no sign of abuse. The metric of acquires counts them.
-            if !case.is_trial {
+            if !case.is_trial && !case.is_memory_full {
                 api.count_limited(Subject::License(license), Limit::Refusals, Some(reason));
             }
             Err(refused(api, rejection, |_| Some(license)))
         }
+        Preview::Undecided if case.is_memory_full => Err(ProposeError::MemoryFull.into()),
         Preview::Undecided => {
             let problem = if exceeded.by_user {
                 "This machine or user has started too many sessions."
@@ -78,6 +80,7 @@ struct Case {
     takes_permit: bool,
     /// Whether a share is set aside for it.
     has_turn: bool,
+    is_memory_full: bool,
 }
 
 impl Case {
@@ -92,6 +95,7 @@ impl Case {
                 room: Room::of_license(ledger, license, max),
                 is_trial: ledger.is_trial(license),
                 is_activated: ledger.activation_terms_of(license).is_some() && ledger.is_activated(&proposal.command),
+                is_memory_full: api.cluster().is_memory_full(),
                 has_turn: ledger.has_turn(&proposal.command),
                 takes_permit: matches!(&proposal.command, Command::AcquireWith(with) if with.details.iter().any(|detail| matches!(detail, Detail::Permit(_)))),
             })
@@ -105,18 +109,18 @@ impl Case {
 
     fn charge(&self, api: &Api) -> Result<(), Exceeded> {
         let (limits, shares) = (&api.limits().customers, &api.shares());
+        let not_stored = Err(Exceeded {
+            by_user: false,
+            wait: Span::default(),
+        });
         let (budgets, per_hour, room) = match self.preview {
             // Anybody has the key of a trial, so its refusals are only counted.
-            Preview::Refusal(_) if self.is_trial => {
-                return Err(Exceeded {
-                    by_user: false,
-                    wait: Span::default(),
-                });
-            }
-            // An activation's row is renewed about once a day, and a new trial was charged to its address.
-            Preview::Undecided if self.takes_permit && (self.is_activated || self.is_trial) => return Ok(()),
-            // It was charged when it got its ticket.
-            Preview::Undecided if self.has_turn => return Ok(()),
+            Preview::Refusal(_) if self.is_trial => return not_stored,
+            // An activation's row is renewed about once a day, and a ticket was charged when it was given out.
+            Preview::Undecided if (self.takes_permit && self.is_activated) || self.has_turn => return Ok(()),
+            _ if self.is_memory_full => return not_stored,
+            // A new trial was charged to its address.
+            Preview::Undecided if self.takes_permit && self.is_trial => return Ok(()),
             Preview::Refusal(_) => (&shares.refusals, limits.refusals(self.seats), self.room.for_refusals()),
             Preview::Heartbeat(_) | Preview::Undecided => (&shares.sessions, limits.sessions(self.seats), self.room),
         };

@@ -8,6 +8,7 @@ use raft::{Cluster, SupportedVersion};
 use serde::{Deserialize, Deserializer, Serialize};
 use usher_api::ApiConfig;
 use usher_node::backups::report::Report;
+use usher_node::limits::memory::MemoryUse;
 use usher_node::metrics::service_levels::LastHour;
 use usher_node::workers::WorkerReport;
 
@@ -40,6 +41,8 @@ pub(super) struct About {
     /// Its workers that have panicked recently.
     #[serde(deserialize_with = "if_sent")]
     pub(super) failing_workers: Option<Vec<WorkerReport>>,
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) memory: Option<MemoryUse>,
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "serde calls it")]
@@ -81,6 +84,7 @@ pub(crate) fn publish(config: &ApiConfig) {
             sealed: None,
             seal_problem: seal_problem.current(),
             failing_workers: Some(workers),
+            memory: metrics.memory().latest(),
         };
         about.to_bytes()
     });
@@ -100,6 +104,7 @@ pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl F
             sealed: Some(why()),
             seal_problem: None,
             failing_workers: None,
+            memory: None,
         };
         about.to_bytes()
     });
@@ -141,6 +146,15 @@ pub(crate) async fn unsealed(cluster: &Cluster) -> Vec<NodeId> {
     nodes
         .filter_map(|node| node.about?.sealed.is_none().then_some(NodeId::new(node.id)))
         .collect()
+}
+
+/// Whether another node responds that its memory is full.
+pub(crate) async fn is_any_peer_full(cluster: &Cluster) -> bool {
+    let peers = ask_all(cluster)
+        .await
+        .into_iter()
+        .filter(|node| node.id != cluster.me().get());
+    peers.filter_map(|node| node.about?.memory).any(|memory| memory.is_full)
 }
 
 #[cfg(test)]

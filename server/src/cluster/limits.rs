@@ -31,6 +31,10 @@ pub(crate) struct LimitsView {
     settings: LimitSettings,
     /// The live and ended sessions in memory.
     sessions_stored: u64,
+    /// The memory that the responding node uses, if it is known.
+    memory_used_bytes: Option<u64>,
+    /// The memory that it may use.
+    memory_limit_bytes: Option<u64>,
     /// Who was limited in the last 24 hours, the latest first; at most 100.
     limited: Vec<Limited>,
     /// What needs an operator's attention now.
@@ -113,6 +117,7 @@ pub(crate) async fn get_limits(State(api): State<Api>, _: Caller, _: NoQuery) ->
             limits.sessions_stored_max
         ));
     }
+    let memory = api.metrics().memory().latest();
     Answer(LimitsView {
         settings: LimitSettings {
             refusals_per_hour: limits.refusals_per_hour,
@@ -123,6 +128,8 @@ pub(crate) async fn get_limits(State(api): State<Api>, _: Caller, _: NoQuery) ->
             streams_per_customer: limits.streams_per_customer,
         },
         sessions_stored,
+        memory_used_bytes: memory.map(|memory| memory.used_bytes),
+        memory_limit_bytes: memory.map(|memory| memory.limit_bytes),
         limited,
         warnings,
     })

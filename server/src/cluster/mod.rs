@@ -10,10 +10,10 @@ pub(crate) mod join_tokens;
 pub(crate) mod limits;
 mod logo;
 pub(crate) mod nodes;
+mod notices;
 pub(crate) mod root_keys;
 pub(crate) mod service_levels;
 pub(crate) mod upgrade;
-mod workers;
 
 use usher_api::Api;
 use utoipa_axum::router::OpenApiRouter;

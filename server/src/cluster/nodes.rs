@@ -25,7 +25,7 @@ use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;
 
 use super::about::{self, About};
-use super::{clock, workers};
+use super::{clock, notices};
 
 /// The cluster as seen by the responding node. Available without a quorum.
 #[derive(Debug, Serialize, ToSchema)]
@@ -169,7 +169,7 @@ pub(crate) async fn get_cluster(State(api): State<Api>, _: Caller, _: NoQuery) -
 
 pub(super) async fn view(api: &Api) -> ClusterView {
     let status = api.cluster().status_by_leader().await;
-    let failing_workers = workers::notices(api.cluster(), &status).await;
+    let of_nodes = notices::of_nodes(api.cluster(), &status).await;
     let missing = api.cluster().audit_missing();
     let read = |ledger: &Ledger| {
         let present = ledger.nodes().filter(|node| node.removed_at.is_none());
@@ -204,7 +204,7 @@ pub(super) async fn view(api: &Api) -> ClusterView {
         at: Timestamp(status.at),
         system_time: status.system_time.map(Timestamp),
         clock_notice: clock::notice(&status),
-        notices: [notices(api), failing_workers].concat(),
+        notices: [notices(api), of_nodes].concat(),
         certified_until: Timestamp(api.signer().certified_until()),
         site: api.cluster().ledger(|ledger| ledger.site().is_some()),
         audit,

@@ -48,7 +48,7 @@ pub(super) fn take_codes(operation: &mut Operation, method: &str, is_change: boo
         codes.extend([Code::Unauthenticated, Code::Forbidden, Code::RateLimited]);
     }
     if method != "get" || operation.request_body.is_some() {
-        codes.insert(Code::OutcomeUnknown);
+        codes.extend([Code::OutcomeUnknown, Code::MemoryFull]);
     }
     if is_change {
         codes.extend([Code::Conflict, Code::RequestIdReused, Code::RequestTooLate]);
@@ -93,6 +93,7 @@ fn retries(code: Code) -> bool {
             | Code::RateLimited
             | Code::NoLeader
             | Code::Overloaded
+            | Code::MemoryFull
             | Code::OutcomeUnknown
             | Code::ProviderUnavailable
             | Code::StripeUnavailable

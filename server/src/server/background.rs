@@ -5,14 +5,14 @@ use std::sync::Arc;
 use tokio::task::JoinSet;
 use usher_node::backups::create::Source;
 use usher_node::backups::schedule;
-use usher_node::limits::tally;
+use usher_node::limits::{memory, tally};
 use usher_node::outbox::Worker;
 use usher_node::workers::Workers;
 use usher_notices::{mail, webhooks};
 use usher_people::sign_up;
 
 use super::announce::Announcer;
-use super::{ApiTransport, Parts, clock_watch, cluster_log, session_watch, upgrade_watch};
+use super::{ApiTransport, Parts, clock_watch, cluster_log, peer_memory, session_watch, upgrade_watch};
 use crate::routes::Subjects;
 
 pub(super) struct Background {
@@ -43,6 +43,11 @@ impl Background {
             // The certificate must contain the host name in the ledger from the first connection on.
             announcer.certify();
             self.start("addresses", &announcer, Announcer::run);
+        }
+        if let Some(bytes) = config.api_limits.memory_bytes {
+            let own = parts.metrics.memory();
+            self.start("memory", &(own.clone(), cluster.clone(), bytes), memory::watch);
+            self.start("peer-memory", &(cluster.clone(), own.clone()), peer_memory::run);
         }
         self.start("clocks", cluster, clock_watch::run);
         if let Some(wait) = config.finish_upgrade_after {

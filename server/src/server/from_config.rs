@@ -49,6 +49,7 @@ impl ServerConfig {
                 failed_lookups_burst: count(limits.failed_lookups_burst.get()),
                 failed_lookups_per_minute: count(limits.failed_lookups_per_minute.get()),
                 customers: customer_limits(config),
+                memory_bytes: memory_bytes(config),
                 ..ApiLimits::default()
             },
             serve_limits: serve_limits(config),
@@ -70,6 +71,11 @@ fn size(count: u64) -> usize {
     usize::try_from(count).unwrap_or(usize::MAX)
 }
 
+fn memory_bytes(config: &Config) -> Option<u64> {
+    let set = config.limits.memory_mib.get().map(|mib| mib.get() << 20);
+    set.into_iter().chain(memory::limit_bytes()).min()
+}
+
 fn customer_limits(config: &Config) -> CustomerLimits {
     let limits = &config.limits;
     let room = limits.sessions_stored_max.get().map(|count| count.get());
@@ -78,7 +84,7 @@ fn customer_limits(config: &Config) -> CustomerLimits {
         sessions_per_seat_hour: limits.sessions_per_seat_hour.get(),
         sessions_per_hour_max: limits.sessions_per_hour_max.get(),
         sessions_stored_max: room
-            .or_else(memory::sessions_that_fit)
+            .or_else(|| memory_bytes(config).map(memory::sessions_that_fit))
             .unwrap_or(CustomerLimits::default().sessions_stored_max),
         changes_per_hour: limits.changes_per_hour.get(),
         streams_per_customer: limits.streams_per_customer.get(),

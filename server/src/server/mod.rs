@@ -7,6 +7,7 @@ mod cluster_log;
 mod config;
 mod from_config;
 mod listeners;
+mod peer_memory;
 mod renewal;
 mod sealed;
 mod session_watch;

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::cli::Answered;
-use crate::cli::output::{Output, Page};
+use crate::cli::output::{Cell, Output, Page};
 use crate::cli::resource::{cell, minute, number};
 use crate::client::{Call, Client};
 
@@ -27,6 +27,9 @@ fn settings(page: Page, limits: &Value) -> String {
         .collect();
     let mut lines: Vec<_> = named.iter().map(|(name, value)| (&**name, value.clone())).collect();
     lines.push(("sessions stored", cell(limits, "/sessions_stored")));
+    let mib = |name: &str| limits[name].as_u64().map(|bytes| bytes >> 20);
+    let memory = mib("memory_used_bytes").zip(mib("memory_limit_bytes"));
+    lines.extend(memory.map(|(used, limit)| ("memory", Cell::new(format!("{used} of {limit} MiB")))));
     page.details(&lines)
 }
 

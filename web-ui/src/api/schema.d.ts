@@ -3934,6 +3934,7 @@ export interface components {
          *     - `RATE_LIMITED` (429): Too many failed lookups or sign-ins from this address or for this account, or too many sessions, changes or streams of one license or customer. Nothing was changed. Wait for `retry_after`.
          *     - `NO_LEADER` (503): The cluster currently has no leader. Nothing was changed. Retry, on this or another node.
          *     - `OVERLOADED` (503): This node is overloaded or shutting down. Nothing was changed. Retry, on this or another node.
+         *     - `MEMORY_FULL` (503): A node's memory is nearly full, so the cluster stores nothing new. Heartbeats and releases work. Continue in offline grace and retry; the operator must give the nodes more memory.
          *     - `NODE_SEALED` (503): This node cannot decrypt its keys yet, and answers no call. Nothing was changed. Retry on another node.
          *     - `PROVIDER_UNAVAILABLE` (503): The identity provider does not respond, and its keys are needed to verify the user's token. Retry later.
          *     - `STRIPE_UNAVAILABLE` (503): Stripe does not respond. Retry with the same `Idempotency-Key`.
@@ -3945,7 +3946,7 @@ export interface components {
          *     - `INTERNAL` (500): An unexpected error occurred in the server. Report it with the `request_id`.
          * @enum {string}
          */
-        Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED" | "QUEUE_FULL" | "DENIED_BY_RULE" | "USE_TOO_LARGE" | "USE_REQUIRED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "UPDATES_ENDED" | "FINGERPRINT_NOT_ALLOWED" | "MOVES_USED_UP" | "ACTIVATION_ENDED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "NODE_SEALED" | "PROVIDER_UNAVAILABLE" | "STRIPE_UNAVAILABLE" | "STRIPE_REFUSED" | "CERTIFICATE_EXPIRED" | "RECENTLY_RESTORED" | "NO_LICENSES_YET" | "OUTCOME_UNKNOWN" | "INTERNAL";
+        Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED" | "QUEUE_FULL" | "DENIED_BY_RULE" | "USE_TOO_LARGE" | "USE_REQUIRED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "UPDATES_ENDED" | "FINGERPRINT_NOT_ALLOWED" | "MOVES_USED_UP" | "ACTIVATION_ENDED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "MEMORY_FULL" | "NODE_SEALED" | "PROVIDER_UNAVAILABLE" | "STRIPE_UNAVAILABLE" | "STRIPE_REFUSED" | "CERTIFICATE_EXPIRED" | "RECENTLY_RESTORED" | "NO_LICENSES_YET" | "OUTCOME_UNKNOWN" | "INTERNAL";
         /** @description A colour in hexadecimal, such as `#0b7a5e`. */
         Colour: string;
         /** @description The current time, from a reliable source. */
@@ -5055,6 +5056,16 @@ export interface components {
         LimitsView: {
             /** @description Who was limited in the last 24 hours, the latest first; at most 100. */
             limited: components["schemas"]["Limited"][];
+            /**
+             * Format: int64
+             * @description The memory that it may use.
+             */
+            memory_limit_bytes?: number | null;
+            /**
+             * Format: int64
+             * @description The memory that the responding node uses, if it is known.
+             */
+            memory_used_bytes?: number | null;
             /**
              * Format: int64
              * @description The live and ended sessions in memory.
@@ -9262,6 +9273,72 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
+        /** @description `NO_LEADER`, `OVERLOADED`, `MEMORY_FULL`, `NODE_SEALED` */
+        "NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `MEMORY_FULL`, `NODE_SEALED`, `CERTIFICATE_EXPIRED` */
+        "NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-CERTIFICATE_EXPIRED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `MEMORY_FULL`, `NODE_SEALED`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED` */
+        "NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `MEMORY_FULL`, `NODE_SEALED`, `NO_LICENSES_YET` */
+        "NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-NO_LICENSES_YET": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `MEMORY_FULL`, `NODE_SEALED`, `PROVIDER_UNAVAILABLE`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NO_LICENSES_YET` */
+        "NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `NO_LEADER`, `OVERLOADED`, `MEMORY_FULL`, `NODE_SEALED`, `STRIPE_UNAVAILABLE` */
+        "NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE": {
+            headers: {
+                /** @description Seconds to wait before a retry. */
+                "Retry-After"?: number;
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
         /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED` */
         "NO_LEADER-OVERLOADED-NODE_SEALED": {
             headers: {
@@ -9273,41 +9350,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `CERTIFICATE_EXPIRED` */
-        "NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED` */
-        "NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
         /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `NO_LICENSES_YET` */
         "NO_LEADER-OVERLOADED-NODE_SEALED-NO_LICENSES_YET": {
-            headers: {
-                /** @description Seconds to wait before a retry. */
-                "Retry-After"?: number;
-                [name: string]: unknown;
-            };
-            content: {
-                "application/problem+json": components["schemas"]["Problem"];
-            };
-        };
-        /** @description `NO_LEADER`, `OVERLOADED`, `NODE_SEALED`, `PROVIDER_UNAVAILABLE`, `CERTIFICATE_EXPIRED`, `RECENTLY_RESTORED`, `NO_LICENSES_YET` */
-        "NO_LEADER-OVERLOADED-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET": {
             headers: {
                 /** @description Seconds to wait before a retry. */
                 "Retry-After"?: number;
@@ -9509,7 +9553,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9546,7 +9590,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9580,7 +9624,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-NO_LICENSES_YET"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-NO_LICENSES_YET"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9666,7 +9710,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9737,7 +9781,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9838,7 +9882,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9905,7 +9949,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9944,7 +9988,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -9982,7 +10026,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10043,7 +10087,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10084,7 +10128,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10158,7 +10202,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10193,7 +10237,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10228,7 +10272,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10263,7 +10307,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10326,7 +10370,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10394,7 +10438,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10428,7 +10472,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10514,7 +10558,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10552,7 +10596,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10618,7 +10662,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10687,7 +10731,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10781,7 +10825,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10875,7 +10919,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -10935,7 +10979,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11012,7 +11056,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11086,7 +11130,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11152,7 +11196,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11190,7 +11234,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11228,7 +11272,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11262,7 +11306,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11300,7 +11344,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11369,7 +11413,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11435,7 +11479,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11479,7 +11523,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11547,7 +11591,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11585,7 +11629,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11690,7 +11734,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11753,7 +11797,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-PROVIDER_UNAVAILABLE-CERTIFICATE_EXPIRED-RECENTLY_RESTORED-NO_LICENSES_YET"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11786,7 +11830,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-NO_LICENSES_YET"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-NO_LICENSES_YET"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11819,7 +11863,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11858,7 +11902,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11892,7 +11936,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-CERTIFICATE_EXPIRED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11924,7 +11968,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11956,7 +12000,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -11988,7 +12032,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12021,7 +12065,7 @@ export interface operations {
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12095,7 +12139,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12137,7 +12181,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-CERTIFICATE_EXPIRED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12246,7 +12290,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12723,7 +12767,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12832,7 +12876,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12874,7 +12918,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12943,7 +12987,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -12985,7 +13029,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13023,7 +13067,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13065,7 +13109,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-CERTIFICATE_EXPIRED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-CERTIFICATE_EXPIRED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13105,7 +13149,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13147,7 +13191,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13185,7 +13229,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13223,7 +13267,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13265,7 +13309,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13307,7 +13351,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13349,7 +13393,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13387,7 +13431,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13499,7 +13543,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13601,7 +13645,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13643,7 +13687,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13685,7 +13729,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13759,7 +13803,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13801,7 +13845,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13843,7 +13887,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13881,7 +13925,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13923,7 +13967,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -13963,7 +14007,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14037,7 +14081,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14137,7 +14181,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14169,7 +14213,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14201,7 +14245,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14237,7 +14281,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14275,7 +14319,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14313,7 +14357,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14379,7 +14423,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14411,7 +14455,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14511,7 +14555,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14549,7 +14593,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14654,7 +14698,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14720,7 +14764,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14758,7 +14802,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14796,7 +14840,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14834,7 +14878,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14872,7 +14916,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14915,7 +14959,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14953,7 +14997,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -14989,7 +15033,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15027,7 +15071,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15132,7 +15176,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15167,7 +15211,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15200,7 +15244,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15279,7 +15323,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15345,7 +15389,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15389,7 +15433,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15425,7 +15469,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15463,7 +15507,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15499,7 +15543,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15572,7 +15616,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15646,7 +15690,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15721,7 +15765,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15792,7 +15836,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15866,7 +15910,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -15942,7 +15986,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16038,7 +16082,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16220,7 +16264,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16263,7 +16307,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16298,7 +16342,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16331,7 +16375,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16408,7 +16452,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16444,7 +16488,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16477,7 +16521,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16584,7 +16628,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16619,7 +16663,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16652,7 +16696,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16721,7 +16765,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16755,7 +16799,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16793,7 +16837,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16859,7 +16903,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16951,7 +16995,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17020,7 +17064,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17088,7 +17132,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17122,7 +17166,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17225,7 +17269,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17289,7 +17333,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17355,7 +17399,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17399,7 +17443,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17441,7 +17485,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17483,7 +17527,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -17521,7 +17565,7 @@ export interface operations {
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
-            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };

@@ -53,6 +53,7 @@ const TITLES: { [code: string]: string } = {
   UNREACHABLE: 'The server cannot be reached',
   NO_LEADER: 'The cluster has no leader',
   OVERLOADED: 'The server is overloaded',
+  MEMORY_FULL: "The server's memory is full",
   OUTCOME_UNKNOWN: 'The result is unknown',
   FORBIDDEN: 'Your role does not allow this',
   INTERNAL: 'Server error',

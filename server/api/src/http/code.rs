@@ -123,6 +123,9 @@ codes! {
     NoLeader = "NO_LEADER", SERVICE_UNAVAILABLE, "The cluster has no leader";
     /// This node is overloaded or shutting down. Nothing was changed. Retry, on this or another node.
     Overloaded = "OVERLOADED", SERVICE_UNAVAILABLE, "The server is busy";
+    /// A node's memory is nearly full, so the cluster stores nothing new. Heartbeats and releases work. Continue in offline grace
+    /// and retry; the operator must give the nodes more memory.
+    MemoryFull = "MEMORY_FULL", SERVICE_UNAVAILABLE, "The server's memory is full";
     /// This node cannot decrypt its keys yet, and answers no call. Nothing was changed. Retry on another node.
     NodeSealed = "NODE_SEALED", SERVICE_UNAVAILABLE, "The node is sealed";
     /// The identity provider does not respond, and its keys are needed to verify the user's token. Retry later.

@@ -255,6 +255,12 @@ impl From<ProposeError> for ApiError {
                 "This node is overloaded. Nothing was changed. Retry in a second, on this or another node.",
             )
             .retry_after(SOON),
+            ProposeError::MemoryFull => Self::new(
+                Code::MemoryFull,
+                "The license server's memory is nearly full, so it stores nothing new. Try again later, or ask its \
+                 operator to give it more memory.",
+            )
+            .retry_after(Span::from_secs(30)),
             ProposeError::ShuttingDown => Self::new(
                 Code::Overloaded,
                 "This node is shutting down. Nothing was changed. Send the request to another node.",

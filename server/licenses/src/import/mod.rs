@@ -14,6 +14,7 @@ mod differences;
 mod findings;
 mod headings;
 mod key;
+mod memory;
 mod new_license;
 mod plans;
 mod read;

@@ -13,6 +13,7 @@ use super::changes::{Changes, Stages};
 use super::columns::Columns;
 use super::findings::{Findings, listed};
 use super::headings::{Field, meaning};
+use super::memory;
 use super::plans::Plans;
 use super::report::{ImportOption, ImportPreview};
 use super::request::{CHOICES_MAX, ImportRequest};
@@ -21,7 +22,9 @@ use super::wanted::{Context, Wanted};
 
 /// The preview with complete lists and keys, and the steps. They must not be proposed if there is a problem.
 pub(super) fn read(api: &Api, mut request: ImportRequest) -> Result<(ImportPreview, Stages), ApiError> {
+    memory::check_file(api, &request.file)?;
     let (table, mut findings) = (table(&mut request)?, Findings::default());
+    memory::check_rows(api, table.rows.len())?;
     let columns = Columns::of(&table, &request, &mut findings)?;
     let (plans, now) = api.cluster().ledger(|ledger| (Plans::of(ledger), ledger.at()));
     let default_plan = request.plan.as_ref().map(|plan| plans.find(None, pasted::name(plan)));

@@ -16,6 +16,7 @@ use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
 
 use super::changes::{Changes, Stages, Step};
+use super::memory;
 
 /// How many commands are proposed together. Few enough to leave room in the queue for seats.
 const AT_ONCE: usize = 128;
@@ -74,7 +75,11 @@ pub(super) async fn advance(api: &Api, caller: &Caller, stages: &mut Stages) -> 
 async fn propose(api: &Api, caller: &Caller, (row, command): &Step) -> Result<(), ApiError> {
     // Other steps may be committed, so an error must not claim that nothing was changed.
     let applied = api.propose(caller.one_of_many(api, command.clone())).await;
-    let Outcome::Rejected(rejection) = applied.map_err(|_| ProposeError::OutcomeUnknown)?.outcome else {
+    let applied = applied.map_err(|error| match error {
+        ProposeError::MemoryFull => memory::stopped(),
+        _ => ProposeError::OutcomeUnknown.into(),
+    });
+    let Outcome::Rejected(rejection) = applied?.outcome else {
         return Ok(());
     };
     // An earlier attempt of this import may still be running on another node.

@@ -20,6 +20,8 @@ pub struct ApiLimits {
     pub failed_sign_ins_per_minute: u32,
     /// What one customer or license may use.
     pub customers: CustomerLimits,
+    /// The memory that the node may use; `None` if it is not watched.
+    pub memory_bytes: Option<u64>,
 }
 
 impl Default for ApiLimits {
@@ -31,6 +33,7 @@ impl Default for ApiLimits {
             failed_sign_ins_burst: 10,
             failed_sign_ins_per_minute: 10,
             customers: CustomerLimits::default(),
+            memory_bytes: None,
         }
     }
 }

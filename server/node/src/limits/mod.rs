@@ -2,7 +2,7 @@
 //!
 //! Each node decides for itself what it proposes, so the ledger's rules do not depend on them. `budget` limits rates,
 //! `room` the sessions in memory, `streams`, `long_polls` and `turns` what runs at the same time, and `tally` counts who
-//! was limited.
+//! was limited. `memory` protects the node itself.
 
 pub mod budget;
 mod callers;

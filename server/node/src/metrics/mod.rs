@@ -3,6 +3,7 @@
 
 pub(crate) mod billing;
 pub mod encode;
+mod memory;
 pub(crate) mod outboxes;
 pub mod process;
 pub mod service_levels;
@@ -19,6 +20,7 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::{Registry, Unit};
 
+use crate::limits::memory::Memory;
 use crate::workers::Workers;
 use billing::BillingMetrics;
 use encode::{count, whole};
@@ -56,6 +58,7 @@ pub struct Metrics {
     leader_changes: Counter,
     service_levels: ServiceLevels,
     workers: Workers,
+    memory: Memory,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
@@ -114,6 +117,7 @@ impl Metrics {
             connections_max: Gauge::default(),
             leader_changes: Counter::default(),
             workers: Workers::default(),
+            memory: Memory::default(),
         };
         metrics.register();
         // Prometheus misses the first event of a counter that did not exist before it.
@@ -173,6 +177,11 @@ impl Metrics {
         let help = "Elections of a leader that this node has seen, after the first";
         registry.register("raft_leader_changes", help, self.leader_changes.clone());
         registry.register_collector(Box::new(self.workers.clone()));
+        registry.register_collector(Box::new(self.memory.clone()));
+    }
+
+    pub const fn memory(&self) -> &Memory {
+        &self.memory
     }
 
     pub const fn workers(&self) -> &Workers {

@@ -1,4 +1,4 @@
-//! Notices about the failing workers of all nodes.
+//! Notices about the memory and the failing workers of all nodes.
 
 use std::time::Duration;
 
@@ -6,6 +6,7 @@ use futures::future::join_all;
 use licensing::id::NodeId;
 use raft::{Cluster, ClusterStatus, Member};
 use tokio::time::timeout;
+use usher_node::limits::memory::MemoryUse;
 use usher_node::workers::WorkerReport;
 
 use super::about::About;
@@ -13,8 +14,8 @@ use super::about::About;
 /// The status of the cluster is needed most when nodes are down, so it hardly waits for them.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
 
-/// One notice for each worker that has panicked recently.
-pub(super) async fn notices(cluster: &Cluster, status: &ClusterStatus) -> Vec<String> {
+/// One notice for each node with little memory, and for each worker that has panicked recently.
+pub(super) async fn of_nodes(cluster: &Cluster, status: &ClusterStatus) -> Vec<String> {
     let is_up = |member: &&Member| {
         let is_heard = member
             .heard_ms_ago
@@ -28,7 +29,7 @@ pub(super) async fn notices(cluster: &Cluster, status: &ClusterStatus) -> Vec<St
 
 async fn of_node(cluster: &Cluster, node: NodeId) -> Option<Vec<String>> {
     let facts = timeout(ANSWERS_WITHIN, cluster.facts_of(node)).await.ok()??;
-    let workers = About::of(&facts)?.failing_workers?;
+    let about = About::of(&facts)?;
     let node_name = cluster.ledger(|ledger| Some(ledger.node(node)?.name.clone()))?;
     let notice = |WorkerReport { name, panics, failure }| {
         let times = if panics == 1 {
@@ -42,5 +43,8 @@ async fn of_node(cluster: &Cluster, node: NodeId) -> Option<Vec<String>> {
             failure?.trim_end_matches('.')
         ))
     };
-    Some(workers.into_iter().filter_map(notice).collect())
+    let memory = about.memory.and_then(MemoryUse::warning);
+    let memory = memory.map(|warning| format!("Node {node} ({node_name}) {warning}"));
+    let workers = about.failing_workers.into_iter().flatten().filter_map(notice);
+    Some(memory.into_iter().chain(workers).collect())
 }

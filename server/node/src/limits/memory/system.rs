@@ -1,34 +1,35 @@
-//! How many sessions fit into the memory that this process may use.
+//! What the kernel reports about the memory of this process.
 
 use std::path::Path;
 
 use rustix::process::{Resource, getrlimit};
 
-/// What a busy node needs without sessions: caches, connections and the catalogue.
-const BASE_BYTES: u64 = 256 << 20;
+/// `ulimit -d` also counts memory that is reserved and not in use, such as the stacks of threads. This is about how much.
+const UNTOUCHED_BYTES: u64 = 96 << 20;
 
-/// A live session with its indexes. An ended one takes less.
-const SESSION_BYTES: u64 = 768;
-
-/// The room of a node with less memory than it should have.
-const SESSIONS_MIN: u64 = 50_000;
-
-/// The room for sessions on this machine; `None` if the kernel reports no amount of memory.
-pub fn sessions_that_fit() -> Option<u64> {
+/// The bytes that this process may use; `None` if the kernel reports no amount.
+pub fn limit_bytes() -> Option<u64> {
     let read = |path: &Path| std::fs::read_to_string(path).ok();
-    let bytes = limits(read)
-        .into_iter()
-        .chain(getrlimit(Resource::Data).current)
-        .min()?;
-    Some((bytes.saturating_sub(BASE_BYTES) / SESSION_BYTES).max(SESSIONS_MIN))
+    let data = getrlimit(Resource::Data).current;
+    let usable = data.map(|bytes| bytes.saturating_sub(UNTOUCHED_BYTES));
+    limits(read).into_iter().chain(usable).min()
+}
+
+/// The bytes that this process uses. Cached files do not count, because the kernel drops them before it ends a process.
+pub(super) fn used_bytes() -> Option<u64> {
+    let status = std::fs::read_to_string("/proc/self/status").ok()?;
+    let resident = bytes(&status, "RssAnon:").or_else(|| bytes(&status, "VmRSS:"))?;
+    Some(resident + bytes(&status, "VmSwap:").unwrap_or(0))
+}
+
+fn bytes(text: &str, name: &str) -> Option<u64> {
+    let line = text.lines().find_map(|line| line.strip_prefix(name))?;
+    line.trim().strip_suffix(" kB")?.parse::<u64>().ok()?.checked_mul(1_024)
 }
 
 /// The machine's memory, and the limits of this process's control group and of the groups above it, in bytes.
 fn limits(read: impl Fn(&Path) -> Option<String>) -> Vec<u64> {
-    let machine = read(Path::new("/proc/meminfo")).and_then(|text| {
-        let line = text.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
-        line.trim().strip_suffix(" kB")?.parse::<u64>().ok()?.checked_mul(1_024)
-    });
+    let machine = read(Path::new("/proc/meminfo")).and_then(|text| bytes(&text, "MemTotal:"));
     let mut limits = Vec::from_iter(machine);
     for line in read(Path::new("/proc/self/cgroup")).unwrap_or_default().lines() {
         let (root, file, group) = match line.splitn(3, ':').collect::<Vec<_>>()[..] {

@@ -1,0 +1,51 @@
+//! Refuses a table that this node has no memory to read.
+
+use licensing::time::Span;
+use usher_api::Api;
+use usher_api::http::code::Code;
+use usher_api::http::problem::ApiError;
+
+/// The cells of a workbook would fill a text file of up to this many times its size.
+const PACKED_TIMES: usize = 5;
+
+/// The cells of a text file take up to this many times its size.
+const CELLS_PER_FILE_BYTE: usize = 8;
+
+/// What a row takes until its changes are planned.
+const ROW_BYTES: usize = 3_000;
+
+/// Checks a file in base64, before it is read.
+pub(super) fn check_file(api: &Api, file: &str) -> Result<(), ApiError> {
+    // Workbooks are ZIP files.
+    let unpacked = file.len() * if file.starts_with("UEsD") { PACKED_TIMES } else { 1 };
+    check(api, unpacked.min(spreadsheet::BYTES_MAX) * CELLS_PER_FILE_BYTE)
+}
+
+pub(super) fn check_rows(api: &Api, rows: usize) -> Result<(), ApiError> {
+    check(api, rows * ROW_BYTES)
+}
+
+fn check(api: &Api, bytes: usize) -> Result<(), ApiError> {
+    let Some(memory) = api.metrics().memory().latest() else {
+        return Ok(());
+    };
+    let (needed, spare) = (bytes as u64 >> 20, memory.spare_bytes() >> 20);
+    if needed <= spare {
+        return Ok(());
+    }
+    Err(full(format!(
+        "Reading this table takes about {needed} MiB of memory, and the node can spare {spare} MiB. Split the table, or \
+         give the nodes more memory."
+    )))
+}
+
+/// The error of an import that has filled the node.
+pub(super) fn stopped() -> ApiError {
+    let detail = "The import stopped because a node's memory is nearly full. Give the nodes more memory and repeat the \
+                  import: it continues where it stopped.";
+    full(detail.to_owned())
+}
+
+fn full(detail: String) -> ApiError {
+    ApiError::new(Code::MemoryFull, detail).retry_after(Span::from_secs(30))
+}

@@ -1,0 +1,103 @@
+//! A node whose memory is nearly full.
+
+use std::sync::Arc;
+
+use raft::seams::Tcp;
+use serde_json::json;
+use usher_node::limits::ApiLimits;
+
+use crate::support::{Answer, Options, TestServer, free_address, text, until};
+
+fn with_memory(bytes: u64) -> ApiLimits {
+    ApiLimits {
+        memory_bytes: Some(bytes),
+        ..ApiLimits::default()
+    }
+}
+
+/// A node with less memory than it uses, and a second node of its cluster that watches no memory.
+pub(crate) async fn full_and_free(options: Options) -> (TestServer, TestServer) {
+    let api_limits = with_memory(1 << 20);
+    let full = Box::pin(TestServer::with(Options {
+        api_limits,
+        peer_address: free_address(),
+        ..options
+    }))
+    .await;
+    let is_full = async || (full.metric("usher_memory_full").await == Some(1.0)).then_some(());
+    until("the node has measured its memory", is_full).await;
+    let free = Box::pin(full.join()).await;
+    let answers = async || (free.get("/products").await.status == 200).then_some(());
+    until("the second node answers", answers).await;
+    (full, free)
+}
+
+#[tokio::test]
+async fn a_full_node_starts_no_session_and_serves_those_that_run() {
+    let (full, free) = full_and_free(Options::default()).await;
+    let sold = free.sell(json!({"seats": 1})).await;
+    let acquire = json!({"license_key": sold.key, "hardware_id": "running-machine", "request_id": "the-first-request"});
+    let refused = full.public("POST", "/licenses/acquire", &acquire).await;
+    assert_eq!(refused.problem(503, "MEMORY_FULL")["retry_after"], 30);
+
+    let seat = free.public("POST", "/licenses/acquire", &acquire).await.expect(200);
+    let repeated = full.public("POST", "/licenses/acquire", &acquire).await.expect(200);
+    assert_eq!(repeated["session_id"], seat["session_id"]);
+    let rows = full.rows().len();
+    full.acquire(&sold.key, "another-machine")
+        .await
+        .problem(409, "SEAT_LIMIT_REACHED");
+    assert_eq!(full.rows().len(), rows);
+    full.heartbeat(&text(&seat["session_id"])).await.expect(200);
+    full.release(&text(&seat["session_id"])).await.expect(200);
+}
+
+#[tokio::test]
+async fn a_full_node_creates_no_license_and_can_be_administered() {
+    let (full, free) = full_and_free(Options::default()).await;
+    let sold = free.sell(json!({})).await;
+    for (path, new) in [
+        ("/customers", json!({"name": "Bolt"})),
+        ("/licenses", json!({"plan": "pro", "customer": "crm-1"})),
+        (
+            "/licenses",
+            json!({"plan": "pro", "customer": "crm-1", "late_seconds": 60}),
+        ),
+        // "Reference\nB\n"
+        ("/imports", json!({"file": "UmVmZXJlbmNlCkIK", "plan": "pro"})),
+    ] {
+        full.post(path, new).await.problem(503, "MEMORY_FULL");
+    }
+    for node in [&free, &full] {
+        let create = node.request("POST", "/customers").bearer_auth(&node.token);
+        let create = create
+            .header("idempotency-key", "the-same-request")
+            .json(&json!({"name": "Bolt"}));
+        Answer::of(create).await.expect(201);
+    }
+    let revoke = format!("/licenses/{}/revoke", sold.license);
+    full.post(&revoke, json!({"reason": "a flood"})).await.expect(200);
+    let status = free.get("/cluster").await.expect(200).to_string();
+    assert!(
+        status.contains("of its 1 MiB of memory. The cluster refuses new sessions"),
+        "{status}"
+    );
+}
+
+#[tokio::test]
+async fn a_node_with_enough_memory_refuses_while_another_is_full() {
+    let api_limits = with_memory(1 << 40);
+    let large = TestServer::with(Options {
+        api_limits,
+        peer_address: free_address(),
+        ..Options::default()
+    })
+    .await;
+    let answers =
+        async |status| (large.post("/customers", json!({"name": "Bolt"})).await.status == status).then_some(());
+    let small = large.join_with(Arc::new(Tcp), with_memory(1 << 20)).await;
+    until("the large node refuses", || answers(503)).await;
+    assert_eq!(large.metric("usher_memory_full").await, Some(0.0));
+    small.server.shutdown().await;
+    until("the large node accepts again", || answers(201)).await;
+}
