@@ -37,7 +37,7 @@ async fn take(server: &TestServer, key: &str, host: &str) -> Value {
 }
 
 /// Every item of a list, page by page, and the totals in its pages.
-async fn walk(server: &TestServer, path: &str) -> (Vec<Value>, Vec<Option<u64>>) {
+pub(crate) async fn walk(server: &TestServer, path: &str) -> (Vec<Value>, Vec<Option<u64>>) {
     let (mut items, mut totals, mut cursor) = (Vec::new(), Vec::new(), String::new());
     loop {
         let page = server.get(&format!("{path}{cursor}")).await.expect(200);

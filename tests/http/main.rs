@@ -28,6 +28,7 @@ mod identity;
 mod identity_services;
 mod import;
 mod import_doubts;
+mod indexes;
 mod limits;
 mod lists;
 mod loans;

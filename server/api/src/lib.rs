@@ -3,10 +3,11 @@
 //! A handler validates its request, turns secrets into keyed hashes, proposes a command, and converts the outcome into a
 //! response. It must never decide about seats. This crate has no routes.
 //!
-//! Reading order: [`Api`], [`http`] (requests and responses), [`auth`] (who may do what).
+//! Reading order: [`Api`], [`http`] (requests and responses), [`auth`] (who may do what), [`index`] (long lists).
 
 pub mod auth;
 pub mod http;
+pub mod index;
 pub mod license_billing;
 pub mod time_zone;
 
@@ -46,12 +47,13 @@ use auth::shares::Shares;
 use http::middleware::{self, CallIds};
 use http::problem::ApiError;
 use http::trace::Trace;
+use index::{Column, FOLLOW_EVERY, Index, Indexes};
 use license_billing::BillingLookup;
 
 pub use auth::access::access_table;
 pub use http::code::Code;
 pub use http::problem::{FieldError, PROBLEM_JSON, Problem};
-pub use http::sorted_page::folded;
+pub use http::sort_key::folded;
 pub use http::time::Timestamp;
 
 /// The base path of the API.
@@ -109,6 +111,7 @@ struct Inner {
     new_trials: Failures<IpAddr>,
     shares: Shares,
     uses: Uses,
+    indexes: Indexes,
     billing: BillingLookup,
 }
 
@@ -140,6 +143,7 @@ impl Api {
             new_trials: auth::lookup_limit::new_trials(),
             shares: Shares::default(),
             uses: Uses::default(),
+            indexes: Indexes::default(),
             billing,
             config,
         }))
@@ -220,6 +224,23 @@ impl Api {
         }
         self.cluster().barrier().await?;
         Ok(self.cluster().ledger(look))
+    }
+
+    /// The indexes of a list; `None` while this node has no memory to spare for them.
+    pub async fn index<C: Column>(&self) -> Option<Index<'_, C>> {
+        if self.metrics().memory().is_low() {
+            return None;
+        }
+        Some(self.0.indexes.of(self.cluster()).await)
+    }
+
+    /// Keeps the indexes of lists up to date while the server runs, and drops them when memory is low.
+    pub async fn maintain_indexes(self) {
+        loop {
+            tokio::time::sleep(FOLLOW_EVERY).await;
+            let is_memory_low = self.metrics().memory().is_low();
+            self.0.indexes.follow(self.cluster(), is_memory_low).await;
+        }
     }
 
     /// Refuses a `field` that nodes of an earlier cluster version would drop, until all nodes have been upgraded.

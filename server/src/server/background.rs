@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use tokio::task::JoinSet;
+use usher_api::Api;
 use usher_node::backups::create::Source;
 use usher_node::backups::schedule;
 use usher_node::limits::{memory, tally};
@@ -93,6 +94,7 @@ impl Background {
             let billing = (billing.clone(), Arc::clone(metrics));
             self.start("billing", &billing, usher_billing::worker::run);
         }
+        self.start("list-indexes", &subjects.api, Api::maintain_indexes);
         self.start("limit-counts", &(Arc::clone(subjects.api.tally()), worker), tally::run);
     }
 

@@ -1,19 +1,20 @@
 //! Resources that are stored as documents: lookups, versions and lists.
 
-use std::cmp::Reverse;
-
-use licensing::document::Document as Row;
-use licensing::id::{CustomerId, DocumentId, Seq};
-use licensing::time::At;
-use usher_node::documents::{Document, Expected, Stored};
-use usher_node::outbox::{read, rows};
+use licensing::document::DocumentKey;
+use licensing::id::{DocumentId, Seq};
+use licensing::ledger::{Change, Ledger};
+use licensing::row::RowKey;
+use usher_node::documents::{self, Document, Expected, Stored};
+use usher_node::outbox::read;
 
 use super::code::Code;
 use super::page::{Limit, Page};
 use super::problem::ApiError;
 use super::resource::SeenVersion;
+use super::sort_key::{Order, Place, SortKey};
 use super::text::digits;
 use crate::Api;
+use crate::index::{Column, Index, Outdated, Rows};
 
 /// The document with the id in a path.
 pub fn named<T: Document>(api: &Api, id: &str) -> Option<Stored<T>> {
@@ -37,44 +38,120 @@ pub fn expected(seen: SeenVersion, version: u32, revision: Option<Seq>) -> Expec
     }
 }
 
-/// A page of a collection, the newest first. `time` returns `None` for documents that do not belong in the list. With
-/// a `customer`, only documents that mention it are decoded.
-pub async fn newest_first<T: Document + Send + 'static, V>(
+/// A kind of document that is found by its fields.
+pub trait Filtered: Document + 'static {
+    type Field: Copy + PartialEq + Send + Sync;
+
+    fn value(&self, field: Self::Field) -> Option<SortKey>;
+}
+
+/// The values that documents must have. A field without a value is ignored.
+type Wanted<T> = [(<T as Filtered>::Field, Option<SortKey>)];
+
+struct DocumentColumn<T: Filtered>(T::Field);
+
+impl<T: Filtered> Copy for DocumentColumn<T> {}
+
+impl<T: Filtered> Clone for DocumentColumn<T> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<T: Filtered> PartialEq for DocumentColumn<T> {
+    fn eq(&self, other: &Self) -> bool {
+        self.0 == other.0
+    }
+}
+
+impl<T: Filtered> Column for DocumentColumn<T> {
+    type Id = DocumentId;
+
+    const IS_ALWAYS_INDEXED: bool = true;
+
+    fn ids(ledger: &Ledger, after: Option<DocumentId>) -> impl Iterator<Item = DocumentId> {
+        ledger.documents(T::COLLECTION, after).map(|row| row.key.id)
+    }
+
+    fn exists(ledger: &Ledger, id: DocumentId) -> bool {
+        let collection = T::COLLECTION;
+        ledger.document(DocumentKey { collection, id }).is_some()
+    }
+
+    fn key(self, ledger: &Ledger, id: DocumentId) -> Option<SortKey> {
+        documents::get::<T>(ledger, id)?.value.value(self.0)
+    }
+
+    fn outdated_by(_: &Ledger, change: Change) -> Outdated<Self> {
+        match change {
+            Change::Row(RowKey::Document(key)) if key.collection == T::COLLECTION => Outdated::One(key.id),
+            _ => Outdated::None,
+        }
+    }
+}
+
+async fn select<'a, T: Filtered>(api: &'a Api, wanted: &Wanted<T>) -> (Index<'a, DocumentColumn<T>>, Rows) {
+    let values: Vec<_> = wanted
+        .iter()
+        .map(|(field, key)| (DocumentColumn(*field), *key))
+        .collect();
+    let mut index = api.0.indexes.of(api.cluster()).await;
+    let rows = index.with(&values).await;
+    (index, rows)
+}
+
+/// A document may have changed since the index was read.
+fn read_if_wanted<T: Filtered>(api: &Api, id: DocumentId, wanted: &Wanted<T>) -> Option<Stored<T>> {
+    let stored = read::<T>(api.cluster(), id)?;
+    let matches = wanted
+        .iter()
+        .all(|(field, key)| key.is_none() || stored.value.value(*field) == *key);
+    matches.then_some(stored)
+}
+
+/// The documents that have the wanted values, in id order. Each is read when the result is iterated.
+pub async fn matching<'a, T: Filtered>(
+    api: &'a Api,
+    wanted: &Wanted<T>,
+    after: Option<DocumentId>,
+) -> Box<dyn Iterator<Item = T> + Send + 'a> {
+    if wanted.iter().all(|(_, key)| key.is_none()) {
+        return Box::new(documents::each(api.cluster(), after).map(|stored| stored.value));
+    }
+    let ((index, rows), wanted) = (select::<T>(api, wanted).await, wanted.to_vec());
+    let ids = index.into_ids(&rows).into_iter().filter(move |id| Some(*id) > after);
+    Box::new(ids.filter_map(move |id| Some(read_if_wanted::<T>(api, id, &wanted)?.value)))
+}
+
+/// A page of the documents that have the wanted values, the newest first. `time` is a field in milliseconds.
+pub async fn newest_first<T: Filtered, V>(
     api: &Api,
-    customer: Option<CustomerId>,
     limit: Limit,
     cursor: Option<&str>,
-    time: impl Fn(&T) -> Option<At> + Send + 'static,
+    time: T::Field,
+    wanted: &Wanted<T>,
     view: impl Fn(Stored<T>) -> V,
 ) -> Result<Page<V>, ApiError> {
     let invalid = || ApiError::field("cursor", "expected the next_cursor of the previous page");
     let before = cursor.map(|text| position(text).ok_or_else(invalid)).transpose()?;
-    let turn = api.read_turn(customer).await?;
-    let mention = customer.map(|id| serde_json::json!(id).to_string());
-    let rows = rows::<T>(api.cluster()).await;
-    let select = move || {
-        let _turn = turn;
-        let placed = |row| Some(((time(&Stored::decode(row)?.value)?, row.key.id), row));
-        let may_match = |row: &&Row| mention.as_ref().is_none_or(|id| row.body.contains(id));
-        let mut found: Vec<_> = rows.iter().filter(may_match).filter_map(placed).collect();
-        found.retain(|(place, _)| before.is_none_or(|before| *place < before));
-        found.sort_unstable_by_key(|(place, _)| Reverse(*place));
-        let last = (found.len() > limit.get()).then(|| found[limit.get() - 1].0);
-        let page = found
-            .iter()
-            .take(limit.get())
-            .filter_map(|(_, row)| Stored::decode(row));
-        (page.collect::<Vec<_>>(), last)
-    };
-    let (page, last) = tokio::task::spawn_blocking(select).await.map_err(ApiError::internal)?;
+    let (index, rows) = select::<T>(api, wanted).await;
+    let mut found = index
+        .first(&rows, (DocumentColumn(time), Order::Desc), before, limit.get() + 1)
+        .await;
+    let more = found.len() > limit.get();
+    found.truncate(limit.get());
+    let documents = found.iter().filter_map(|(_, id)| read_if_wanted(api, *id, wanted));
     Ok(Page {
-        items: page.into_iter().map(view).collect(),
-        next_cursor: last.map(|(at, id)| format!("{}.{id}", at.ms())),
+        items: documents.map(view).collect(),
+        next_cursor: found
+            .last()
+            .filter(|_| more)
+            .map(|(time, id)| format!("{}.{id}", time.parts().0)),
         total: None,
     })
 }
 
-fn position(cursor: &str) -> Option<(At, DocumentId)> {
+fn position(cursor: &str) -> Option<Place<DocumentId>> {
     let (ms, id) = cursor.split_once('.')?;
-    Some((At::from_ms(digits(ms)?), id.parse().ok()?))
+    Some((SortKey::number(digits::<u64>(ms)?), id.parse().ok()?))
 }

@@ -23,6 +23,7 @@ pub mod return_to;
 pub mod sealed;
 pub mod seat_text;
 pub mod sharing_refusals;
+pub mod sort_key;
 pub mod sorted_page;
 pub mod text;
 pub mod time;

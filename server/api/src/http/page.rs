@@ -22,7 +22,7 @@ use super::time::Timestamp;
 use crate::Api;
 
 /// Rows that are read while the ledger is locked, so that a selective filter does not delay commands.
-pub const ROWS_PER_LOCK: usize = 2_000;
+pub const ROWS_PER_LOCK: usize = 500;
 
 /// Rows that one call reads. With a selective filter the page ends there, possibly short, with a cursor for the next
 /// page.

@@ -1,176 +1,23 @@
-//! Sorted lists. Every row is read, a limited number per lock, and the first matching rows after the cursor are kept. A
-//! page therefore costs the same wherever it starts, and no sort order needs its own index.
+//! Pages of lists that can be sorted.
+//!
+//! A page comes from an [index](crate::index) if that knows exactly which rows match. Otherwise every row that may match
+//! is read, a limited number per lock, and the first matching ones after the cursor are kept.
 
 use std::cmp::Ordering;
-use std::fmt::{Display, Write as _};
+use std::fmt::Display;
 use std::str::FromStr;
 
 use axum::Json as Answer;
-use icu_normalizer::properties::{CanonicalDecompositionBorrowed, Decomposed};
 use licensing::ledger::Ledger;
-use licensing::time::At;
-use serde::Deserialize;
-use utoipa::ToSchema;
 
 use super::page::{Filling, Limit, Listed, Page, ROWS_PER_LOCK, fill, list, read_cursor, read_id};
 use super::problem::ApiError;
+use super::sort_key::{Order, Place, SortKey, cursor_at, read_place};
 use crate::Api;
+use crate::index::{Column, Index, Rows};
 
-/// How many bytes of a text are compared. Rows with equal keys are sorted by id.
-const KEY_BYTES_MAX: usize = 64;
-
-/// The sort direction.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Order {
-    /// Ascending: smallest or oldest first.
-    #[default]
-    Asc,
-    /// Descending: largest or newest first.
-    Desc,
-}
-
-impl Order {
-    fn compare<K: Ord>(self, one: &K, other: &K) -> Ordering {
-        match self {
-            Self::Asc => one.cmp(other),
-            Self::Desc => other.cmp(one),
-        }
-    }
-}
-
-/// A sort key: bytes whose order is the order of the values. They are stored inline and padded with zeros, because a
-/// key is created for every row of a list.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct SortKey {
-    bytes: [u8; KEY_BYTES_MAX],
-    len: usize,
-}
-
-impl SortKey {
-    /// Takes the first bytes, up to the maximum.
-    fn of(bytes: &[u8]) -> Self {
-        let len = bytes.len().min(KEY_BYTES_MAX);
-        let mut key = Self {
-            bytes: [0; KEY_BYTES_MAX],
-            len,
-        };
-        key.bytes[..len].copy_from_slice(&bytes[..len]);
-        key
-    }
-
-    /// The key of a text, ignoring case and diacritics: `École` is next to `ecole`. The text with its diacritics
-    /// follows as a tie-breaker.
-    pub fn text(text: &str) -> Self {
-        if text.is_ascii() {
-            let mut key = Self::of(text.as_bytes());
-            key.bytes.make_ascii_lowercase();
-            return key;
-        }
-        let mut key = Self::of(&[]);
-        let mut has_room = push_bare(text, |character| key.push(character)) && key.push('\0');
-        for character in text.chars() {
-            if !has_room {
-                break;
-            }
-            has_room = push_lower(character, &mut |character| key.push(character));
-        }
-        key
-    }
-
-    /// Adds as many bytes of a character as fit. Returns whether there is room for more.
-    fn push(&mut self, character: char) -> bool {
-        let mut bytes = [0; 4];
-        for byte in character.encode_utf8(&mut bytes).bytes() {
-            if self.len == KEY_BYTES_MAX {
-                return false;
-            }
-            self.bytes[self.len] = byte;
-            self.len += 1;
-        }
-        self.len < KEY_BYTES_MAX
-    }
-
-    pub fn number(number: impl Into<u64>) -> Self {
-        Self::of(&number.into().to_be_bytes())
-    }
-
-    fn as_bytes(&self) -> &[u8] {
-        &self.bytes[..self.len]
-    }
-
-    /// The key of an end time. Rows without an end come last.
-    pub fn end(end: Option<At>) -> Self {
-        Self::number(end.map_or(u64::MAX, At::ms))
-    }
-}
-
-/// A text in lower case and without diacritics.
-pub fn folded(text: &str) -> String {
-    let mut bare = String::with_capacity(text.len());
-    push_bare(text, |character| {
-        bare.push(character);
-        true
-    });
-    bare
-}
-
-/// Like [`folded`], but passes each character to `push` until it returns false. Returns whether all fitted. Works
-/// character by character, without a copy of the text: a list of ten thousand names is sorted again for every page.
-fn push_bare(text: &str, mut push: impl FnMut(char) -> bool) -> bool {
-    let mut letters = text.chars().filter(|character| !is_mark(*character));
-    letters.all(|letter| push_lower(unmarked(letter), &mut push))
-}
-
-fn push_lower(character: char, push: &mut impl FnMut(char) -> bool) -> bool {
-    if character.is_ascii() {
-        return push(character.to_ascii_lowercase());
-    }
-    character.to_lowercase().all(push)
-}
-
-const DECOMPOSITION: CanonicalDecompositionBorrowed<'static> = CanonicalDecompositionBorrowed::new();
-
-/// A letter without diacritics.
-fn unmarked(mut letter: char) -> char {
-    while !letter.is_ascii() {
-        letter = match DECOMPOSITION.decompose(letter) {
-            Decomposed::Singleton(same) => same,
-            Decomposed::Expansion(base, mark) if is_mark(mark) => base,
-            Decomposed::Expansion(..) | Decomposed::Default => break,
-        };
-    }
-    letter
-}
-
-fn is_mark(character: char) -> bool {
-    matches!(character, '\u{300}'..='\u{36f}')
-}
-
-/// The position where a page of a sorted list ends.
-pub type Place<K> = (SortKey, K);
-
-/// A position as a cursor: the sort key in hexadecimal, and the row's id.
-fn cursor_at<K: Display>((key, id): &Place<K>) -> String {
-    let key = key.as_bytes();
-    let mut cursor = String::with_capacity(2 * key.len() + 1);
-    for byte in key {
-        // Writing to a String cannot fail.
-        let _ = write!(cursor, "{byte:02x}");
-    }
-    cursor + &format!(".{id}")
-}
-
-/// Parses such a cursor.
-pub fn read_place<K>(text: &str, read: impl Fn(&str) -> Option<K>) -> Option<Place<K>> {
-    let (hex, id) = text.split_once('.')?;
-    let pairs = hex.as_bytes().chunks(2);
-    let key: Option<Vec<u8>> = pairs
-        .map(|pair| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok())
-        .collect();
-    let key = key.filter(|key| key.len() <= KEY_BYTES_MAX && hex.len() % 2 == 0)?;
-    Some((SortKey::of(&key), read(id)?))
-}
+/// If one of this many rows may match, reading rows in id order fills a page sooner than collecting all their ids.
+const COMMON_FROM: u64 = 32;
 
 /// Parses the cursor of a sorted list. Rejects the cursor of a list in id order, which has no sort key.
 pub fn read_place_cursor<K: FromStr>(cursor: Option<&str>) -> Result<Option<Place<K>>, ApiError> {
@@ -210,52 +57,115 @@ impl<K: Copy + Ord> Best<K> {
     }
 }
 
-/// A field by which the rows of a list can be sorted.
-pub trait SortBy<R>: Copy {
-    fn key(self, ledger: &Ledger, row: &R) -> SortKey;
+/// Where the rows of a page are found.
+pub enum Source<'a, C: Column> {
+    /// Any row may match.
+    All,
+    /// Only the rows with these ids, which are in order.
+    Among(Vec<C::Id>),
+    /// Only these rows.
+    Candidates(Index<'a, C>, Rows),
+    /// Exactly these rows match.
+    Matches(Index<'a, C>, Rows),
+}
+
+impl<'a, C: Column> Source<'a, C> {
+    /// The rows with these values that may contain a text. A plain list in id order needs no index.
+    pub async fn indexed(api: &'a Api, is_sorted: bool, values: &[(C, Option<SortKey>)], search: Option<&str>) -> Self {
+        let search = search.filter(|text| !text.is_empty());
+        if !is_sorted && search.is_none() && values.iter().all(|(_, key)| key.is_none()) {
+            return Self::All;
+        }
+        let Some(mut index) = api.index().await else {
+            return Self::All;
+        };
+        let mut rows = index.with(values).await;
+        let Some(text) = search else {
+            return Self::Matches(index, rows);
+        };
+        rows &= index.search(text).await;
+        Self::Candidates(index, rows)
+    }
 }
 
 /// A page of the matching rows, in the requested order or else in id order.
-pub async fn list_by<R: Listed<Id: FromStr>, S: SortBy<R>, T>(
+pub async fn list_by<R: Listed<Id: FromStr>, C: Column<Id = R::Id>, T>(
     api: &Api,
+    source: Source<'_, C>,
     limit: Limit,
     cursor: Option<&str>,
-    sort: Option<(S, Order)>,
+    sort: Option<(C, Order)>,
     matches: impl Fn(&Ledger, &R) -> bool,
     show: impl Fn(&Ledger, &R) -> Option<T>,
 ) -> Result<Answer<Page<T>>, ApiError> {
     let show = |ledger: &Ledger, row: &R| matches(ledger, row).then(|| show(ledger, row)).flatten();
-    let Some((sort, order)) = sort else {
-        return list(api, limit, read_cursor(cursor, read_id)?, show).await;
+    let Some((column, order)) = sort else {
+        return by_id(api, source, limit, cursor, show).await;
     };
-    let key = |ledger: &Ledger, row: &R| matches(ledger, row).then(|| sort.key(ledger, row));
-    sorted(api, limit, order, read_place_cursor(cursor)?, key, show).await
+    let after = read_place_cursor(cursor)?;
+    let key = |ledger: &Ledger, row: &R| matches(ledger, row).then(|| column.key(ledger, row.id())).flatten();
+    let ids = match source {
+        Source::All => return sorted(api, limit, order, after, key, show).await,
+        Source::Among(ids) => ids,
+        Source::Candidates(index, rows) => index.into_ids(&rows),
+        Source::Matches(index, rows) => {
+            let found = index.first(&rows, (column, order), after, limit.get() + 1).await;
+            return Ok(page(api, limit, found, rows.len(), |ledger, id| {
+                show(ledger, R::find(ledger, id)?)
+            }));
+        }
+    };
+    sorted_among(api, &ids, limit, order, after, key, show).await
 }
 
-/// Like [`list_by`], but reads only the rows with these ids, which are in order.
-pub async fn list_among<R: Listed<Id: FromStr>, S: SortBy<R>, T>(
+async fn by_id<R: Listed<Id: FromStr>, C: Column<Id = R::Id>, T>(
+    api: &Api,
+    source: Source<'_, C>,
+    limit: Limit,
+    cursor: Option<&str>,
+    show: impl Fn(&Ledger, &R) -> Option<T>,
+) -> Result<Answer<Page<T>>, ApiError> {
+    let after = read_cursor(cursor, read_id)?;
+    let ids = match source {
+        Source::All => None,
+        Source::Among(ids) => Some(ids),
+        Source::Candidates(index, rows) | Source::Matches(index, rows) => {
+            (rows.len() * COMMON_FROM < index.len()).then(|| index.into_ids(&rows))
+        }
+    };
+    let Some(ids) = ids else {
+        return list(api, limit, after, show).await;
+    };
+    let look = |ledger: &Ledger, last, filling: &mut Filling<R::Id, T>| {
+        let item = |id| show(ledger, R::find(ledger, id)?);
+        let _ = ids_after(&ids, last).try_for_each(|id| filling.look_at(id, item(id)));
+    };
+    fill(api, limit, after.map(|id| id.0), |id| id.to_string(), look)
+        .await
+        .map(Answer)
+}
+
+/// The ids that follow `last`, of ids that are in order.
+pub fn ids_after<K: Copy + Ord>(ids: &[K], last: Option<K>) -> impl Iterator<Item = K> {
+    ids[ids.partition_point(|id| Some(*id) <= last)..].iter().copied()
+}
+
+/// Like [`sorted`], but reads only the rows with these ids, which are in order.
+pub async fn sorted_among<R: Listed, T>(
     api: &Api,
     ids: &[R::Id],
     limit: Limit,
-    cursor: Option<&str>,
-    sort: Option<(S, Order)>,
-    matches: impl Fn(&Ledger, &R) -> bool,
+    order: Order,
+    after: Option<Place<R::Id>>,
+    mut key: impl FnMut(&Ledger, &R) -> Option<SortKey>,
     show: impl Fn(&Ledger, &R) -> Option<T>,
 ) -> Result<Answer<Page<T>>, ApiError> {
-    let after = |last: Option<R::Id>| ids[ids.partition_point(|id| Some(*id) <= last)..].iter().copied();
-    let item = |ledger: &Ledger, id| show(ledger, R::find(ledger, id).filter(|row| matches(ledger, row))?);
-    let Some((sort, order)) = sort else {
-        let last = read_cursor(cursor, read_id)?.map(|id| id.0);
-        let look = |ledger: &Ledger, last, filling: &mut Filling<R::Id, T>| {
-            let _ = after(last).try_for_each(|id| filling.look_at(id, item(ledger, id)));
-        };
-        return fill(api, limit, last, |id| id.to_string(), look).await.map(Answer);
-    };
     let look = |ledger: &Ledger, last| {
-        let key = |id| Some(sort.key(ledger, R::find(ledger, id).filter(|row| matches(ledger, row))?));
-        after(last).take(ROWS_PER_LOCK).map(|id| (id, key(id))).collect()
+        let keyed = |id| (id, R::find(ledger, id).and_then(|row| key(ledger, row)));
+        ids_after(ids, last).take(ROWS_PER_LOCK).map(keyed).collect()
     };
-    sorted_by(api, limit, order, read_place_cursor(cursor)?, look, item).await
+    let row = |ledger: &Ledger, id| show(ledger, R::find(ledger, id)?);
+    sorted_by(api, limit, order, after, look, row).await
 }
 
 /// A sorted page of rows, with the total number of matches. `key` returns a row's sort key, or `None` if it does not
@@ -317,16 +227,25 @@ pub async fn sorted_by<K: Copy + Ord + Display, T>(
         tokio::task::yield_now().await;
     }
     best.settle();
-    let more = best.found.len() > limit.get();
-    best.found.truncate(limit.get());
-    let items = api
-        .cluster()
-        .ledger(|ledger| best.found.iter().filter_map(|(_, id)| show(ledger, *id)).collect());
-    Ok(Answer(Page {
-        items,
-        next_cursor: best.found.last().filter(|_| more).map(cursor_at),
-        total: Some(best.total),
-    }))
+    Ok(page(api, limit, best.found, best.total, show))
+}
+
+/// The page of the rows that were found. One more than the limit shows that there is a next page.
+fn page<K: Copy + Display, T>(
+    api: &Api,
+    limit: Limit,
+    mut found: Vec<Place<K>>,
+    total: u64,
+    show: impl Fn(&Ledger, K) -> Option<T>,
+) -> Answer<Page<T>> {
+    let more = found.len() > limit.get();
+    found.truncate(limit.get());
+    let items = |ledger: &Ledger| found.iter().filter_map(|(_, id)| show(ledger, *id)).collect();
+    Answer(Page {
+        items: api.cluster().ledger(items),
+        next_cursor: found.last().filter(|_| more).map(cursor_at),
+        total: Some(total),
+    })
 }
 
 #[cfg(test)]
@@ -366,68 +285,5 @@ mod tests {
         assert_eq!(pages(&keys, Order::Desc, 3), [vec![2, 6, 5], vec![3, 0, 1], vec![4]]);
         assert_eq!(pages(&keys, Order::Asc, 7).len(), 1);
         assert_eq!(pages(&[], Order::Desc, 3), [Vec::<usize>::new()]);
-    }
-
-    #[test]
-    fn a_cursor_round_trips() {
-        let place = (SortKey::text("Ärzte & Co"), 17_u64);
-        let text = cursor_at(&place);
-        let read = |text: &str| read_place(text, |id| id.parse::<u64>().ok());
-        assert_eq!(read(&text), Some(place));
-        assert_eq!(read(".17"), Some((SortKey::of(&[]), 17)));
-        assert_eq!(read(&format!("{}.17", "61".repeat(KEY_BYTES_MAX + 1))), None);
-        assert_eq!(
-            (read("a.17"), read("zz.17"), read("aa17"), read("aa.x")),
-            (None, None, None, None)
-        );
-    }
-
-    #[test]
-    fn diacritics_are_ignored_except_between_equal_texts() {
-        let mut names = [
-            "Zoo",
-            "Élan",
-            "fuji",
-            "École",
-            "apple",
-            "E\u{301}cole B",
-            "Ecole",
-            "Ecole A",
-        ];
-        names.sort_by_cached_key(|name| SortKey::text(name));
-        assert_eq!(
-            names,
-            [
-                "apple",
-                "Ecole",
-                "École",
-                "Ecole A",
-                "E\u{301}cole B",
-                "Élan",
-                "fuji",
-                "Zoo"
-            ]
-        );
-        assert_eq!(
-            (folded("Ế ǅ İ가"), folded("\u{212b}")),
-            ("e ǆ i가".to_owned(), "a".to_owned())
-        );
-        let long = "é".repeat(KEY_BYTES_MAX);
-        assert_eq!(SortKey::text(&long).as_bytes(), "e".repeat(KEY_BYTES_MAX).as_bytes());
-        // A character that fits only in part still counts for the order.
-        let wide = |last: &str| SortKey::text(&("x".repeat(KEY_BYTES_MAX - 2) + last));
-        assert!(wide("a") < wide("日"));
-        // Texts that differ only in diacritics have different keys, so a page can end between them.
-        assert!(SortKey::text("Ecole") < SortKey::text("École"));
-    }
-
-    #[test]
-    fn texts_sort_without_case_and_numbers_by_value() {
-        assert!(SortKey::text("alpha") < SortKey::text("Beta"));
-        assert!(SortKey::text("alpha") < SortKey::text("alphabet"));
-        assert_eq!(SortKey::text("ALPHA"), SortKey::text("alpha"));
-        assert_eq!(SortKey::text("ÄRZTE"), SortKey::text("ärzte"));
-        assert!(SortKey::number(9_u32) < SortKey::number(10_u32));
-        assert!(SortKey::end(Some(At::from_ms(5))) < SortKey::end(None));
     }
 }

@@ -69,7 +69,7 @@ fn calculate(api: &Api, at: Option<Timestamp>) -> SalesFigures {
     let at_risk = sales.at_risk();
     let view =
         |of: &Summary| cluster.ledger(|ledger| Some(Subscription::of(ledger, Record::of(ledger, &of.id)?.value)));
-    let alerts = payments::all(api, None)
+    let alerts = payments::all(api)
         .filter_map(|payment| cluster.ledger(|ledger| payment.alert(ledger).map(|_| PaymentView::of(ledger, payment))));
     SalesFigures {
         at: Timestamp(at),

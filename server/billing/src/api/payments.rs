@@ -4,14 +4,15 @@ use axum::extract::State;
 use licensing::id::{self, DocumentId};
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
-use tokio::task::coop::consume_budget;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::http::document::{Filtered, matching};
 use usher_api::http::extract::Query;
 use usher_api::http::id::{CustomerId, Id, LicenseId, PlanId};
 use usher_api::http::page::{Limit, Page, read_cursor};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
+use usher_api::http::sort_key::SortKey;
 use usher_api::http::time::Timestamp;
 use usher_node::documents::{self, id_of};
 use utoipa::{IntoParams, ToSchema};
@@ -89,11 +90,33 @@ pub(super) fn of_license(ledger: &Ledger, caller: &Caller, license: id::LicenseI
 }
 
 /// The payments of the present mode.
-pub(super) fn all(api: &Api, after: Option<DocumentId>) -> impl Iterator<Item = Payment> {
+pub(super) fn all(api: &Api) -> impl Iterator<Item = Payment> {
     let live = api.cluster().ledger(Settings::of).live;
-    documents::each::<Payment>(api.cluster(), after)
+    documents::each::<Payment>(api.cluster(), None)
         .map(|payment| payment.value)
         .filter(move |payment| payment.live == live)
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct ByCustomer;
+
+impl Filtered for Payment {
+    type Field = ByCustomer;
+
+    fn value(&self, _: ByCustomer) -> Option<SortKey> {
+        Some(SortKey::customer(self.order.customer))
+    }
+}
+
+/// The payments of the present mode, of one customer if that is given.
+async fn payments(
+    api: &Api,
+    customer: Option<id::CustomerId>,
+    after: Option<DocumentId>,
+) -> impl Iterator<Item = Payment> {
+    let live = api.cluster().ledger(Settings::of).live;
+    let found = matching::<Payment>(api, &[(ByCustomer, customer.map(SortKey::customer))], after).await;
+    found.filter(move |payment| payment.live == live)
 }
 
 /// Whether a bank debit for the same thing has not arrived yet.
@@ -101,14 +124,10 @@ pub(super) async fn is_pending(api: &Api, order: &Order) -> bool {
     let (now, subject) = (api.cluster().ledger(Ledger::at), |of: &Order| {
         (of.customer, of.plan, of.buys, of.license)
     });
-    for payment in all(api, None) {
+    payments(api, Some(order.customer), None).await.any(|payment| {
         let is_expected = payment.state == PaymentState::Pending && now.since(payment.paid_at) < DEBIT_MAX;
-        if is_expected && subject(&payment.order) == subject(order) {
-            return true;
-        }
-        consume_budget().await;
-    }
-    false
+        is_expected && subject(&payment.order) == subject(order)
+    })
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -134,16 +153,14 @@ pub(crate) async fn list_payments(
     Query(query): Query<PaymentQuery>,
 ) -> Result<Resource<Page<PaymentView>>, ApiError> {
     let mut page = Page::<PaymentView>::whole(Vec::new());
-    for payment in all(&api, read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?) {
-        if caller.sees(payment.order.customer) {
-            if page.items.len() == query.limit.get() {
-                page.next_cursor = page.items.last().map(|last| id_of(&[&last.id]).to_string());
-                break;
-            }
-            page.items
-                .push(api.cluster().ledger(|ledger| PaymentView::of(ledger, payment)));
+    let after = read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?;
+    for payment in payments(&api, caller.customer(), after).await {
+        if page.items.len() == query.limit.get() {
+            page.next_cursor = page.items.last().map(|last| id_of(&[&last.id]).to_string());
+            break;
         }
-        consume_budget().await;
+        page.items
+            .push(api.cluster().ledger(|ledger| PaymentView::of(ledger, payment)));
     }
     Ok(Resource::plain(page))
 }

@@ -4,16 +4,17 @@ use axum::extract::State;
 use licensing::id::DocumentId;
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
-use tokio::task::coop::consume_budget;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::http::document::{Filtered, matching};
 use usher_api::http::extract::Query;
 use usher_api::http::id::{CustomerId, Id, LicenseId, PlanId};
 use usher_api::http::page::{Limit, Page, read_cursor};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
+use usher_api::http::sort_key::SortKey;
 use usher_api::http::time::Timestamp;
-use usher_node::documents::{self, id_of};
+use usher_node::documents::id_of;
 use utoipa::{IntoParams, ToSchema};
 
 use super::state::BillingApi;
@@ -89,11 +90,37 @@ impl Subscription {
     }
 }
 
-/// The records of the present mode.
-pub(super) fn records(api: &Api, after: Option<DocumentId>) -> impl Iterator<Item = Record> {
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum RecordField {
+    Customer,
+    State,
+}
+
+impl Filtered for Record {
+    type Field = RecordField;
+
+    fn value(&self, field: RecordField) -> Option<SortKey> {
+        match field {
+            RecordField::Customer => self.customer.map(SortKey::customer),
+            RecordField::State => Some(SortKey::number(self.standing.state as u8)),
+        }
+    }
+}
+
+/// The records of the present mode, of one customer and in one state if those are given.
+async fn records(
+    api: &Api,
+    customer: Option<licensing::id::CustomerId>,
+    state: Option<SubscriptionState>,
+    after: Option<DocumentId>,
+) -> impl Iterator<Item = Record> {
     let live = api.cluster().ledger(Settings::of).live;
-    documents::each::<Record>(api.cluster(), after)
-        .map(|record| record.value)
+    let wanted = [
+        (RecordField::Customer, customer.map(SortKey::customer)),
+        (RecordField::State, state.map(|state| SortKey::number(state as u8))),
+    ];
+    matching::<Record>(api, &wanted, after)
+        .await
         .filter(move |record| record.live == live)
 }
 
@@ -126,17 +153,14 @@ pub(crate) async fn list_subscriptions(
     Query(query): Query<SubscriptionQuery>,
 ) -> Result<Resource<Page<Subscription>>, ApiError> {
     let mut page = Page::<Subscription>::whole(Vec::new());
-    for record in records(&api, read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?) {
-        let is_visible = caller.customer().is_none() || caller.customer() == record.customer;
-        if is_visible && query.state.is_none_or(|state| state == record.standing.state) {
-            if page.items.len() == query.limit.get() {
-                page.next_cursor = page.items.last().map(|last| id_of(&[&last.id]).to_string());
-                break;
-            }
-            page.items
-                .push(api.cluster().ledger(|ledger| Subscription::of(ledger, record)));
+    let after = read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?;
+    for record in records(&api, caller.customer(), query.state, after).await {
+        if page.items.len() == query.limit.get() {
+            page.next_cursor = page.items.last().map(|last| id_of(&[&last.id]).to_string());
+            break;
         }
-        consume_budget().await;
+        page.items
+            .push(api.cluster().ledger(|ledger| Subscription::of(ledger, record)));
     }
     Ok(Resource::plain(page))
 }
@@ -146,11 +170,7 @@ pub(super) async fn has_subscription(
     customer: licensing::id::CustomerId,
     matches: impl Fn(&Record) -> bool,
 ) -> bool {
-    for record in records(api, None) {
-        if record.customer == Some(customer) && matches(&record) {
-            return true;
-        }
-        tokio::task::coop::consume_budget().await;
-    }
-    false
+    records(api, Some(customer), None, None)
+        .await
+        .any(|record| matches(&record))
 }

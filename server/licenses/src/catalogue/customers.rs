@@ -1,12 +1,15 @@
 //! Customers: the organisations and people that hold licenses.
 
+use std::collections::BTreeSet;
+
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::catalogue::Customer as Row;
 use licensing::command::{Command, CreateCustomer, UpdateCustomer};
 use licensing::id::CustomerId;
-use licensing::ledger::Ledger;
+use licensing::ledger::{Change, Ledger};
 use licensing::outcome::Kind;
+use licensing::row::RowKey;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -18,9 +21,11 @@ use usher_api::http::page::{Limit, Page, contains};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::{Edit, Resource, SeenVersion};
-use usher_api::http::sorted_page::{Order, SortBy, SortKey, list_by};
+use usher_api::http::sort_key::{Order, SortKey};
+use usher_api::http::sorted_page::{Source, list_by};
 use usher_api::http::text::{Handle, Name, Reference, Search};
 use usher_api::http::time::Timestamp;
+use usher_api::index::{Column, Outdated};
 use utoipa::{IntoParams, ToSchema};
 
 use super::license_status::Status;
@@ -131,7 +136,7 @@ pub(crate) struct CustomerQuery {
 }
 
 /// The sort fields for customers.
-#[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum CustomerSort {
     /// The name.
@@ -144,27 +149,73 @@ pub enum CustomerSort {
     InUse,
 }
 
-impl SortBy<Row> for CustomerSort {
-    fn key(self, ledger: &Ledger, customer: &Row) -> SortKey {
-        let licenses = || ledger.license_ids_of(customer.id);
-        match self {
-            Self::Name => SortKey::text(&customer.name),
-            Self::Created => SortKey::number(customer.created_at.ms()),
+impl Column for CustomerSort {
+    type Id = CustomerId;
+
+    fn ids(ledger: &Ledger, after: Option<CustomerId>) -> impl Iterator<Item = CustomerId> {
+        ledger.customers(after).map(|customer| customer.id)
+    }
+
+    fn exists(ledger: &Ledger, id: CustomerId) -> bool {
+        ledger.customer(id).is_some()
+    }
+
+    fn key(self, ledger: &Ledger, id: CustomerId) -> Option<SortKey> {
+        let licenses = || ledger.license_ids_of(id);
+        Some(match self {
+            Self::Name => SortKey::text(&ledger.customer(id)?.name),
+            Self::Created => SortKey::number(ledger.customer(id)?.created_at.ms()),
             Self::Licenses => SortKey::number(licenses().count() as u64),
             Self::InUse => SortKey::number(licenses().map(|id| u64::from(ledger.seats_in_use(id))).sum::<u64>()),
+        })
+    }
+
+    fn texts(ledger: &Ledger, id: CustomerId, found: impl FnMut(&str)) {
+        ledger.customer(id).into_iter().flat_map(texts).for_each(found);
+    }
+
+    fn outdated_by(ledger: &Ledger, change: Change) -> Outdated<Self> {
+        match change {
+            Change::Row(RowKey::Customer(id)) => Outdated::One(id),
+            Change::Sessions(id) | Change::Row(RowKey::License(id) | RowKey::Activation(id, _)) => ledger
+                .license(id)
+                .map_or(Outdated::None, |license| Outdated::One(license.customer)),
+            Change::Row(_) => Outdated::None,
         }
     }
 }
 
+/// The texts that a search looks at.
+fn texts(customer: &Row) -> impl Iterator<Item = &str> {
+    [
+        Some(&*customer.name),
+        customer.email.as_deref(),
+        customer.reference.as_deref(),
+    ]
+    .into_iter()
+    .flatten()
+}
+
 impl CustomerQuery {
+    /// The customers that can match, for a caller who sees only `own`.
+    async fn source<'a>(&self, api: &'a Api, own: Option<CustomerId>) -> Source<'a, CustomerSort> {
+        match (own, self.reference.as_deref()) {
+            (Some(own), _) => Source::Among(vec![own]),
+            (None, Some(reference)) => {
+                let find = |text| {
+                    api.cluster()
+                        .ledger(|ledger| Some(ledger.customer_by_reference(text)?.id))
+                };
+                let found: BTreeSet<_> = [reference, name(reference)].into_iter().filter_map(find).collect();
+                Source::Among(Vec::from_iter(found))
+            }
+            (None, None) => Source::indexed(api, self.sort.is_some(), &[], self.search.as_deref()).await,
+        }
+    }
+
     fn matches(&self, customer: &Row) -> bool {
         let search = self.search.as_deref().unwrap_or_default();
-        let texts = [
-            Some(&customer.name),
-            customer.email.as_ref(),
-            customer.reference.as_ref(),
-        ];
-        let found = texts.into_iter().flatten().any(|text| contains(text, search));
+        let found = texts(customer).any(|text| contains(text, search));
         let has = |wanted: &Handle| {
             let reference = customer.reference.as_deref();
             reference == Some(&**wanted) || reference == Some(name(wanted))
@@ -214,7 +265,8 @@ pub(crate) async fn list_customers(
     let matches = |_: &Ledger, customer: &Row| caller.sees(customer.id) && query.matches(customer);
     let show = |ledger: &Ledger, customer: &Row| Some(Customer::of(ledger, customer));
     let sort = query.sort.map(|sort| (sort, query.order));
-    list_by(&api, query.limit, query.cursor.as_deref(), sort, matches, show).await
+    let source = query.source(&api, caller.customer()).await;
+    list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await
 }
 
 /// Create a customer.

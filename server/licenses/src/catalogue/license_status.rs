@@ -35,6 +35,12 @@ impl Status {
             LicenseStatus::Active => Self::Active,
         }
     }
+
+    /// When time alone may next change the license's status.
+    pub(crate) fn changes_at(ledger: &Ledger, license: &License) -> Option<At> {
+        let dates = [Some(license.starts_at), ledger.usable_until(license)];
+        dates.into_iter().flatten().filter(|at| *at > ledger.at()).min()
+    }
 }
 
 /// Whether a license is still to expire, by this time.

@@ -1,7 +1,5 @@
 //! List, create and get licenses. `change` updates them.
 
-use std::sync::OnceLock;
-
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderName};
@@ -20,14 +18,17 @@ use usher_api::http::page::{Limit, Page, contains};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::seat_text::KeyText;
-use usher_api::http::sorted_page::{Order, SortBy, SortKey, list_among, list_by};
+use usher_api::http::sort_key::{Order, SortKey};
+use usher_api::http::sorted_page::{Source, list_by};
 use usher_api::http::text::{Handle, Reference, Search};
 use usher_api::http::time::{Timestamp, end};
+use usher_api::index::{Index, Rows};
 use usher_api::license_billing::BillingState;
 use usher_api::time_zone::{self, End, Start};
 use usher_node::email;
 use utoipa::{IntoParams, ToSchema};
 
+use super::columns::{LicenseColumn, LicenseSort, texts};
 use super::dates::{NewDates, TermFrom};
 use super::view::{License, named, shown, view};
 use crate::catalogue::customers::customer_id;
@@ -125,43 +126,6 @@ pub(crate) struct LicenseQuery {
     search: Option<Search>,
 }
 
-/// The sort fields for licenses.
-#[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum LicenseSort {
-    /// The customer's name.
-    Customer,
-    /// The names of the product and plan.
-    Product,
-    /// The number of seats in use.
-    InUse,
-    /// The number of free seats.
-    Free,
-    /// The expiry. Licenses that never expire are last.
-    Ends,
-    /// The creation time.
-    Created,
-}
-
-impl SortBy<Row> for LicenseSort {
-    fn key(self, ledger: &Ledger, license: &Row) -> SortKey {
-        let seats = || ledger.seats_of(license);
-        match self {
-            Self::Customer => SortKey::text(ledger.customer(license.customer).map_or("", |customer| &customer.name)),
-            Self::Product => {
-                let plan = ledger.plan(license.plan);
-                let product = plan.and_then(|plan| ledger.product(plan.product));
-                let (product, plan) = (product.map_or("", |row| &row.name), plan.map_or("", |row| &row.name));
-                SortKey::text(&format!("{product} {plan}"))
-            }
-            Self::InUse => SortKey::number(ledger.seats_in_use(license.id)),
-            Self::Free => SortKey::number(seats().map_or(0, |seats| seats.limit.saturating_sub(seats.in_use))),
-            Self::Ends => SortKey::end(license.expires_at),
-            Self::Created => SortKey::number(license.created_at.ms()),
-        }
-    }
-}
-
 /// A filter by id or code, after the lookup.
 pub(crate) enum Wanted<T> {
     /// There is no filter, so everything matches.
@@ -182,6 +146,15 @@ impl<T: PartialEq> Wanted<T> {
             Self::All => true,
             Self::One(wanted) => wanted == found,
             Self::Unknown => false,
+        }
+    }
+
+    /// The value to look for in an index. No row has the empty one.
+    fn key(&self, bytes: impl Fn(&T) -> &[u8; 16]) -> Option<SortKey> {
+        match self {
+            Self::All => None,
+            Self::One(id) => Some(SortKey::of(bytes(id))),
+            Self::Unknown => Some(SortKey::of(&[])),
         }
     }
 }
@@ -213,6 +186,70 @@ impl<'a> Filter<'a> {
         }
     }
 
+    /// The licenses that can match, for a caller who sees only those of `own`.
+    async fn source(&self, own: Option<CustomerId>) -> Source<'a, LicenseColumn> {
+        if let Some(ids) = self.api.cluster().ledger(|ledger| self.named(ledger, own)) {
+            return Source::Among(ids);
+        }
+        let (query, search) = (self.query, self.query.search.as_deref().filter(|text| !text.is_empty()));
+        let values = [
+            (LicenseColumn::Product, self.product.key(ProductId::as_bytes)),
+            (LicenseColumn::Plan, self.plan.key(PlanId::as_bytes)),
+            (
+                LicenseColumn::Status,
+                query.status.map(|status| SortKey::number(status as u8)),
+            ),
+        ];
+        let is_narrowed = search.is_some() || self.ends_by.is_some();
+        if query.sort.is_none() && !is_narrowed && values.iter().all(|(_, key)| key.is_none()) {
+            return Source::All;
+        }
+        let Some(mut index) = self.api.index().await else {
+            return Source::All;
+        };
+        let mut rows = index.with(&values).await;
+        if let Some(by) = self.ends_by {
+            let now = self.api.cluster().ledger(Ledger::at);
+            rows &= index
+                .within(LicenseColumn::Sort(LicenseSort::Ends), now.ms()..=by.ms())
+                .await;
+        }
+        if let Some(search) = search {
+            rows &= self.searched(&mut index, search).await;
+        }
+        if is_narrowed || query.billing.is_some() {
+            Source::Candidates(index, rows)
+        } else {
+            Source::Matches(index, rows)
+        }
+    }
+
+    /// The licenses of the customer or the key to which the call is limited, if it is.
+    fn named(&self, ledger: &Ledger, own: Option<CustomerId>) -> Option<Vec<LicenseId>> {
+        match (own, &self.customer) {
+            (Some(customer), _) | (None, &Wanted::One(customer)) => Some(ledger.license_ids_of(customer).collect()),
+            (None, Wanted::Unknown) => Some(Vec::new()),
+            (None, Wanted::All) => {
+                let license = ledger.license_by_key(&self.keys.header?);
+                Some(Vec::from_iter(license.map(|license| license.id)))
+            }
+        }
+    }
+
+    async fn searched(&self, index: &mut Index<'_, LicenseColumn>, search: &str) -> Rows {
+        let mut rows = index.search(search).await;
+        let by_key = |ledger: &Ledger| Some(ledger.license_by_key(&self.keys.searched?)?.id);
+        if let Some(license) = self.api.cluster().ledger(by_key) {
+            rows |= index.with_id(license);
+        }
+        if self.email.is_some() {
+            rows |= index
+                .with(&[(LicenseColumn::HasAssignments, Some(SortKey::number(true)))])
+                .await;
+        }
+        rows
+    }
+
     fn matches(&self, ledger: &Ledger, license: &Row) -> bool {
         let product = ledger.plan(license.plan).map(|plan| plan.product);
         let previous = || ledger.previous_key(license.id).map(|previous| &previous.key);
@@ -228,7 +265,7 @@ impl<'a> Filter<'a> {
             && self.keys.header.as_ref().is_none_or(has_key)
             && self.query.search.as_deref().is_none_or(|search| {
                 self.keys.searched.as_ref().is_some_and(has_key)
-                    || found(ledger, license, search)
+                    || texts(ledger, license, &license.id.to_string()).any(|text| contains(text, search))
                     || self.is_assigned(ledger, license.id)
             })
             && self.matches_billing(ledger, license)
@@ -279,19 +316,6 @@ impl WantedKeys {
     }
 }
 
-fn found(ledger: &Ledger, license: &Row, search: &str) -> bool {
-    let customer = ledger.customer(license.customer);
-    contains(&license.key_hint, search)
-        || ledger
-            .previous_key(license.id)
-            .is_some_and(|previous| contains(&previous.key_hint, search))
-        || contains(&license.id.to_string(), search)
-        || customer.is_some_and(|customer| contains(&customer.name, search))
-        || customer
-            .and_then(|customer| customer.reference.as_deref())
-            .is_some_and(|text| contains(text, search))
-}
-
 /// List licenses, in id order or sorted.
 #[utoipa::path(
     get, path = "/licenses", tag = "licenses", security(("api_token" = [])),
@@ -305,20 +329,12 @@ pub(crate) async fn list_licenses(
     Query(query): Query<LicenseQuery>,
 ) -> Result<Answer<Page<License>>, ApiError> {
     let keys = WantedKeys::read(&api, &headers, &query)?;
-    // Created inside the query, after this node has caught up.
-    let filter = OnceLock::new();
-    let matches = |ledger: &Ledger, license: &Row| {
-        let filter = filter.get_or_init(|| Filter::new(&api, ledger, &query, &keys));
-        caller.sees(license.customer) && filter.matches(ledger, license)
-    };
+    let filter = api.cluster().ledger(|ledger| Filter::new(&api, ledger, &query, &keys));
+    let matches = |ledger: &Ledger, license: &Row| caller.sees(license.customer) && filter.matches(ledger, license);
     let show = |ledger: &Ledger, license: &Row| License::of(&api, ledger, license);
-    let sort = query.sort.map(|sort| (sort, query.order));
-    let (limit, cursor) = (query.limit, query.cursor.as_deref());
-    let Some(customer) = caller.customer() else {
-        return list_by(&api, limit, cursor, sort, matches, show).await;
-    };
-    let own: Vec<_> = api.cluster().ledger(|ledger| ledger.license_ids_of(customer).collect());
-    list_among(&api, &own, limit, cursor, sort, matches, show).await
+    let sort = query.sort.map(|sort| (LicenseColumn::Sort(sort), query.order));
+    let source = filter.source(caller.customer()).await;
+    list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await
 }
 
 /// Create a license. The response contains the license key, which the server does not store.

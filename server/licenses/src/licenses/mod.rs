@@ -2,6 +2,7 @@
 
 pub mod assignments;
 pub(crate) mod change;
+pub mod columns;
 pub mod dates;
 mod extend;
 pub(crate) mod ghosts;

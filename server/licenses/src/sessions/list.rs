@@ -8,13 +8,15 @@ use licensing::id::{CustomerId, HolderKey, LicenseId, PlanId, SessionName, Sessi
 use licensing::ledger::{Ledger, SessionState};
 use licensing::session::{ClientInfo, Session as Row};
 use serde::Deserialize;
+use tokio::task::coop::consume_budget;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::Query;
 use usher_api::http::id::{self, Id};
-use usher_api::http::page::{Limit, Page, contains, fill, read_cursor};
+use usher_api::http::page::{Limit, Page, ROWS_PER_LOCK, contains, fill, read_cursor};
 use usher_api::http::problem::ApiError;
-use usher_api::http::sorted_page::{Order, SortKey, read_place, sorted};
+use usher_api::http::sort_key::{Order, SortKey, read_place};
+use usher_api::http::sorted_page::{ids_after, sorted, sorted_among};
 use usher_api::http::text::{Handle, Search, digits};
 use utoipa::{IntoParams, ToSchema};
 
@@ -23,7 +25,7 @@ use crate::catalogue::customers::customer_id;
 use crate::catalogue::products::product_id;
 use crate::licenses::list::Wanted;
 
-/// With more sessions than this, the list can only be ordered by grant.
+/// With more sessions than this, a list can only be ordered by grant.
 const SORTED_MAX: usize = 200_000;
 
 /// Filters and order for the list of live sessions.
@@ -139,6 +141,37 @@ impl<'a> SessionFilter<'a> {
             customers: HashMap::new(),
             customer_id: None,
         }
+    }
+
+    /// The sessions of the license or customer to which the call is limited, in order; `None` if it is not limited.
+    async fn numbers(&mut self, api: &Api) -> Option<Vec<SessionNo>> {
+        let mut numbers = Vec::new();
+        for license in api.cluster().ledger(|ledger| self.licenses(ledger))? {
+            let mut after = None;
+            loop {
+                let read = |ledger: &Ledger| ledger.session_numbers_of(license, after).take(ROWS_PER_LOCK).collect();
+                let found: Vec<OfHolder> = api.cluster().ledger(read);
+                numbers.extend(found.iter().map(|(_, no)| *no));
+                consume_budget().await;
+                if found.len() < ROWS_PER_LOCK {
+                    break;
+                }
+                after = found.last().copied();
+            }
+        }
+        numbers.sort_unstable();
+        Some(numbers)
+    }
+
+    fn licenses(&mut self, ledger: &Ledger) -> Option<Vec<LicenseId>> {
+        if let Some(license) = self.license {
+            return Some(Vec::from_iter(self.matches_license(ledger, license).then_some(license)));
+        }
+        let customer = match self.own {
+            Some(own) => Some(own),
+            None => customer_id(ledger, self.customer?),
+        };
+        Some(customer.into_iter().flat_map(|id| ledger.license_ids_of(id)).collect())
     }
 
     /// Whether sessions of this license can match.
@@ -262,6 +295,7 @@ async fn by_grant(
     let after = read_cursor(query.cursor.as_deref(), number)?;
     let open = filter.is_open;
     let newest_first = query.order == Some(Order::Desc);
+    let numbers = filter.numbers(api).await;
     let page = fill(
         api,
         query.limit,
@@ -272,10 +306,15 @@ async fn by_grant(
                 let item = filter.matches(ledger, session).then(|| shown(ledger, session));
                 filling.look_at(session.no, item.flatten())
             };
-            let _ = if newest_first {
-                ledger.sessions_newest_first(after).try_for_each(&mut look)
-            } else {
-                ledger.sessions(after).try_for_each(&mut look)
+            let row = |no| ledger.session(no);
+            let _ = match (&numbers, newest_first) {
+                (None, false) => ledger.sessions(after).try_for_each(&mut look),
+                (None, true) => ledger.sessions_newest_first(after).try_for_each(&mut look),
+                (Some(numbers), false) => ids_after(numbers, after).filter_map(row).try_for_each(&mut look),
+                (Some(numbers), true) => {
+                    let older = &numbers[..numbers.partition_point(|no| after.is_none_or(|after| *no < after))];
+                    older.iter().rev().copied().filter_map(row).try_for_each(&mut look)
+                }
             };
         },
     );
@@ -310,7 +349,9 @@ async fn in_order(
     mut filter: SessionFilter<'_>,
     sort: SessionSort,
 ) -> Result<Answer<Page<Session>>, ApiError> {
-    if api.cluster().ledger(Ledger::session_count) > SORTED_MAX {
+    let numbers = filter.numbers(api).await;
+    let all = || api.cluster().ledger(Ledger::session_count);
+    if numbers.as_ref().map_or_else(all, Vec::len) > SORTED_MAX {
         let problem = format!("with more than {SORTED_MAX} sessions, sorting is not available; leave out `sort`");
         return Err(ApiError::field("sort", problem));
     }
@@ -320,5 +361,9 @@ async fn in_order(
         let matches = filter.matches(ledger, session);
         matches.then(|| sort.key(ledger, session, &mut known))
     };
-    sorted(api, query.limit, query.order.unwrap_or_default(), after, key, shown).await
+    let order = query.order.unwrap_or_default();
+    match numbers {
+        Some(numbers) => sorted_among(api, &numbers, query.limit, order, after, key, shown).await,
+        None => sorted(api, query.limit, order, after, key, shown).await,
+    }
 }

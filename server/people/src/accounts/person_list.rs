@@ -2,17 +2,22 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::ledger::Ledger;
+use licensing::id::{CustomerId, PersonId};
+use licensing::ledger::{Change, Ledger};
 use licensing::person::Person as Row;
+use licensing::row::RowKey;
 use licensing::time::At;
 use serde::Deserialize;
+use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::auth::role::RoleName;
 use usher_api::http::extract::Query;
 use usher_api::http::page::{Limit, Page, contains};
 use usher_api::http::problem::ApiError;
-use usher_api::http::sorted_page::{Order, SortBy, SortKey, list_by};
+use usher_api::http::sort_key::{Order, SortKey};
+use usher_api::http::sorted_page::{Source, list_by};
 use usher_api::http::text::{Handle, Search};
+use usher_api::index::{Column, Outdated};
 use usher_licenses::catalogue::customers::customer_id;
 use utoipa::{IntoParams, ToSchema};
 
@@ -44,7 +49,7 @@ pub(crate) struct PersonQuery {
 }
 
 /// The sort fields for people.
-#[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum PersonSort {
     /// The name.
@@ -57,18 +62,63 @@ pub enum PersonSort {
     SignedIn,
 }
 
-impl SortBy<Row> for PersonSort {
-    fn key(self, _: &Ledger, person: &Row) -> SortKey {
-        match self {
-            Self::Name => SortKey::text(&person.name),
-            Self::Email => SortKey::text(&person.email),
-            Self::Created => SortKey::number(person.created_at.ms()),
-            Self::SignedIn => SortKey::number(person.signed_in_at.map_or(0, At::ms)),
+#[derive(Clone, Copy, PartialEq)]
+enum PersonColumn {
+    Sort(PersonSort),
+    Role,
+}
+
+impl Column for PersonColumn {
+    type Id = PersonId;
+
+    fn ids(ledger: &Ledger, after: Option<PersonId>) -> impl Iterator<Item = PersonId> {
+        ledger.people(after).map(|person| person.id)
+    }
+
+    fn exists(ledger: &Ledger, id: PersonId) -> bool {
+        ledger.person(id).is_some()
+    }
+
+    fn key(self, ledger: &Ledger, id: PersonId) -> Option<SortKey> {
+        let person = ledger.person(id)?;
+        Some(match self {
+            Self::Sort(PersonSort::Name) => SortKey::text(&person.name),
+            Self::Sort(PersonSort::Email) => SortKey::text(&person.email),
+            Self::Sort(PersonSort::Created) => SortKey::number(person.created_at.ms()),
+            Self::Sort(PersonSort::SignedIn) => SortKey::number(person.signed_in_at.map_or(0, At::ms)),
+            Self::Role => SortKey::number(RoleName::from(person.role) as u8),
+        })
+    }
+
+    fn texts(ledger: &Ledger, id: PersonId, mut found: impl FnMut(&str)) {
+        if let Some(person) = ledger.person(id) {
+            found(&person.name);
+            found(&person.email);
+        }
+    }
+
+    fn outdated_by(_: &Ledger, change: Change) -> Outdated<Self> {
+        match change {
+            Change::Row(RowKey::Person(id)) => Outdated::One(id),
+            _ => Outdated::None,
         }
     }
 }
 
 impl PersonQuery {
+    /// The people that can match, for a caller who sees only those of `own`.
+    async fn source<'a>(&self, api: &'a Api, own: Option<CustomerId>) -> Source<'a, PersonColumn> {
+        if own.is_none() && self.customer.is_none() {
+            let role = (PersonColumn::Role, self.role.map(|role| SortKey::number(role as u8)));
+            return Source::indexed(api, self.sort.is_some(), &[role], self.search.as_deref()).await;
+        }
+        Source::Among(api.cluster().ledger(|ledger| {
+            let customer = own.or_else(|| customer_id(ledger, self.customer.as_ref()?));
+            let people = customer.into_iter().flat_map(|customer| ledger.people_of(customer));
+            people.map(|person| person.id).collect()
+        }))
+    }
+
     fn matches(&self, ledger: &Ledger, person: &Row) -> bool {
         let search = self.search.as_deref().unwrap_or_default();
         let of_customer = |text: &Handle| {
@@ -95,6 +145,7 @@ pub(crate) async fn list_people(
 ) -> Result<Answer<Page<Person>>, ApiError> {
     let matches = |ledger: &Ledger, person: &Row| caller.sees_person(person) && query.matches(ledger, person);
     let show = |ledger: &Ledger, person: &Row| Some(Person::of(ledger, person));
-    let sort = query.sort.map(|sort| (sort, query.order));
-    list_by(&api, query.limit, query.cursor.as_deref(), sort, matches, show).await
+    let sort = query.sort.map(|sort| (PersonColumn::Sort(sort), query.order));
+    let source = query.source(&api, caller.customer()).await;
+    list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await
 }

@@ -21,7 +21,7 @@ use usher_api::auth::caller::{Caller, actor_text};
 use usher_api::http::extract::Query;
 use usher_api::http::page::Limit;
 use usher_api::http::problem::ApiError;
-use usher_api::http::sorted_page::Order;
+use usher_api::http::sort_key::Order;
 use usher_api::http::text::{Handle, digits, read_text};
 use usher_api::http::time::{Timestamp, end, since};
 use utoipa::openapi::{KnownFormat, ObjectBuilder, RefOr, Schema, SchemaFormat, Type};

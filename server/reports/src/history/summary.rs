@@ -18,7 +18,7 @@ use usher_api::http::extract::NoQuery;
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::problem::ApiError;
-use usher_api::http::sorted_page::SortKey;
+use usher_api::http::sort_key::SortKey;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::license_status::Status;
 use usher_licenses::licenses::view::License;

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
-use usher_api::http::document::{named, newest_first, unknown};
+use usher_api::http::document::{Filtered, named, newest_first, unknown};
 use usher_api::http::email_text::Email;
 use usher_api::http::extract::{InPath, Json, MaybeJson, Query};
 use usher_api::http::id::{self, Id};
@@ -16,6 +16,7 @@ use usher_api::http::page::{Limit, Page};
 use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::Resource;
+use usher_api::http::sort_key::SortKey;
 use usher_api::http::text::Handle;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::customers::customer_id;
@@ -125,6 +126,34 @@ pub(super) fn require_server(api: &Api) -> Result<(), ApiError> {
     api.cluster().ledger(can_send).then_some(()).ok_or_else(missing)
 }
 
+/// The order and the filters of the list of mails.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum MailField {
+    Created,
+    /// The customer whose people may see the mail.
+    Reader,
+    Customer,
+    Kind,
+    State,
+}
+
+impl Filtered for Message {
+    type Field = MailField;
+
+    fn value(&self, field: MailField) -> Option<SortKey> {
+        match field {
+            MailField::Created => Some(SortKey::number(self.created_at.ms())),
+            MailField::Reader => self
+                .customer
+                .filter(|id| is_visible(Some(*id), self))
+                .map(SortKey::customer),
+            MailField::Customer => self.customer.map(SortKey::customer),
+            MailField::Kind => Some(SortKey::number(self.kind as u8)),
+            MailField::State => Some(SortKey::number(self.state as u8)),
+        }
+    }
+}
+
 /// List the mails of the last 45 days, the newest first.
 #[utoipa::path(
     get, path = "/mails", tag = "mail", params(MailQuery), security(("api_token" = [])),
@@ -135,21 +164,29 @@ pub(super) async fn list_mails(
     caller: Caller,
     Query(query): Query<MailQuery>,
 ) -> Result<Answer<Page<Mail>>, ApiError> {
-    let own = caller.customer();
-    let customer = query
+    let named = query
         .customer
         .map(|text| api.cluster().ledger(|ledger| customer_id(ledger, &text)));
-    let time = move |mail: &Message| {
-        let matches = is_visible(own, mail)
-            && customer.is_none_or(|id| id.is_some() && id == mail.customer)
-            && query.kind.is_none_or(|kind| kind == mail.kind)
-            && query.state.is_none_or(|state| state == mail.state);
-        matches.then_some(mail.created_at)
-    };
+    if named == Some(None) {
+        return Ok(Answer(Page::whole(Vec::new())));
+    }
+    let wanted = [
+        (MailField::Reader, caller.customer().map(SortKey::customer)),
+        (MailField::Customer, named.flatten().map(SortKey::customer)),
+        (MailField::Kind, query.kind.map(|kind| SortKey::number(kind as u8))),
+        (MailField::State, query.state.map(|state| SortKey::number(state as u8))),
+    ];
     let show = |mail| view(&api, &caller, mail);
-    Ok(Answer(
-        newest_first(&api, own, query.limit, query.cursor.as_deref(), time, show).await?,
-    ))
+    newest_first(
+        &api,
+        query.limit,
+        query.cursor.as_deref(),
+        MailField::Created,
+        &wanted,
+        show,
+    )
+    .await
+    .map(Answer)
 }
 
 /// Get a mail.

@@ -9,13 +9,14 @@ use serde_json::json;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
-use usher_api::http::document::{named, newest_first, unknown};
+use usher_api::http::document::{Filtered, named, newest_first, unknown};
 use usher_api::http::extract::{InPath, Json, MaybeJson, Query};
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::{Limit, Page};
 use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::Resource;
+use usher_api::http::sort_key::SortKey;
 use usher_api::http::time::Timestamp;
 use usher_node::documents::{Stored, Transaction};
 use usher_node::outbox::rows;
@@ -126,6 +127,26 @@ fn enabled_endpoint(api: &Api, id: &str) -> Result<DocumentId, ApiError> {
     }
 }
 
+/// The order and the filters of the list of deliveries.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) enum DeliveryField {
+    Created,
+    Endpoint,
+    State,
+}
+
+impl Filtered for Delivery {
+    type Field = DeliveryField;
+
+    fn value(&self, field: DeliveryField) -> Option<SortKey> {
+        Some(match field {
+            DeliveryField::Created => SortKey::number(self.created_at.ms()),
+            DeliveryField::Endpoint => SortKey::of(self.endpoint.as_bytes()),
+            DeliveryField::State => SortKey::number(self.state as u8),
+        })
+    }
+}
+
 /// List the webhook deliveries of the last 14 days, the newest first.
 #[utoipa::path(
     get, path = "/webhook-deliveries", tag = "webhooks", params(DeliveryQuery), security(("api_token" = [])),
@@ -136,14 +157,26 @@ pub(super) async fn list_webhook_deliveries(
     _: Caller,
     Query(query): Query<DeliveryQuery>,
 ) -> Result<Answer<Page<WebhookDelivery>>, ApiError> {
-    let time = move |delivery: &Delivery| {
-        let matches = query.webhook.is_none_or(|Id(id)| id == delivery.endpoint)
-            && query.state.is_none_or(|state| state == delivery.state);
-        matches.then_some(delivery.created_at)
-    };
-    Ok(Answer(
-        newest_first(&api, None, query.limit, query.cursor.as_deref(), time, view).await?,
-    ))
+    let wanted = [
+        (
+            DeliveryField::Endpoint,
+            query.webhook.map(|Id(id)| SortKey::of(id.as_bytes())),
+        ),
+        (
+            DeliveryField::State,
+            query.state.map(|state| SortKey::number(state as u8)),
+        ),
+    ];
+    newest_first(
+        &api,
+        query.limit,
+        query.cursor.as_deref(),
+        DeliveryField::Created,
+        &wanted,
+        view,
+    )
+    .await
+    .map(Answer)
 }
 
 /// Get a webhook delivery.

@@ -1,0 +1,42 @@
+//! How indexes read the rows of a list.
+
+use licensing::ledger::{Change, Ledger};
+
+use crate::http::sort_key::SortKey;
+
+/// The values by which one list is sorted and filtered.
+pub trait Column: Copy + PartialEq + Send + Sync + 'static {
+    /// The id of a row.
+    type Id: Copy + Ord + Send + Sync;
+
+    /// Whether the list is indexed even when memory is low, because its rows are large and slow to read.
+    const IS_ALWAYS_INDEXED: bool = false;
+
+    /// The ids of the rows after an id, in order.
+    fn ids(ledger: &Ledger, after: Option<Self::Id>) -> impl Iterator<Item = Self::Id>;
+
+    fn exists(ledger: &Ledger, id: Self::Id) -> bool;
+
+    /// A row's value in this column.
+    fn key(self, ledger: &Ledger, id: Self::Id) -> Option<SortKey>;
+
+    /// If time alone changes this column: the column with the next time at which it does, in milliseconds.
+    fn changes_at(self) -> Option<Self> {
+        None
+    }
+
+    /// Passes each text of a row that a search looks at to `found`.
+    fn texts(_ledger: &Ledger, _id: Self::Id, _found: impl FnMut(&str)) {}
+
+    /// The rows whose values or texts may be different after a change.
+    fn outdated_by(ledger: &Ledger, change: Change) -> Outdated<Self>;
+}
+
+/// Rows that must be read again.
+pub enum Outdated<C: Column> {
+    None,
+    One(C::Id),
+    Many(Vec<C::Id>),
+    /// All rows, but only in these columns.
+    Columns(&'static [C]),
+}

@@ -1,0 +1,159 @@
+//! The rows of a list, sorted by one column and then by id.
+
+use std::cmp::Ordering;
+use std::ops::RangeInclusive;
+
+use super::sequence::{Rows, Sequence, Slot, cell};
+use crate::http::sort_key::{Order, Place, SortKey};
+
+/// A sort key as its first eight bytes, its other bytes and its length. It compares like the key.
+type Parts<'a> = (u64, &'a [u8], u8);
+
+/// The key of each slot. A column of numbers has no tails.
+#[derive(Default)]
+struct Keys {
+    heads: Vec<u64>,
+    tails: Vec<Box<[u8]>>,
+    lengths: Vec<u8>,
+}
+
+impl Keys {
+    fn get(&self, slot: Slot) -> Parts<'_> {
+        let at = slot as usize;
+        (
+            self.heads[at],
+            self.tails.get(at).map_or(&[], |tail| tail),
+            self.lengths[at],
+        )
+    }
+
+    fn set(&mut self, slot: Slot, (head, tail, length): Parts<'_>) {
+        *cell(&mut self.heads, slot) = head;
+        *cell(&mut self.lengths, slot) = length;
+        if self.get(slot).1 != tail {
+            *cell(&mut self.tails, slot) = tail.into();
+        }
+    }
+
+    /// Compares a slot with a key and an id. The heads decide most comparisons.
+    fn compare<K: Ord>(&self, ids: &[K], slot: Slot, key: Parts<'_>, id: &K) -> Ordering {
+        let by_head = self.heads[slot as usize].cmp(&key.0);
+        by_head.then_with(|| (self.get(slot), &ids[slot as usize]).cmp(&(key, id)))
+    }
+}
+
+/// One sort order. Its methods get the id of each slot.
+#[derive(Default)]
+pub(super) struct Sorted {
+    keys: Keys,
+    slots: Sequence,
+    /// The rows that have a key.
+    rows: Rows,
+}
+
+impl Sorted {
+    /// Moves a row to its key, or removes it.
+    pub(super) fn set<K: Ord>(&mut self, ids: &[K], slot: Slot, key: Option<&SortKey>) {
+        let (id, key) = (&ids[slot as usize], key.map(SortKey::parts));
+        let before = self.rows.contains(slot).then(|| self.keys.get(slot));
+        if before == key {
+            return;
+        }
+        if let Some(before) = before {
+            self.slots
+                .remove(slot, |other| self.keys.compare(ids, other, before, id));
+            self.rows.remove(slot);
+        }
+        if let Some(key) = key {
+            self.keys.set(slot, key);
+            self.slots.insert(slot, |other| self.keys.compare(ids, other, key, id));
+            self.rows.insert(slot);
+        }
+    }
+
+    /// The rows whose key is a number in this range.
+    pub(super) fn within(&self, range: RangeInclusive<u64>) -> impl Iterator<Item = Slot> {
+        let number = |slot| self.keys.heads[slot as usize];
+        let start = |slot| number(slot).cmp(range.start()).then(Ordering::Greater);
+        let slots = self.slots.after(Order::Asc, start);
+        slots.take_while(move |slot| number(*slot) <= *range.end())
+    }
+
+    /// The first `count` of `rows` after a position.
+    pub(super) fn first<K: Copy + Ord>(
+        &self,
+        ids: &[K],
+        rows: &Rows,
+        order: Order,
+        after: Option<&Place<K>>,
+        count: usize,
+    ) -> Vec<Place<K>> {
+        let later = order.compare(&1, &0);
+        let compare = |slot| after.map_or(later, |(key, id)| self.keys.compare(ids, slot, key.parts(), id));
+        let place = |slot| (SortKey::from_parts(self.keys.get(slot)), ids[slot as usize]);
+        // A walk along the order passes this many rows on average. If there are fewer matches, they are sorted instead.
+        let passed = count as u64 * self.rows.len() / rows.len().max(1);
+        if passed < rows.len() {
+            let found = self.slots.after(order, compare).filter(|slot| rows.contains(*slot));
+            return found.take(count).map(place).collect();
+        }
+        let mut found: Vec<Slot> = (rows & &self.rows)
+            .iter()
+            .filter(|slot| compare(*slot) == later)
+            .collect();
+        let key = |slot: &Slot| (self.keys.get(*slot), ids[*slot as usize]);
+        let by_key = |one: &Slot, other: &Slot| order.compare(&key(one), &key(other));
+        if found.len() > count {
+            found.select_nth_unstable_by(count, by_key);
+            found.truncate(count);
+        }
+        found.sort_unstable_by(by_key);
+        found.into_iter().map(place).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use proptest::collection::vec;
+    use proptest::option;
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn keys() -> impl Strategy<Value = SortKey> {
+        prop_oneof![
+            (0..5_u64).prop_map(SortKey::number),
+            "(a{7})?[aBé]{0,3}".prop_map(|text| SortKey::text(&text)),
+        ]
+    }
+
+    proptest! {
+        #[test]
+        fn a_page_is_that_of_the_sorted_rows_after_any_changes(
+            changes in vec((0..40_u32, option::weighted(0.8, keys())), 0..200),
+            rows in vec(0..40_u32, 0..60).prop_map(Rows::from_iter),
+            after in option::of((keys(), 0..41_u32)),
+            order in prop_oneof![Just(Order::Asc), Just(Order::Desc)],
+            count in 1..12_usize,
+        ) {
+            let ids: Vec<u32> = (0..40).map(|slot| slot * 7 % 41).collect();
+            let mut sorted = Sorted::default();
+            for (slot, key) in &changes {
+                sorted.set(&ids, *slot, key.as_ref());
+            }
+            let latest = BTreeMap::from_iter(changes);
+            let place = |slot| Some(((*latest.get(&slot)?)?, ids[slot as usize]));
+            let mut expected: Vec<_> = rows.iter().filter_map(place).collect();
+            expected.retain(|place| after.is_none_or(|after| order.compare(place, &after).is_gt()));
+            expected.sort_by(|one, other| order.compare(one, other));
+            expected.truncate(count);
+            prop_assert_eq!(sorted.first(&ids, &rows, order, after.as_ref(), count), expected);
+
+            let range = SortKey::number(1_u64)..=SortKey::number(3_u64);
+            let within: Rows = (0..40).filter(|slot| place(*slot).is_some_and(|(key, _)| range.contains(&key))).collect();
+            prop_assert_eq!(sorted.within(1..=3).collect::<Rows>(), within);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+//! The questions that a call asks the indexes of a list.
+
+use std::ops::RangeInclusive;
+
+use raft::Cluster;
+use tokio::sync::OwnedMutexGuard;
+
+use super::column::Column;
+use super::sequence::Rows;
+use super::table::Table;
+use crate::http::sort_key::{Order, Place, SortKey};
+
+/// The indexes of a list, reserved for one call. The first use of a column reads all rows.
+pub struct Index<'a, C: Column> {
+    cluster: &'a Cluster,
+    table: OwnedMutexGuard<Table<C>>,
+}
+
+impl<'a, C: Column> Index<'a, C> {
+    pub(super) async fn current(cluster: &'a Cluster, mut table: OwnedMutexGuard<Table<C>>) -> Self {
+        table.follow(cluster).await;
+        table.load(cluster).await;
+        Self { cluster, table }
+    }
+
+    /// The rows that have the given value in each column. A column without a value is ignored.
+    pub async fn with(&mut self, values: &[(C, Option<SortKey>)]) -> Rows {
+        let mut rows = self.table.rows.clone();
+        for (column, key) in values {
+            if let Some(key) = key {
+                rows &= self.table.groups(self.cluster, *column).await.get(key);
+            }
+        }
+        rows
+    }
+
+    /// The row with this id.
+    pub fn with_id(&self, id: C::Id) -> Rows {
+        self.table.slot(id).into_iter().collect()
+    }
+
+    /// The rows whose number in a column is in this range.
+    pub async fn within(&mut self, column: C, range: RangeInclusive<u64>) -> Rows {
+        let (sorted, _) = self.table.sorted(self.cluster, column).await;
+        sorted.within(range).collect()
+    }
+
+    /// All rows whose texts contain this one, and some others.
+    pub async fn search(&mut self, text: &str) -> Rows {
+        let found = self.table.trigrams(self.cluster).await.candidates(text);
+        found.map_or_else(|| self.table.rows.clone(), |found| found & &self.table.rows)
+    }
+
+    /// The first `count` of `rows` after a position in the order of a column.
+    pub(crate) async fn first(
+        mut self,
+        rows: &Rows,
+        (column, order): (C, Order),
+        after: Option<Place<C::Id>>,
+        count: usize,
+    ) -> Vec<Place<C::Id>> {
+        let (sorted, ids) = self.table.sorted(self.cluster, column).await;
+        sorted.first(ids, rows, order, after.as_ref(), count)
+    }
+
+    /// The number of rows in the list.
+    pub(crate) fn len(&self) -> u64 {
+        self.table.rows.len()
+    }
+
+    /// The ids of `rows`, in order.
+    pub(crate) fn into_ids(self, rows: &Rows) -> Vec<C::Id> {
+        let mut ids: Vec<_> = rows.iter().map(|slot| self.table.ids[slot as usize]).collect();
+        // Slots are in id order, except those of rows that were added later. The stable sort makes use of that.
+        ids.sort();
+        ids
+    }
+}

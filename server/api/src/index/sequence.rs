@@ -1,0 +1,92 @@
+//! Slots in an order that the caller defines, at about six bytes each. A tree would store each key a second time.
+
+use std::cmp::Ordering;
+
+use crate::http::sort_key::Order;
+
+/// The number of a row in the indexes of its list.
+pub(super) type Slot = u32;
+
+/// A set of rows of one list. It is valid as long as the [`Index`](super::Index) that it came from.
+pub type Rows = roaring::RoaringBitmap;
+
+/// An insertion moves at most this many slots.
+const CHUNK_MAX: usize = if cfg!(test) { 4 } else { 512 };
+
+/// Sorted slots. Each method gets a function that compares a slot with the wanted position.
+#[derive(Default)]
+pub(super) struct Sequence {
+    /// None is empty.
+    chunks: Vec<Vec<Slot>>,
+}
+
+impl Sequence {
+    pub(super) fn find(&self, compare: impl Fn(Slot) -> Ordering) -> Option<Slot> {
+        let (chunk, at) = self.boundary(|slot| compare(slot).is_lt());
+        let slot = *self.chunks.get(chunk)?.get(at)?;
+        compare(slot).is_eq().then_some(slot)
+    }
+
+    pub(super) fn insert(&mut self, slot: Slot, compare: impl Fn(Slot) -> Ordering) {
+        let (chunk, at) = self.boundary(|slot| compare(slot).is_lt());
+        let Some(slots) = self.chunks.get_mut(chunk) else {
+            return self.chunks.push(vec![slot]);
+        };
+        slots.insert(at, slot);
+        if slots.len() == CHUNK_MAX {
+            let second = slots.split_off(CHUNK_MAX / 2);
+            slots.shrink_to_fit();
+            self.chunks.insert(chunk + 1, second);
+        }
+    }
+
+    /// Removes a slot if it is at this position.
+    pub(super) fn remove(&mut self, slot: Slot, compare: impl Fn(Slot) -> Ordering) {
+        let (chunk, at) = self.boundary(|slot| compare(slot).is_lt());
+        if let Some(slots) = self.chunks.get_mut(chunk).filter(|slots| slots.get(at) == Some(&slot)) {
+            slots.remove(at);
+            if slots.is_empty() {
+                self.chunks.remove(chunk);
+            }
+        }
+    }
+
+    /// The slots that follow a position in this direction.
+    pub(super) fn after(
+        &self,
+        order: Order,
+        compare: impl Fn(Slot) -> Ordering,
+    ) -> Box<dyn Iterator<Item = Slot> + '_> {
+        let (chunk, at) = self.boundary(|slot| match order {
+            Order::Asc => compare(slot).is_le(),
+            Order::Desc => compare(slot).is_lt(),
+        });
+        let (before, rest) = self.chunks.split_at(chunk);
+        let rest = rest.iter().flatten().copied();
+        match order {
+            Order::Asc => Box::new(rest.skip(at)),
+            Order::Desc => {
+                let part = self.chunks.get(chunk).map_or(&[][..], |slots| &slots[..at]);
+                Box::new(before.iter().flatten().chain(part).rev().copied())
+            }
+        }
+    }
+
+    /// The chunk and offset of the first slot that is not before a position, or else the end of the last chunk.
+    fn boundary(&self, is_before: impl Fn(Slot) -> bool) -> (usize, usize) {
+        let Some((_, others)) = self.chunks.split_last() else {
+            return (0, 0);
+        };
+        let chunk = others.partition_point(|slots| is_before(slots[slots.len() - 1]));
+        (chunk, self.chunks[chunk].partition_point(|slot| is_before(*slot)))
+    }
+}
+
+/// The value of a slot in a column, which grows as needed.
+pub(super) fn cell<T: Default>(column: &mut Vec<T>, slot: Slot) -> &mut T {
+    let at = slot as usize;
+    if column.len() <= at {
+        column.resize_with(at + 1, T::default);
+    }
+    &mut column[at]
+}

@@ -1,0 +1,206 @@
+//! A list from indexes equals the list from a scan, after every kind of change. A node with little memory scans.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use licensing::ledger::Ledger;
+use licensing::time::Span;
+use serde_json::{Value, json};
+use usher_api::Timestamp;
+
+use crate::lists::walk;
+use crate::memory::full_and_free;
+use crate::support::{Answer, MovableClock, Options, TestServer, leap, text};
+
+const LISTS: [&str; 25] = [
+    "licenses?sort=customer",
+    "licenses?sort=product&order=desc",
+    "licenses?sort=in_use&order=desc",
+    "licenses?sort=free",
+    "licenses?sort=ends",
+    "licenses?sort=created&status=active",
+    "licenses?sort=created&status=expired",
+    "licenses?sort=created&status=not_started",
+    "licenses?status=suspended",
+    "licenses?sort=ends&plan=home&product=coditect",
+    "licenses?sort=ends&plan=unknown",
+    "licenses?sort=ends&ends_by=2098-01-01",
+    "licenses?sort=customer&search=ZÜRICH",
+    "licenses?sort=customer&search=m-",
+    "licenses?sort=customer&search=ann@example.com",
+    "licenses?search=crm-2",
+    "customers?sort=name",
+    "customers?sort=created&order=desc",
+    "customers?sort=licenses",
+    "customers?sort=in_use",
+    "customers?search=zürich",
+    "people?sort=name",
+    "people?sort=email&role=operator",
+    "people?sort=created&search=example",
+    "people?search=cleo",
+];
+
+struct Nodes {
+    scanning: TestServer,
+    indexed: TestServer,
+}
+
+impl Nodes {
+    /// Cursors contain the sort keys, so a page of one row also shows an outdated key that has not changed the order.
+    async fn compare(&self, list: &str, after: &str) -> usize {
+        let (mut cursor, mut rows) = (String::new(), 0);
+        loop {
+            let path = format!("/{list}&limit=1{cursor}");
+            let page = async |node: &TestServer| {
+                let page = node.get(&path).await.expect(200);
+                [&page["items"][0]["id"], &page["total"], &page["next_cursor"]].map(Value::clone)
+            };
+            let (found, expected) = tokio::join!(page(&self.indexed), page(&self.scanning));
+            assert_eq!(found, expected, "{path} after {after}");
+            rows += usize::from(!found[0].is_null());
+            let Some(next) = found[2].as_str() else { return rows };
+            cursor = format!("&cursor={next}");
+        }
+    }
+
+    async fn compare_all(&self, after: &str) {
+        futures::future::join_all(LISTS.map(|list| self.compare(list, after))).await;
+    }
+
+    async fn change(&self, method: &str, path: &str, body: Value) -> Value {
+        let request = self.indexed.request(method, path).bearer_auth(&self.indexed.token);
+        let answer = Answer::of(if body.is_null() { request } else { request.json(&body) }).await;
+        assert!(answer.status < 300, "{method} {path}: {}", answer.body);
+        self.compare_all(&format!("{method} {path} {body}")).await;
+        answer.body
+    }
+
+    async fn license(&self, new: Value) -> (String, String) {
+        let license = self.change("POST", "/licenses", new).await;
+        (
+            format!("/licenses/{}", text(&license["id"])),
+            text(&license["license_key"]),
+        )
+    }
+
+    fn in_hours(&self, hours: u64) -> Timestamp {
+        let now = self.scanning.server.node().cluster().ledger(Ledger::at);
+        Timestamp(now.after(Span::from_secs(hours * 3_600)))
+    }
+}
+
+async fn nodes(options: Options) -> Nodes {
+    let (scanning, indexed) = full_and_free(options).await;
+    indexed.sell(json!({"seats": 9})).await;
+    let customer = json!({"name": "Bolt", "reference": "crm-2"});
+    indexed.post("/customers", customer).await.expect(201);
+    Nodes { scanning, indexed }
+}
+
+#[tokio::test]
+async fn indexes_follow_changes_of_the_catalogue() {
+    let nodes = nodes(Options::default()).await;
+    let home = json!({"product": "coditect", "code": "home", "name": "Home", "seats": 3});
+    nodes.change("POST", "/plans", home).await;
+    let (license, old_key) = nodes.license(json!({"plan": "pro", "customer": "crm-2"})).await;
+    nodes.change("PATCH", &license, json!({"plan": "home"})).await;
+    nodes
+        .change("PATCH", "/customers/crm-2", json!({"name": "Aare Zürich"}))
+        .await;
+    nodes
+        .change("PATCH", "/plans/home", json!({"name": "Villa", "seats": 4}))
+        .await;
+    nodes
+        .change("PATCH", "/products/coditect", json!({"name": "Studio"}))
+        .await;
+    for (verb, body) in [
+        ("extra-seats", json!({"seats": 20, "until": nodes.in_hours(1)})),
+        ("end-extra-seats", json!({})),
+        ("extend", json!({"expires_at": "2097-01-01"})),
+        ("suspend", json!({"reason": "unpaid"})),
+        ("reinstate", json!({})),
+        ("move", json!({"customer": "crm-1"})),
+    ] {
+        nodes.change("POST", &format!("{license}/{verb}"), body).await;
+    }
+    let rotate = json!({"old_key_until": nodes.in_hours(1)});
+    let rotated = nodes.change("POST", &format!("{license}/rotate-key"), rotate).await;
+    for search in [
+        old_key,
+        text(&rotated["license_key"]),
+        text(&rotated["key_hint"]),
+        text(&rotated["id"]),
+    ] {
+        assert_eq!(
+            nodes.compare(&format!("licenses?search={search}"), "a new key").await,
+            1
+        );
+    }
+}
+
+#[tokio::test]
+async fn indexes_follow_seats_in_use() {
+    let nodes = nodes(Options::default()).await;
+    for plan in [
+        json!({"product": "coditect", "code": "home", "name": "Home", "seats": 3, "seat": "activation"}),
+        json!({"product": "coditect", "code": "team", "name": "Team", "seats": 3, "holder": "named_user"}),
+    ] {
+        nodes.indexed.post("/plans", plan).await.expect(201);
+    }
+    let mut license = String::new();
+    for plan in ["pro", "home"] {
+        let key;
+        (license, key) = nodes.license(json!({"plan": plan, "customer": "crm-2"})).await;
+        let seat = nodes.indexed.acquire(&key, "first-machine").await.expect(200);
+        nodes.compare_all("an acquire").await;
+        nodes.indexed.release(&text(&seat["session_id"])).await.expect(200);
+        nodes.compare_all("a release").await;
+    }
+    let (activations, _) = walk(&nodes.indexed, &format!("{license}/activations?limit=1")).await;
+    let end = json!({"activation": activations[0]["id"]});
+    nodes.change("POST", &format!("{license}/deactivate"), end).await;
+    let (license, _) = nodes.license(json!({"plan": "team", "customer": "crm-2"})).await;
+    nodes
+        .change(
+            "POST",
+            &format!("{license}/assign"),
+            json!({"email": "ann@example.com"}),
+        )
+        .await;
+}
+
+#[tokio::test]
+async fn indexes_follow_time() {
+    let clock = Arc::new(MovableClock::default());
+    let options = Options {
+        clock: clock.clone(),
+        ..Options::default()
+    };
+    let nodes = nodes(options).await;
+    let (start, end) = (nodes.in_hours(1), nodes.in_hours(3));
+    let new = json!({"plan": "pro", "customer": "crm-2", "starts_at": start, "expires_at": end, "late_seconds": 7_200});
+    nodes.license(new).await;
+    for active in [2, 2, 1] {
+        leap(&nodes.scanning, &clock, Duration::from_secs(7_200)).await;
+        nodes.compare_all("two hours").await;
+        assert_eq!(
+            nodes.compare("licenses?sort=ends&status=active", "two hours").await,
+            active
+        );
+    }
+}
+
+#[tokio::test]
+async fn indexes_follow_people_who_come_and_go() {
+    let nodes = nodes(Options::default()).await;
+    let invite = async |name: &str| {
+        let new = json!({"email": format!("{name}@example.com"), "name": name, "role": "operator"});
+        format!("/people/{}", text(&nodes.change("POST", "/people", new).await["id"]))
+    };
+    let (ann, ben) = (invite("ann").await, invite("ben").await);
+    nodes
+        .change("PATCH", &ann, json!({"name": "Cleo", "role": "auditor"}))
+        .await;
+    nodes.change("DELETE", &ben, Value::Null).await;
+    invite("dan").await;
+}
