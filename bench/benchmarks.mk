@@ -12,9 +12,9 @@ bench-peers: $(KIT) ## Compare usher with etcd and a classic server: see bench/p
 	$(RELEASE)
 	$(PYTHON) bench/peers/run.py
 
-bench-steps: $(KIT) ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root and perf
+bench-steps: $(KIT) ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root and perf; SPREAD=1
 	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
-	$(PYTHON) bench/steps.py $(TARGET)/release/usher
+	$(PYTHON) bench/steps.py $(TARGET)/release/usher $(if $(SPREAD),--spread)
 
 bench-many: $(KIT) ## Benchmark a million live sessions: SESSIONS=n OUT=file (12 minutes)
 	$(RELEASE)
@@ -23,6 +23,15 @@ bench-many: $(KIT) ## Benchmark a million live sessions: SESSIONS=n OUT=file (12
 bench-scale: $(KIT) ## Benchmark lists and usage figures of a large cluster: ROUNDS=n KEEP=dir OUT=file (10 minutes)
 	$(RELEASE)
 	$(PYTHON) bench/scale.py $(TARGET)/release/usher $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(KEEP),--keep $(KEEP)) $(if $(OUT),--out $(OUT))
+
+bench-lists: $(KIT) ## Measure pages of lists with up to a million licenses: BEFORE=path of another build
+	$(RELEASE)
+	$(PYTHON) bench/lists.py $(TARGET)/release/usher $(if $(BEFORE),--before $(BEFORE))
+
+bench-sizing: $(KIT) ## Measure what a license, session or activation takes, and fill a node with 400 MB
+	$(RELEASE)
+	$(PYTHON) bench/sizing.py $(TARGET)/release/usher
+	$(PYTHON) bench/memory_cap.py $(TARGET)/release/usher
 
 bench-flood: $(KIT) ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)
 	$(if $(BINARY),,$(RELEASE))

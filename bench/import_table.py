@@ -18,8 +18,7 @@ GROWTH_MAX = 12
 
 
 def processor_seconds(nodes: list[Member]) -> float:
-    stats = (Path(f"/proc/{node.pid}/stat").read_text().rpartition(")")[2].split() for node in nodes)
-    return sum(int(stat[11]) + int(stat[12]) for stat in stats) / os.sysconf("SC_CLK_TCK")
+    return sum(node.processor_seconds() for node in nodes)
 
 
 def start(cluster: Cluster, table: str, rows: int, nodes: list[Member]) -> subprocess.Popen[bytes]:

@@ -24,11 +24,13 @@ from typing import Any
 from usher_kit import Cluster, Member, cluster_on_disk, environment, expect, until
 
 INTERVAL = 300
+# The longest load whose history has slots of 2 s.
+BEATING = 296
 WITHIN = 120.0
 # The ttl of the sessions that expire together: longer than acquiring them takes, with time for a measurement before.
 TTL = 60
 # By this time, all of them have expired.
-ENDING = 90
+ENDING = 60
 RATE = 500
 
 
@@ -59,13 +61,21 @@ def replace(cluster: Cluster, node: Member) -> tuple[float, float]:
     return ready, time.monotonic() - begun
 
 
+def slots(load: dict[str, Any]) -> list[tuple[float, float]]:
+    """The start and the p99 of each slot of a load that has an answer."""
+    begun, history = datetime.datetime.fromisoformat(load["begun"]).timestamp(), load["history"]
+    return [
+        (begun + at * history["slot_ms"] / 1000, p99) for at, p99 in enumerate(history["p99_ms"]) if p99 is not None
+    ]
+
+
 def live(nodes: Cluster, sessions: int) -> dict[str, Any]:
     """`sessions` with heartbeats, while one follower is killed and another loses its disk."""
     key, ops = nodes.facts["bulk_license_key"], ",".join(node["ops"] for node in nodes.facts["nodes"])
     command = [
         nodes.usher,
         *("bench", "live", "--license-key", key, "--sessions", sessions, "--clients", 256, "--spread"),
-        *("--interval", f"{INTERVAL}s", "--duration", f"{INTERVAL + 30}s", "--ops-url", ops, "-o", "json"),
+        *("--interval", f"{INTERVAL}s", "--duration", f"{BEATING}s", "--ops-url", ops, "-o", "json"),
     ]
     print(f"acquiring {sessions} sessions …", file=sys.stderr)
     bench = subprocess.Popen(
@@ -87,13 +97,15 @@ def live(nodes: Cluster, sessions: int) -> dict[str, Any]:
         time.sleep(20)
         print("replacing the other follower after the loss of its disk …", file=sys.stderr)
         ready, whole = replace(nodes, lost)
-        print(f"sending heartbeats for another {INTERVAL} s …", file=sys.stderr)
+        print("sending heartbeats to the end of the interval …", file=sys.stderr)
+        calm_from = time.time()
         told = json.loads(bench.stdout.read())
     finally:
         if bench.poll() is None:
             bench.kill()
         bench.wait()
     before = told["acquiring"]["processes"]
+    calm = [p99 for at, p99 in slots(told["beating"]) if at >= calm_from]
     return {
         "sessions": told["sessions"],
         "acquired_per_second": told["acquiring"]["rate"],
@@ -101,6 +113,12 @@ def live(nodes: Cluster, sessions: int) -> dict[str, Any]:
         "restart_seconds": restarted,
         "empty_node_ready_seconds": ready,
         "empty_node_whole_seconds": whole,
+        "heartbeat_p99_ms": {
+            "slot": told["beating"]["history"]["slot_ms"],
+            "median": statistics.median(calm),
+            "longest": max(calm),
+            "each": calm,
+        },
         "heartbeats_kept": told["heartbeats_kept"],
         "heartbeats_late": told["heartbeats_late"],
         "heartbeats_unanswered": told["heartbeats_unanswered"],
@@ -144,14 +162,10 @@ def ends(nodes: Cluster, count: int) -> dict[str, Any]:
         *("--warmup", "5s", "--duration", f"{seconds}s"),
     )["runs"][0]
     watch.join()
-    begun = datetime.datetime.fromisoformat(load["begun"]).timestamp()
-    slot = load["history"]["slot_ms"] / 1000
     calm: list[float] = []
     ending: list[float] = []
-    for number, p99 in enumerate(load["history"]["p99_ms"]):
-        at = begun - beaten + number * slot
-        if p99 is not None:
-            (ending if 0 <= at - TTL <= gone[0] else calm).append(p99)
+    for at, p99 in slots(load):
+        (ending if 0 <= at - beaten - TTL <= gone[0] else calm).append(p99)
     return {
         "sessions": count,
         "beats_per_second": beats["heartbeats_rate"],

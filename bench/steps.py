@@ -1,6 +1,6 @@
 """Counts the steps of a seat call on three nodes, and names the functions that take them.
 
-    .venv/bin/python bench/steps.py USHER [--clients N] [--mix MIX] [--seconds N] [--top N]
+    .venv/bin/python bench/steps.py USHER [--clients N] [--mix MIX] [--spread] [--seconds N] [--top N]
 
 USHER must have symbols. Needs root and `perf`. Each kind of step is counted in a separate run, because counting slows
 the nodes down.
@@ -85,6 +85,7 @@ def with_load(cluster: Cluster, asked: argparse.Namespace) -> Nodes:
     os.environ["USHER_LICENSE_KEY"] = cluster.facts["bulk_license_key"]
     load = [str(asked.usher), "bench", "--url", ",".join(cluster.urls), "-o", "json"]
     load += [f"--clients={asked.clients}", f"--mix={asked.mix}", f"--duration={asked.seconds}s", "--warmup=0s"]
+    load += ["--spread"] if asked.spread else []
     return Nodes([node.pid for node in cluster.nodes], load)
 
 
@@ -159,6 +160,7 @@ def main() -> None:
     parser.add_argument("usher", type=lambda path: Path(path).resolve())
     parser.add_argument("--clients", type=int, default=64)
     parser.add_argument("--mix", default="heartbeat", help="as for `usher bench`")
+    parser.add_argument("--spread", action="store_true", help="keep the clients on all nodes")
     parser.add_argument("--seconds", type=int, default=3, help="for each kind of step")
     parser.add_argument("--top", type=int, default=5, help="how many origins to show")
     asked = parser.parse_args()

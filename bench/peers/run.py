@@ -88,7 +88,7 @@ def main() -> int:
     )
     print(table(rows) + "\n")
     for name in rows:
-        print(f"{name:12} {WHAT[name]}")
+        print(f"{name:13} {WHAT[name]}")
     if settings.out:
         figures = {
             "machine": machine(),

@@ -10,6 +10,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PEERS = Path(__file__).resolve().parent
 SYSTEMS = ("usher", "etcd", "usher-spread", "etcd-spread", "classic", "floor")
+BEFORE = ("before", "before-spread")
 
 
 @dataclass(frozen=True)
@@ -25,6 +26,7 @@ class Settings:
     redis_fsync: str
     out: str
     usher: Path
+    before: str
     etcd: str
     build: Path
     data: Path
@@ -38,8 +40,10 @@ class Settings:
     def of_environment(cls) -> Settings:
         """Read the settings; a `SystemExit` names an invalid one."""
         target = Path(os.environ.get("CARGO_TARGET_DIR") or ROOT / "target")
+        before = os.environ.get("BEFORE") or ""
         return cls(
-            systems=_systems(os.environ.get("SYSTEMS") or ",".join(SYSTEMS)),
+            systems=_systems(os.environ.get("SYSTEMS") or ",".join(SYSTEMS)) + (BEFORE if before else ()),
+            before=before,
             clients=_count("CLIENTS", 64),
             duration=_duration("DURATION", "10s"),
             warmup=_duration("WARMUP", "2s"),

@@ -7,7 +7,7 @@ import json
 import secrets
 import urllib.request
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
@@ -29,6 +29,8 @@ class System:
 
 def start(name: str, settings: Settings, needs: Needs, data: Path) -> contextlib.AbstractContextManager[System]:
     """Start a system and stop it at the end of the block."""
+    if name.startswith("before"):
+        name, needs = name.replace("before", "usher"), replace(needs, usher=Path(settings.before).absolute())
     starts = {"usher": _usher, "etcd": _etcd, "classic": _classic, "floor": _floor}
     starts |= {"usher-spread": partial(_usher, spread=True), "etcd-spread": partial(_etcd, spread=True)}
     return starts[name](settings, needs, data)

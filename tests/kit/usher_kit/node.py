@@ -6,6 +6,7 @@ import contextlib
 import json
 import signal
 import subprocess
+import time
 from pathlib import Path
 from typing import IO, Any, Protocol, TypeVar
 
@@ -176,6 +177,11 @@ class Node:
     def memory(self, kind: str = "VmRSS") -> int:
         """The resident bytes, or with `VmHWM` their peak."""
         return 1024 * int(Path(f"/proc/{self.pid}/status").read_text().partition(f"{kind}:")[2].split()[0])
+
+    def processor_seconds(self) -> float:
+        """The processor time of all threads, also of those that have ended."""
+        # The clock of a process, as `clock_getcpuclockid` returns it on Linux.
+        return time.clock_gettime(~self.pid << 3 | 2)
 
     def logged(self, *, since_start: bool = False) -> str:
         """The log of all starts, or of the last one."""

@@ -1,0 +1,93 @@
+"""Measures the processor time of a page of each list while one node grows to a million licenses and customers.
+
+.venv/bin/python bench/lists.py USHER [--before USHER] [--sizes N N N]
+"""
+
+from __future__ import annotations
+
+import argparse
+import statistics
+import sys
+import time
+from pathlib import Path
+
+from single import node_on_disk, table
+from usher_kit import Client, Node
+
+IMPORTED_AT_ONCE = 100_000
+# A page is requested this often, or for this long.
+REPEATS, SECONDS = 30, 0.5
+
+PAGES = (
+    "/licenses?limit=50",
+    "/licenses?sort=customer",
+    "/licenses?sort=in_use&order=desc",
+    "/licenses?sort=ends&status=active&plan=pro",
+    "/licenses?sort=customer&status=revoked",
+    "/licenses?sort=customer&customer=CRM-0004711",
+    "/licenses?sort=customer&search=CRM-0004711",
+    "/licenses?sort=customer&search=no+such+name",
+    "/licenses?sort=customer&search=optics",
+    "/customers?sort=name",
+    "/customers?sort=name&search=buyer4711@example.com",
+    "/summary",
+)
+
+
+def page_ms(node: Node, admin: Client, path: str) -> float:
+    before = node.processor_seconds()
+    admin.must("GET", path)
+    return (node.processor_seconds() - before) * 1000
+
+
+def export_ms(node: Node, admin: Client) -> float:
+    """The time for a page of 200 rows while a sorted list is read from its start."""
+    before, until, cursor, pages = node.processor_seconds(), time.monotonic() + SECONDS, "", 0
+    while cursor is not None and time.monotonic() < until:
+        cursor = admin.must("GET", f"/licenses?sort=customer&limit=200{cursor and '&cursor='}{cursor}")["next_cursor"]
+        pages += 1
+    return (node.processor_seconds() - before) * 1000 / pages
+
+
+def measure(node: Node, admin: Client, usher: Path) -> dict[str, float]:
+    node.restart(usher=usher.resolve())
+    # The allocator returns the memory of the start after a second.
+    time.sleep(2)
+    figures = {"memory after the start, MiB": node.memory("RssAnon") / 2**20}
+    figures["first sorted page after the start, ms"] = page_ms(node, admin, PAGES[1])
+    figures["page of a sorted export, ms"] = export_ms(node, admin)
+    for path in PAGES:
+        page_ms(node, admin, path)
+        until = time.monotonic() + SECONDS
+        times = [page_ms(node, admin, path) for _ in range(REPEATS) if time.monotonic() < until]
+        figures[f"{path}, ms"] = statistics.median(times)
+    figures["memory after all pages, MiB"] = node.memory("RssAnon") / 2**20
+    return figures
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("usher", type=Path)
+    parser.add_argument("--before", type=Path, help="another build, which is measured on the same data")
+    parser.add_argument("--sizes", type=int, nargs="+", default=[10_000, 100_000, 1_000_000])
+    asked = parser.parse_args()
+    results: dict[Path, list[dict[str, float]]] = {usher: [] for usher in (asked.before, asked.usher) if usher}
+    with node_on_disk(asked.usher) as (node, admin):
+        for stored, size in zip([0, *asked.sizes], asked.sizes):
+            print(f"growing to {size} licenses …", file=sys.stderr)
+            node.restart()
+            before = node.processor_seconds()
+            for first in range(stored, size, IMPORTED_AT_ONCE):
+                node.command("import", table(node, range(first, min(size, first + IMPORTED_AT_ONCE))))
+            imported = (node.processor_seconds() - before) * 1e6 / (size - stored)
+            for usher, columns in results.items():
+                columns.append(measure(node, admin, usher))
+            results[asked.usher][-1]["import of a row, µs"] = imported
+    for usher, columns in results.items():
+        print(f"\n{usher!s:56}" + "".join(f"{size:12,}" for size in asked.sizes))
+        for name in columns[0]:
+            print(f"{name:56}" + "".join(f"{column[name]:12.2f}" for column in columns))
+
+
+if __name__ == "__main__":
+    main()
