@@ -1,7 +1,7 @@
 //! All indexes of one list: how they are built, and how they follow the ledger.
 //!
-//! A call can be cancelled at each `await`. An index is therefore added only when it is complete, and the position
-//! advances only after its changes are applied. Reading a row twice does no harm.
+//! A call can be cancelled at each `await`. The next one therefore continues an index that is not complete, and the
+//! position advances only after its changes are applied. Reading a row twice does no harm.
 
 use licensing::ledger::{ChangePosition, Ledger};
 use raft::Cluster;
@@ -12,6 +12,7 @@ use super::groups::Groups;
 use super::order::Sorted;
 use super::sequence::{Rows, Sequence, Slot};
 use super::trigrams::{Filter, Trigrams};
+use crate::http::sort_key::SortKey;
 
 /// Rows that are indexed before other tasks run. Some must be decoded while the ledger is locked.
 const ROWS_PER_STEP: usize = 128;
@@ -25,9 +26,9 @@ pub(super) struct Table<C: Column> {
     /// The slots in use.
     pub(super) rows: Rows,
     free: Vec<Slot>,
-    orders: Vec<(C, Sorted)>,
-    groups: Vec<(C, Groups)>,
-    trigrams: Option<Trigrams>,
+    orders: Vec<(C, Built<Sorted>)>,
+    groups: Vec<(C, Built<Groups>)>,
+    trigrams: Option<Built<Trigrams>>,
 }
 
 impl<C: Column> Default for Table<C> {
@@ -85,7 +86,7 @@ impl<C: Column> Table<C> {
             .groups
             .iter()
             .filter_map(|(column, _)| find(&self.orders, column.changes_at()?));
-        let due = timers.flat_map(|timer| timer.within(0..=now.ms()));
+        let due = timers.flat_map(|timer| timer.index.within(0..=now.ms()));
         let mut outdated: Vec<_> = due.map(|slot| self.ids[slot as usize]).collect();
         for changes in changes.chunks(ROWS_PER_STEP) {
             cluster.ledger(|ledger| {
@@ -121,13 +122,13 @@ impl<C: Column> Table<C> {
         let exists = C::exists(ledger, id);
         let key = |column: &C| column.key(ledger, id).filter(|_| exists);
         for (column, sorted) in &mut self.orders {
-            sorted.set(&self.ids, slot, key(column).as_ref());
+            sorted.index.set(&self.ids, slot, key(column).as_ref());
         }
         for (column, groups) in &mut self.groups {
-            groups.set(slot, key(column).as_ref());
+            groups.index.set(slot, key(column).as_ref());
         }
         if let Some(trigrams) = &mut self.trigrams {
-            trigrams.add(slot, &filter::<C>(ledger, id));
+            trigrams.index.add(slot, &filter::<C>(ledger, id));
         }
         if !exists {
             self.by_id.remove(slot, |other| self.ids[other as usize].cmp(&id));
@@ -153,51 +154,78 @@ impl<C: Column> Table<C> {
 
     /// The order of a column, with the id of each slot.
     pub(super) async fn sorted(&mut self, cluster: &Cluster, column: C) -> (&Sorted, &[C::Id]) {
-        if find(&self.orders, column).is_none() {
-            let mut sorted = Sorted::default();
-            let read = |ledger: &Ledger, id| column.key(ledger, id);
-            self.scan(cluster, read, |slot, key| sorted.set(&self.ids, slot, key.as_ref()))
-                .await;
-            self.orders.push((column, sorted));
-        }
-        (find(&self.orders, column).expect("it was added above"), &self.ids)
+        let read = |slots: &[Slot]| values(cluster, &self.ids, slots, |ledger, id| column.key(ledger, id));
+        let keep = |sorted: &mut Sorted, slot, key: Option<SortKey>| sorted.set(&self.ids, slot, key.as_ref());
+        (
+            entry(&mut self.orders, column).complete(&self.rows, read, keep).await,
+            &self.ids,
+        )
     }
 
     pub(super) async fn groups(&mut self, cluster: &Cluster, column: C) -> &Groups {
-        if find(&self.groups, column).is_none() {
-            // The times are read first, so that no change falls between the two scans.
-            if let Some(timer) = column.changes_at() {
-                self.sorted(cluster, timer).await;
-            }
-            let mut groups = Groups::default();
-            let read = |ledger: &Ledger, id| column.key(ledger, id);
-            self.scan(cluster, read, |slot, key| groups.set(slot, key.as_ref()))
-                .await;
-            self.groups.push((column, groups));
+        // The times are read first, so that no change falls between the two scans.
+        if let Some(timer) = column.changes_at() {
+            self.sorted(cluster, timer).await;
         }
-        find(&self.groups, column).expect("it was added above")
+        let read = |slots: &[Slot]| values(cluster, &self.ids, slots, |ledger, id| column.key(ledger, id));
+        let keep = |groups: &mut Groups, slot, key: Option<SortKey>| groups.set(slot, key.as_ref());
+        entry(&mut self.groups, column).complete(&self.rows, read, keep).await
     }
 
     pub(super) async fn trigrams(&mut self, cluster: &Cluster) -> &Trigrams {
-        let mut trigrams = Trigrams::default();
-        if self.trigrams.is_none() {
-            self.scan(cluster, filter::<C>, |slot, filter| trigrams.add(slot, &filter))
-                .await;
-        }
-        self.trigrams.get_or_insert(trigrams)
+        let read = |slots: &[Slot]| values(cluster, &self.ids, slots, filter::<C>);
+        let keep = |trigrams: &mut Trigrams, slot, filter| trigrams.add(slot, &filter);
+        self.trigrams
+            .get_or_insert_default()
+            .complete(&self.rows, read, keep)
+            .await
     }
+}
 
-    /// Reads a value of every row, and passes it to `keep` while the ledger is not locked.
-    async fn scan<V>(&self, cluster: &Cluster, read: impl Fn(&Ledger, C::Id) -> V, mut keep: impl FnMut(Slot, V)) {
-        for slots in Vec::from_iter(&self.rows).chunks(ROWS_PER_STEP) {
-            let ids = slots.iter().map(|slot| self.ids[*slot as usize]);
-            let values: Vec<V> = cluster.ledger(|ledger| ids.map(|id| read(ledger, id)).collect());
-            for (slot, value) in slots.iter().zip(values) {
-                keep(*slot, value);
+/// An index that may not be complete yet. It follows changes from its start.
+#[derive(Default)]
+struct Built<T> {
+    index: T,
+    /// The first slot that was not read.
+    next: Slot,
+}
+
+impl<T> Built<T> {
+    /// Reads the values of the remaining rows, a few at a time, and adds each with `keep`.
+    async fn complete<V>(
+        &mut self,
+        rows: &Rows,
+        read: impl Fn(&[Slot]) -> Vec<V>,
+        keep: impl Fn(&mut T, Slot, V),
+    ) -> &T {
+        loop {
+            let slots: Vec<Slot> = rows.range(self.next..).take(ROWS_PER_STEP).collect();
+            let Some(last) = slots.last() else {
+                self.next = Slot::MAX;
+                return &self.index;
+            };
+            for (slot, value) in slots.iter().zip(read(&slots)) {
+                keep(&mut self.index, *slot, value);
             }
+            self.next = last + 1;
             yield_now().await;
         }
     }
+}
+
+fn values<K: Copy, V>(cluster: &Cluster, ids: &[K], slots: &[Slot], read: impl Fn(&Ledger, K) -> V) -> Vec<V> {
+    cluster.ledger(|ledger| slots.iter().map(|slot| read(ledger, ids[*slot as usize])).collect())
+}
+
+fn entry<C: Column, T: Default>(indexes: &mut Vec<(C, T)>, wanted: C) -> &mut T {
+    let at = indexes
+        .iter()
+        .position(|(column, _)| *column == wanted)
+        .unwrap_or_else(|| {
+            indexes.push((wanted, T::default()));
+            indexes.len() - 1
+        });
+    &mut indexes[at].1
 }
 
 fn find<C: Column, T>(indexes: &[(C, T)], wanted: C) -> Option<&T> {
@@ -210,4 +238,22 @@ fn filter<C: Column>(ledger: &Ledger, id: C::Id) -> Filter {
     let mut filter = Filter::default();
     C::texts(ledger, id, |text| filter.add(text));
     filter
+}
+
+#[cfg(test)]
+mod tests {
+    use std::pin::pin;
+    use std::task::{Context, Waker};
+
+    use super::*;
+
+    #[test]
+    fn calls_that_give_up_early_complete_an_index_together() {
+        let (rows, mut built) = ((0..1_000).step_by(2).collect::<Rows>(), Built::<Vec<Slot>>::default());
+        let is_complete = (0..10).any(|_| {
+            let call = pin!(built.complete(&rows, <[Slot]>::to_vec, |index, _, value| index.push(value)));
+            call.poll(&mut Context::from_waker(Waker::noop())).is_ready()
+        });
+        assert!(is_complete && rows.iter().eq(built.index));
+    }
 }
