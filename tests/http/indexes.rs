@@ -68,7 +68,7 @@ impl Nodes {
     }
 
     async fn change(&self, method: &str, path: &str, body: Value) -> Value {
-        let request = self.indexed.request(method, path).bearer_auth(&self.indexed.token);
+        let request = self.indexed.request(method, path);
         let answer = Answer::of(if body.is_null() { request } else { request.json(&body) }).await;
         assert!(answer.status < 300, "{method} {path}: {}", answer.body);
         self.compare_all(&format!("{method} {path} {body}")).await;

@@ -69,7 +69,7 @@ async fn a_full_node_creates_no_license_and_can_be_administered() {
         full.post(path, new).await.problem(503, "MEMORY_FULL");
     }
     for node in [&free, &full] {
-        let create = node.request("POST", "/customers").bearer_auth(&node.token);
+        let create = node.request("POST", "/customers");
         let create = create
             .header("idempotency-key", "the-same-request")
             .json(&json!({"name": "Bolt"}));
@@ -95,9 +95,15 @@ async fn a_node_with_enough_memory_refuses_while_another_is_full() {
     .await;
     let answers =
         async |status| (large.post("/customers", json!({"name": "Bolt"})).await.status == status).then_some(());
+    let _for_the_majority = large.join().await;
     let small = large.join_with(Arc::new(Tcp), with_memory(1 << 20)).await;
     until("the large node refuses", || answers(503)).await;
     assert_eq!(large.metric("usher_memory_full").await, Some(0.0));
+    let cluster = large.server.node().cluster();
+    until("a node may stop", async || {
+        (cluster.status().tolerance() == Some(1)).then_some(())
+    })
+    .await;
     small.server.shutdown().await;
     until("the large node accepts again", || answers(201)).await;
 }

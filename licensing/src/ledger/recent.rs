@@ -79,7 +79,7 @@ mod tests {
         let later = recent.end();
         recent.extend([Change::Row(RowKey::Site)]);
         assert_eq!(count(&recent, start), None);
-        assert!(recent.since(later).unwrap().eq([Change::Row(RowKey::Site)]));
+        assert!(recent.since(later).expect("it is kept").eq([Change::Row(RowKey::Site)]));
         assert_eq!(count(&RecentChanges::loaded_at(Seq::new(7)), start), None);
     }
 }
