@@ -284,7 +284,7 @@ settings! {
         sessions_per_seat_hour: Count<1, 100_000_000> = CustomerLimits::default().sessions_per_seat_hour,
         /// Ceiling for the new sessions per hour of one license, unless it has more seats than this.
         sessions_per_hour_max: Count<1, 1_000_000_000> = CustomerLimits::default().sessions_per_hour_max,
-        /// Memory in MiB that this node may use, if it shares its machine. The limit of the machine, container or service applies too.
+        /// Memory in MiB that this node may use, if it shares its machine. A lower limit of the system applies first.
         memory_mib: Maybe<Count<100, 16_777_216>> = "",
         /// Live and ended sessions of all licenses that this node has room for. Default: what fits into its memory.
         sessions_stored_max: Maybe<Count<100, 1_000_000_000>> = "",
