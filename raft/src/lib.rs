@@ -9,6 +9,7 @@
 //! `stopped` begins an epoch, and `fence` keeps out nodes that do not belong to it; [`bootstrap`] lets empty
 //! nodes find their cluster.
 
+mod appends;
 mod audit_gaps;
 pub mod bootstrap;
 mod clock;

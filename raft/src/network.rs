@@ -6,19 +6,23 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
+use futures::stream::{BoxStream, Stream};
 use licensing::id::NodeId;
 use openraft::OptionalSend;
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::impls::BasicNode;
 use openraft::network::v2::RaftNetworkV2;
-use openraft::network::{RPCOption, RaftNetworkFactory};
+use openraft::network::{RPCOption, RaftNetworkFactory, stream_append_sequential};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
+    AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse,
     VoteRequest, VoteResponse,
 };
 use storage::snapshot::Snapshot as SnapshotFile;
 
+use crate::appends::{Append, after_commits};
 use crate::link::{CallError, Link};
+use crate::machine::Machine;
 use crate::peers::Peers;
 use crate::types::{TypeConfig, Vote};
 use crate::wire::{Answer, Request};
@@ -31,7 +35,7 @@ const APPEND_WITHIN: Duration = Duration::from_secs(2);
 const SNAPSHOT_SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// Creates clients for openraft.
-pub(crate) struct Network(pub Arc<Peers>);
+pub(crate) struct Network(pub Arc<Peers>, pub Machine);
 
 impl RaftNetworkFactory<TypeConfig> for Network {
     type Network = Client;
@@ -39,6 +43,7 @@ impl RaftNetworkFactory<TypeConfig> for Network {
     async fn new_client(&mut self, target: u64, _: &BasicNode) -> Client {
         Client {
             peers: Arc::clone(&self.0),
+            machine: self.1.clone(),
             to: NodeId::new(target),
             link: None,
         }
@@ -48,6 +53,7 @@ impl RaftNetworkFactory<TypeConfig> for Network {
 /// A client for one peer and one purpose.
 pub(crate) struct Client {
     peers: Arc<Peers>,
+    machine: Machine,
     to: NodeId,
     link: Option<Link>,
 }
@@ -103,12 +109,14 @@ impl Client {
 
 type Snapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotFile>;
 
+type Acknowledgements<'s> = BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>;
+
 impl RaftNetworkV2<TypeConfig> for Client {
     type SnapshotData = SnapshotFile;
 
     async fn append_entries(
         &mut self,
-        request: AppendEntriesRequest<TypeConfig>,
+        request: Append,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
         let within = if request.entries.is_empty() {
@@ -125,6 +133,18 @@ impl RaftNetworkV2<TypeConfig> for Client {
             Answer::Append(response) => Ok(response),
             other => Err(unexpected(&other).into()),
         }
+    }
+
+    fn stream_append<S>(
+        &mut self,
+        appends: S,
+        option: RPCOption,
+    ) -> BoxFuture<'_, Result<Acknowledgements<'_>, RPCError<TypeConfig>>>
+    where
+        S: Stream<Item = Append> + OptionalSend + Unpin + 'static,
+    {
+        let appends = Box::pin(after_commits(appends, self.machine.clone()));
+        stream_append_sequential(self, appends, option)
     }
 
     async fn vote(

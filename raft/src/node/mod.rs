@@ -120,7 +120,7 @@ impl Node {
         };
         let listener = listener.map_err(opened)?;
         let peer_address = listener.local_addr().map_err(opened)?;
-        let network = Network(Arc::clone(&peers));
+        let network = Network(Arc::clone(&peers), machine.clone());
         let raft = Raft::new(me.get(), engine(&config.tuning)?, network, log.clone(), machine.clone())
             .await
             .map_err(|error| StartError::Raft(error.to_string()))?;
