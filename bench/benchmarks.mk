@@ -16,9 +16,9 @@ bench-steps: $(KIT) ## Count the system calls, wake-ups, allocations and more of
 	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
 	$(PYTHON) bench/steps.py $(TARGET)/release/usher $(if $(SPREAD),--spread)
 
-bench-many: $(KIT) ## Benchmark a million live sessions: SESSIONS=n OUT=file (12 minutes)
+bench-many: $(KIT) ## Benchmark a million live sessions: SESSIONS=n BEFORE=path of another build OUT=file (12 minutes)
 	$(RELEASE)
-	$(PYTHON) bench/many.py $(TARGET)/release/usher $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))
+	$(PYTHON) bench/many.py $(TARGET)/release/usher $(if $(BEFORE),--before $(BEFORE)) $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))
 
 bench-scale: $(KIT) ## Benchmark lists and usage figures of a large cluster: ROUNDS=n KEEP=dir OUT=file (10 minutes)
 	$(RELEASE)
@@ -31,6 +31,7 @@ bench-lists: $(KIT) ## Measure pages of lists with up to a million licenses: BEF
 bench-sizing: $(KIT) ## Measure what a license, session or activation takes, and fill a node with 400 MB
 	$(RELEASE)
 	$(PYTHON) bench/sizing.py $(TARGET)/release/usher
+	cargo run --quiet -p storage --example usage_size
 	$(PYTHON) bench/memory_cap.py $(TARGET)/release/usher
 
 bench-flood: $(KIT) ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)

@@ -1,6 +1,6 @@
 """Measures many live sessions on three nodes of this machine: memory, restart, loss of a disk, simultaneous expiry.
 
-    .venv/bin/python bench/many.py USHER [--sessions N] [--ends N] [--out FILE]
+    .venv/bin/python bench/many.py USHER [--before USHER] [--sessions N] [--ends N] [--out FILE]
 
 Each session sends a heartbeat every 300 s. In the meantime, one follower is killed and restarted, and the other is
 replaced after the loss of its disk, so that it receives a snapshot. Then, on three new nodes, `--ends` sessions expire
@@ -69,6 +69,12 @@ def slots(load: dict[str, Any]) -> list[tuple[float, float]]:
     ]
 
 
+def last_snapshot(node: Member) -> float:
+    """When the node has last built a snapshot; 0 if it never has."""
+    lines = node.metrics().splitlines()
+    return sum(float(line.split()[-1]) for line in lines if line.startswith("usher_snapshot_last_timestamp"))
+
+
 def live(nodes: Cluster, sessions: int) -> dict[str, Any]:
     """`sessions` with heartbeats, while one follower is killed and another loses its disk."""
     key, ops = nodes.facts["bulk_license_key"], ",".join(node["ops"] for node in nodes.facts["nodes"])
@@ -118,6 +124,7 @@ def live(nodes: Cluster, sessions: int) -> dict[str, Any]:
             "median": statistics.median(calm),
             "longest": max(calm),
             "each": calm,
+            "includes_snapshot": last_snapshot(first) >= calm_from,
         },
         "heartbeats_kept": told["heartbeats_kept"],
         "heartbeats_late": told["heartbeats_late"],
@@ -180,20 +187,28 @@ def ends(nodes: Cluster, count: int) -> dict[str, Any]:
     }
 
 
+def measure(usher: Path, sessions: int, ending: int) -> dict[str, Any]:
+    figures = {}
+    if sessions:
+        with cluster_on_disk(usher) as nodes:
+            figures["live"] = live(nodes, sessions)
+    if ending:
+        with cluster_on_disk(usher) as nodes:
+            figures["ends"] = ends(nodes, ending)
+    return figures
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.split("\n\n")[0])
     parser.add_argument("usher", type=Path)
+    parser.add_argument("--before", type=Path, help="another build, which is measured afterwards")
     parser.add_argument("--sessions", type=int, default=1_000_000)
     parser.add_argument("--ends", type=int, default=100_000)
     parser.add_argument("--out", type=Path)
     arguments = parser.parse_args()
-    figures: dict[str, Any] = {}
-    if arguments.sessions:
-        with cluster_on_disk(arguments.usher) as nodes:
-            figures["live"] = live(nodes, arguments.sessions)
-    if arguments.ends:
-        with cluster_on_disk(arguments.usher) as nodes:
-            figures["ends"] = ends(nodes, arguments.ends)
+    figures = measure(arguments.usher, arguments.sessions, arguments.ends)
+    if arguments.before:
+        figures["before"] = measure(arguments.before, arguments.sessions, arguments.ends)
     text = json.dumps(figures, indent=2)
     print(text)
     if arguments.out:
