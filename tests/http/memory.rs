@@ -98,6 +98,7 @@ async fn a_node_with_enough_memory_refuses_while_another_is_full() {
     let _for_the_majority = large.join().await;
     let small = large.join_with(Arc::new(Tcp), with_memory(1 << 20)).await;
     until("the large node refuses", || answers(503)).await;
+    assert_eq!(large.get("/cluster/limits").await.expect(200)["memory_full"], true);
     assert_eq!(large.metric("usher_memory_full").await, Some(0.0));
     let cluster = large.server.node().cluster();
     until("a node may stop", async || {

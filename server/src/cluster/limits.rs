@@ -35,6 +35,8 @@ pub(crate) struct LimitsView {
     memory_used_bytes: Option<u64>,
     /// The memory that it may use.
     memory_limit_bytes: Option<u64>,
+    /// Whether it refuses to store more, because its memory or that of another node is nearly full.
+    memory_full: bool,
     /// Who was limited in the last 24 hours, the latest first; at most 100.
     limited: Vec<Limited>,
     /// What needs an operator's attention now.
@@ -130,6 +132,7 @@ pub(crate) async fn get_limits(State(api): State<Api>, _: Caller, _: NoQuery) ->
         sessions_stored,
         memory_used_bytes: memory.map(|memory| memory.used_bytes),
         memory_limit_bytes: memory.map(|memory| memory.limit_bytes),
+        memory_full: api.cluster().is_memory_full(),
         limited,
         warnings,
     })

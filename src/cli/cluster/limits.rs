@@ -11,7 +11,10 @@ pub(super) const HELP: &str = "\
 Example:
   usher cluster limits
 
-To change a limit, set it in the section `limits` of each node's configuration, and restart the nodes one at a time.";
+To change a limit, set it in the section `limits` of each node's configuration, and restart the nodes one at a time.
+
+The memory shown is that of the responding node. Its limit is the smallest of the machine's memory, the limit of its
+container or service, `ulimit -d` minus 96 MiB, and `limits.memory_mib`.";
 
 pub(super) async fn run(client: &Client, output: Output) -> Answered {
     let limits = client.call(Call::get("/cluster/limits")).await?;
@@ -30,6 +33,10 @@ fn settings(page: Page, limits: &Value) -> String {
     let mib = |name: &str| limits[name].as_u64().map(|bytes| bytes >> 20);
     let memory = mib("memory_used_bytes").zip(mib("memory_limit_bytes"));
     lines.extend(memory.map(|(used, limit)| ("memory", Cell::new(format!("{used} of {limit} MiB")))));
+    if limits["memory_full"] == true {
+        let effect = "new sessions, licenses and customers are refused; `usher status` names the node";
+        lines.push(("memory full", Cell::new(effect.to_owned())));
+    }
     page.details(&lines)
 }
 

@@ -5056,6 +5056,8 @@ export interface components {
         LimitsView: {
             /** @description Who was limited in the last 24 hours, the latest first; at most 100. */
             limited: components["schemas"]["Limited"][];
+            /** @description Whether it refuses to store more, because its memory or that of another node is nearly full. */
+            memory_full: boolean;
             /**
              * Format: int64
              * @description The memory that it may use.

@@ -1,6 +1,7 @@
 //! Refuses a table that this node has no memory to read.
 
 use licensing::time::Span;
+use raft::ProposeError;
 use usher_api::Api;
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
@@ -32,6 +33,9 @@ fn check(api: &Api, bytes: usize) -> Result<(), ApiError> {
     let (needed, spare) = (bytes as u64 >> 20, memory.spare_bytes() >> 20);
     if needed <= spare {
         return Ok(());
+    }
+    if api.cluster().is_memory_full() {
+        return Err(ProposeError::MemoryFull.into());
     }
     Err(full(format!(
         "Reading this table takes about {needed} MiB of memory, and the node can spare {spare} MiB. Split the table, or \

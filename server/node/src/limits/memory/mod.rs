@@ -27,6 +27,9 @@ const CRITICAL_PERCENT: u64 = 90;
 /// Under the highest load, a node grows by about 2 MB in this time.
 const MEASURE_EVERY: Duration = Duration::from_millis(100);
 
+/// A full node stays so for this many measurements after it has room again, so that it does not alternate at the mark.
+const STAYS_FULL_TIMES: u8 = 100;
+
 /// What a busy node needs without sessions: caches, connections and the catalogue.
 const BASE_BYTES: u64 = 96 << 20;
 
@@ -89,6 +92,8 @@ struct State {
     latest: Option<MemoryUse>,
     /// The size of the ledger when memory reached [`FULL_PERCENT`], as long as it stays there.
     full_at_row_bytes: Option<usize>,
+    /// The measurements for which the node stays full, unless much of its memory becomes free.
+    stays_full: u8,
     is_saving: bool,
     is_peer_full: bool,
 }
@@ -121,8 +126,14 @@ impl Memory {
         let full_at = latest
             .has_reached(FULL_PERCENT)
             .then(|| state.full_at_row_bytes.unwrap_or(row_bytes));
-        latest.is_full =
+        let lacks_room =
             latest.has_reached(CRITICAL_PERCENT) || full_at.is_some_and(|full| row_bytes >= full - full / 20);
+        state.stays_full = match (lacks_room, latest.has_reached(SAVING_PERCENT.end)) {
+            (true, _) => STAYS_FULL_TIMES,
+            (false, true) => state.stays_full.saturating_sub(1),
+            (false, false) => 0,
+        };
+        latest.is_full = state.stays_full > 0;
         let Range { start, end } = SAVING_PERCENT;
         state.is_saving = latest.has_reached(if state.is_saving { start } else { end });
         (state.latest, state.full_at_row_bytes) = (Some(latest), full_at);
@@ -139,7 +150,15 @@ pub async fn watch((memory, cluster, limit_bytes): (Memory, Cluster, u64)) {
     loop {
         if let Some(used_bytes) = system::used_bytes() {
             let was_full = memory.latest().is_some_and(|before| before.is_full);
+            let was_low = memory.is_low();
             let latest = memory.note(used_bytes, limit_bytes, cluster.ledger(Ledger::row_bytes));
+            if memory.is_low() && !was_low {
+                tracing::warn!(
+                    used_bytes,
+                    limit_bytes,
+                    "memory is low, so long lists become slower. Give the nodes more memory"
+                );
+            }
             match (was_full, latest.is_full) {
                 (false, true) => tracing::error!(
                     used_bytes,
@@ -160,6 +179,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_node_at_the_mark_does_not_alternate() {
+        let memory = Memory::default();
+        let is_full = [79, 80, 79, 80, 78, 79, 69, 79].map(|used| memory.note(used, 100, 1_000).is_full);
+        assert_eq!(is_full, [false, true, true, true, true, true, false, false]);
+    }
+
+    #[test]
     fn a_full_node_accepts_again_when_memory_or_the_ledger_has_shrunk() {
         let memory = Memory::default();
         for (used, rows, is_low, is_full) in [
@@ -177,7 +203,10 @@ mod tests {
             (80, 1_210, true, true),
             (80, 1_100, true, false),
         ] {
-            let latest = memory.note(used, 100, rows);
+            for _ in 0..STAYS_FULL_TIMES {
+                memory.note(used, 100, rows);
+            }
+            let latest = memory.latest().unwrap();
             assert_eq!(
                 (memory.is_low(), latest.is_full),
                 (is_low, is_full),
