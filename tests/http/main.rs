@@ -28,6 +28,7 @@ mod identity;
 mod identity_services;
 mod import;
 mod import_doubts;
+mod index_work;
 mod indexes;
 mod limits;
 mod lists;

@@ -10,7 +10,7 @@ use crate::row::RowKey;
 const KEPT_MAX: usize = 1 << 16;
 
 /// Something that has changed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Change {
     /// A row of a [listed](crate::row::Table::is_listed) table was added, changed or removed. A customer also counts
     /// as changed when a license moves away from it.

@@ -20,6 +20,11 @@ pub trait Column: Copy + PartialEq + Send + Sync + 'static {
     /// A row's value in this column.
     fn key(self, ledger: &Ledger, id: Self::Id) -> Option<SortKey>;
 
+    /// Whether a value sums up many rows. Its order then reads an outdated value only when a call needs it.
+    fn is_sum(self) -> bool {
+        false
+    }
+
     /// If time alone changes this column: the column with the next time at which it does, in milliseconds.
     fn changes_at(self) -> Option<Self> {
         None

@@ -5,8 +5,10 @@
 //!
 //! Rows have small numbers here, called slots. A filter is a set of slots ([`Rows`]), and an order is a sequence of them.
 //!
-//! Reading order: [`Column`], [`Index`], `table` (all indexes of a list), then `order`, `groups` and `trigrams`.
+//! Reading order: [`Column`], [`Index`], `table` (all indexes of a list), then `backlog`, `order`, `groups` and
+//! `trigrams`.
 
+mod backlog;
 mod column;
 mod groups;
 mod order;

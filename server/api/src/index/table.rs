@@ -1,12 +1,12 @@
 //! All indexes of one list: how they are built, and how they follow the ledger.
 //!
-//! A call can be cancelled at each `await`. The next one therefore continues an index that is not complete, and the
-//! position advances only after its changes are applied. Reading a row twice does no harm.
+//! A call can be cancelled at each `await`. The next one therefore continues an index that is not complete, and
+//! changes leave the backlog only after they are applied. Reading a row twice does no harm.
 
-use licensing::ledger::{ChangePosition, Ledger};
+use licensing::ledger::Ledger;
 use raft::Cluster;
-use tokio::task::yield_now;
 
+use super::backlog::Backlog;
 use super::column::{Column, Outdated};
 use super::groups::Groups;
 use super::order::Sorted;
@@ -18,8 +18,8 @@ use crate::http::sort_key::SortKey;
 const ROWS_PER_STEP: usize = 128;
 
 pub(super) struct Table<C: Column> {
-    /// The changes that are applied; `None` until the rows are loaded.
-    position: Option<ChangePosition>,
+    is_loaded: bool,
+    backlog: Backlog,
     /// The id of each slot.
     pub(super) ids: Vec<C::Id>,
     by_id: Sequence,
@@ -34,7 +34,8 @@ pub(super) struct Table<C: Column> {
 impl<C: Column> Default for Table<C> {
     fn default() -> Self {
         Self {
-            position: None,
+            is_loaded: false,
+            backlog: Backlog::new(None),
             ids: Vec::new(),
             by_id: Sequence::default(),
             rows: Rows::new(),
@@ -49,11 +50,12 @@ impl<C: Column> Default for Table<C> {
 impl<C: Column> Table<C> {
     /// Gives every row a slot, unless that is done.
     pub(super) async fn load(&mut self, cluster: &Cluster) {
-        if self.position.is_some() {
+        if self.is_loaded {
             return;
         }
         let mut table = Self {
-            position: Some(cluster.ledger(|ledger| ledger.recent_changes().end())),
+            is_loaded: true,
+            backlog: Backlog::new(Some(cluster.ledger(|ledger| ledger.recent_changes().end()))),
             ..Self::default()
         };
         loop {
@@ -65,7 +67,7 @@ impl<C: Column> Table<C> {
             for id in ids {
                 table.add(id);
             }
-            yield_now().await;
+            table.backlog.pause(cluster).await;
         }
         *self = table;
     }
@@ -73,15 +75,11 @@ impl<C: Column> Table<C> {
     /// Reads the rows again that commands or time have changed. If the ledger has not kept all changes, everything is
     /// dropped.
     pub(super) async fn follow(&mut self, cluster: &Cluster) {
-        let Some(position) = self.position else { return };
-        let recent = cluster.ledger(|ledger| {
-            let recent = ledger.recent_changes();
-            Some((recent.since(position)?.collect::<Vec<_>>(), recent.end(), ledger.at()))
-        });
-        let Some((changes, end, now)) = recent else {
+        let Some(changes) = self.backlog.begin(cluster) else {
             *self = Self::default();
             return;
         };
+        let now = cluster.ledger(Ledger::at);
         let timers = self
             .groups
             .iter()
@@ -94,15 +92,15 @@ impl<C: Column> Table<C> {
                     self.note(C::outdated_by(ledger, *change), &mut outdated);
                 }
             });
-            yield_now().await;
+            self.backlog.pause(cluster).await;
         }
         outdated.sort_unstable();
         outdated.dedup();
         for ids in outdated.chunks(ROWS_PER_STEP) {
             cluster.ledger(|ledger| ids.iter().for_each(|id| self.refresh(ledger, *id)));
-            yield_now().await;
+            self.backlog.pause(cluster).await;
         }
-        self.position = Some(end);
+        self.backlog.finish();
     }
 
     fn note(&mut self, outdated: Outdated<C>, ids: &mut Vec<C::Id>) {
@@ -122,7 +120,11 @@ impl<C: Column> Table<C> {
         let exists = C::exists(ledger, id);
         let key = |column: &C| column.key(ledger, id).filter(|_| exists);
         for (column, sorted) in &mut self.orders {
-            sorted.index.set(&self.ids, slot, key(column).as_ref());
+            if exists && column.is_sum() {
+                sorted.unread.insert(slot);
+            } else {
+                sorted.index.set(&self.ids, slot, key(column).as_ref());
+            }
         }
         for (column, groups) in &mut self.groups {
             groups.index.set(slot, key(column).as_ref());
@@ -156,10 +158,11 @@ impl<C: Column> Table<C> {
     pub(super) async fn sorted(&mut self, cluster: &Cluster, column: C) -> (&Sorted, &[C::Id]) {
         let read = |slots: &[Slot]| values(cluster, &self.ids, slots, |ledger, id| column.key(ledger, id));
         let keep = |sorted: &mut Sorted, slot, key: Option<SortKey>| sorted.set(&self.ids, slot, key.as_ref());
-        (
-            entry(&mut self.orders, column).complete(&self.rows, read, keep).await,
-            &self.ids,
-        )
+        let sorted = entry(&mut self.orders, column, &self.rows);
+        while sorted.step(&self.rows, read, keep) {
+            self.backlog.pause(cluster).await;
+        }
+        (&sorted.index, &self.ids)
     }
 
     pub(super) async fn groups(&mut self, cluster: &Cluster, column: C) -> &Groups {
@@ -169,47 +172,49 @@ impl<C: Column> Table<C> {
         }
         let read = |slots: &[Slot]| values(cluster, &self.ids, slots, |ledger, id| column.key(ledger, id));
         let keep = |groups: &mut Groups, slot, key: Option<SortKey>| groups.set(slot, key.as_ref());
-        entry(&mut self.groups, column).complete(&self.rows, read, keep).await
+        let groups = entry(&mut self.groups, column, &self.rows);
+        while groups.step(&self.rows, read, keep) {
+            self.backlog.pause(cluster).await;
+        }
+        &groups.index
     }
 
     pub(super) async fn trigrams(&mut self, cluster: &Cluster) -> &Trigrams {
         let read = |slots: &[Slot]| values(cluster, &self.ids, slots, filter::<C>);
         let keep = |trigrams: &mut Trigrams, slot, filter| trigrams.add(slot, &filter);
-        self.trigrams
-            .get_or_insert_default()
-            .complete(&self.rows, read, keep)
-            .await
+        let trigrams = self.trigrams.get_or_insert_with(|| Built::new(&self.rows));
+        while trigrams.step(&self.rows, read, keep) {
+            self.backlog.pause(cluster).await;
+        }
+        &trigrams.index
     }
 }
 
-/// An index that may not be complete yet. It follows changes from its start.
-#[derive(Default)]
+/// An index that may not be complete. It follows changes from its start.
 struct Built<T> {
     index: T,
-    /// The first slot that was not read.
-    next: Slot,
+    /// The rows whose values are missing or outdated. Some may have been removed since.
+    unread: Rows,
 }
 
-impl<T> Built<T> {
-    /// Reads the values of the remaining rows, a few at a time, and adds each with `keep`.
-    async fn complete<V>(
-        &mut self,
-        rows: &Rows,
-        read: impl Fn(&[Slot]) -> Vec<V>,
-        keep: impl Fn(&mut T, Slot, V),
-    ) -> &T {
-        loop {
-            let slots: Vec<Slot> = rows.range(self.next..).take(ROWS_PER_STEP).collect();
-            let Some(last) = slots.last() else {
-                self.next = Slot::MAX;
-                return &self.index;
-            };
-            for (slot, value) in slots.iter().zip(read(&slots)) {
-                keep(&mut self.index, *slot, value);
-            }
-            self.next = last + 1;
-            yield_now().await;
+impl<T: Default> Built<T> {
+    fn new(rows: &Rows) -> Self {
+        Self {
+            index: T::default(),
+            unread: rows.clone(),
         }
+    }
+
+    /// Reads the values of some unread rows, and adds each with `keep`. Returns whether any row was unread.
+    fn step<V>(&mut self, rows: &Rows, read: impl Fn(&[Slot]) -> Vec<V>, keep: impl Fn(&mut T, Slot, V)) -> bool {
+        let mut slots: Vec<Slot> = self.unread.iter().take(ROWS_PER_STEP).collect();
+        let Some(&last) = slots.last() else { return false };
+        slots.retain(|slot| rows.contains(*slot));
+        for (slot, value) in slots.iter().zip(read(&slots)) {
+            keep(&mut self.index, *slot, value);
+        }
+        self.unread.remove_range(..=last);
+        true
     }
 }
 
@@ -217,12 +222,12 @@ fn values<K: Copy, V>(cluster: &Cluster, ids: &[K], slots: &[Slot], read: impl F
     cluster.ledger(|ledger| slots.iter().map(|slot| read(ledger, ids[*slot as usize])).collect())
 }
 
-fn entry<C: Column, T: Default>(indexes: &mut Vec<(C, T)>, wanted: C) -> &mut T {
+fn entry<'a, C: Column, T: Default>(indexes: &'a mut Vec<(C, Built<T>)>, wanted: C, rows: &Rows) -> &'a mut Built<T> {
     let at = indexes
         .iter()
         .position(|(column, _)| *column == wanted)
         .unwrap_or_else(|| {
-            indexes.push((wanted, T::default()));
+            indexes.push((wanted, Built::new(rows)));
             indexes.len() - 1
         });
     &mut indexes[at].1
@@ -238,22 +243,4 @@ fn filter<C: Column>(ledger: &Ledger, id: C::Id) -> Filter {
     let mut filter = Filter::default();
     C::texts(ledger, id, |text| filter.add(text));
     filter
-}
-
-#[cfg(test)]
-mod tests {
-    use std::pin::pin;
-    use std::task::{Context, Waker};
-
-    use super::*;
-
-    #[test]
-    fn calls_that_give_up_early_complete_an_index_together() {
-        let (rows, mut built) = ((0..1_000).step_by(2).collect::<Rows>(), Built::<Vec<Slot>>::default());
-        let is_complete = (0..10).any(|_| {
-            let call = pin!(built.complete(&rows, <[Slot]>::to_vec, |index, _, value| index.push(value)));
-            call.poll(&mut Context::from_waker(Waker::noop())).is_ready()
-        });
-        assert!(is_complete && rows.iter().eq(built.index));
-    }
 }

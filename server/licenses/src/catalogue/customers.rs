@@ -170,6 +170,10 @@ impl Column for CustomerSort {
         })
     }
 
+    fn is_sum(self) -> bool {
+        matches!(self, Self::Licenses | Self::InUse)
+    }
+
     fn texts(ledger: &Ledger, id: CustomerId, found: impl FnMut(&str)) {
         ledger.customer(id).into_iter().flat_map(texts).for_each(found);
     }

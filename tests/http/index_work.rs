@@ -1,0 +1,143 @@
+//! How much an index reads to follow the ledger. `indexes` checks its results.
+
+use std::cell::Cell;
+use std::ops::Range;
+use std::pin::pin;
+
+use futures::FutureExt;
+use futures::future::join_all;
+use licensing::command::{Command, CreateCustomer, Proposal, UpdateCustomer};
+use licensing::id::CustomerId;
+use licensing::ledger::{Change, Ledger};
+use licensing::row::RowKey;
+use raft::Cluster;
+use usher_api::http::sort_key::SortKey;
+use usher_api::index::{Column, Indexes, Outdated};
+
+use crate::support::TestServer;
+
+thread_local! {
+    static VALUES_READ: Cell<u32> = const { Cell::new(0) };
+    static CHANGES_SEEN: Cell<u32> = const { Cell::new(0) };
+}
+
+/// The version of a customer.
+#[derive(Clone, Copy, PartialEq)]
+struct Version {
+    is_sum: bool,
+}
+
+impl Column for Version {
+    type Id = CustomerId;
+
+    fn ids(ledger: &Ledger, after: Option<CustomerId>) -> impl Iterator<Item = CustomerId> {
+        ledger.customers(after).map(|customer| customer.id)
+    }
+
+    fn exists(ledger: &Ledger, id: CustomerId) -> bool {
+        ledger.customer(id).is_some()
+    }
+
+    fn key(self, ledger: &Ledger, id: CustomerId) -> Option<SortKey> {
+        VALUES_READ.set(VALUES_READ.get() + 1);
+        Some(SortKey::number(ledger.customer(id)?.version))
+    }
+
+    fn is_sum(self) -> bool {
+        self.is_sum
+    }
+
+    fn outdated_by(_: &Ledger, change: Change) -> Outdated<Self> {
+        let Change::Row(RowKey::Customer(id)) = change else {
+            return Outdated::None;
+        };
+        CHANGES_SEEN.set(CHANGES_SEEN.get() + 1);
+        Outdated::One(id)
+    }
+}
+
+impl Version {
+    /// The number of customers that were ever changed.
+    async fn changed(self, indexes: &Indexes, cluster: &Cluster) -> u64 {
+        indexes.of(cluster).await.within(self, 2..=u64::MAX).await.len()
+    }
+}
+
+async fn propose(cluster: &Cluster, customers: Range<u128>, command: impl Fn(CustomerId) -> Command) {
+    let ids = customers.map(|number| CustomerId::from_bytes(number.to_be_bytes()));
+    for applied in join_all(ids.map(|id| cluster.propose(Proposal::by_system(command(id))))).await {
+        applied.unwrap();
+    }
+}
+
+async fn with_customers(count: u128) -> TestServer {
+    let server = TestServer::start().await;
+    let create = |id| {
+        Command::CreateCustomer(CreateCustomer {
+            id,
+            name: "New".into(),
+            email: None,
+            reference: None,
+        })
+    };
+    propose(server.server.node().cluster(), 0..count, create).await;
+    server
+}
+
+async fn rename(cluster: &Cluster, customers: Range<u128>, times: u32) {
+    for time in 0..times {
+        let update = |id| {
+            Command::UpdateCustomer(UpdateCustomer {
+                id,
+                if_version: None,
+                name: Some(format!("Name {time}").into()),
+                email: None,
+                reference: None,
+            })
+        };
+        propose(cluster, customers.clone(), update).await;
+    }
+}
+
+#[tokio::test]
+async fn a_row_that_changes_often_is_read_once_and_a_sum_only_for_a_call() {
+    for (is_sum, read_without_call) in [(false, 1), (true, 0)] {
+        let (server, indexes, column) = (with_customers(3).await, Indexes::default(), Version { is_sum });
+        let cluster = server.server.node().cluster();
+        assert_eq!(column.changed(&indexes, cluster).await, 0);
+        assert_eq!(VALUES_READ.take(), 3);
+
+        rename(cluster, 0..1, 5).await;
+        indexes.follow(cluster, false).await;
+        assert_eq!((CHANGES_SEEN.take(), VALUES_READ.get()), (1, read_without_call));
+        assert_eq!(column.changed(&indexes, cluster).await, 1);
+        assert_eq!(VALUES_READ.take(), 1);
+    }
+}
+
+#[tokio::test]
+async fn calls_that_give_up_early_complete_an_index_together() {
+    let (server, indexes) = (with_customers(1_000).await, Indexes::default());
+    let (cluster, column) = (server.server.node().cluster(), Version { is_sum: false });
+    drop(indexes.of::<Version>(cluster).await);
+    let attempts = (1..20).find(|_| column.changed(&indexes, cluster).now_or_never().is_some());
+    assert!(attempts.is_some_and(|attempts| attempts > 1), "{attempts:?}");
+    assert_eq!(VALUES_READ.take(), 1_000);
+}
+
+#[tokio::test]
+async fn an_index_survives_more_changes_during_its_build_than_the_ledger_keeps() {
+    let (server, indexes) = (with_customers(1_500).await, Indexes::default());
+    let (cluster, column) = (server.server.node().cluster(), Version { is_sum: false });
+    drop(indexes.of::<Version>(cluster).await);
+    let start = cluster.ledger(|ledger| ledger.recent_changes().end());
+    let mut build = pin!(column.changed(&indexes, cluster));
+    while cluster.ledger(|ledger| ledger.recent_changes().since(start).is_some()) {
+        assert!(futures::poll!(&mut build).is_pending());
+        rename(cluster, 0..1_000, 11).await;
+    }
+    build.await;
+    assert_eq!(VALUES_READ.take(), 1_500);
+    assert_eq!(column.changed(&indexes, cluster).await, 1_000);
+    assert_eq!(VALUES_READ.take(), 1_000);
+}
