@@ -1,4 +1,4 @@
-//! How much an index reads to follow the ledger. `indexes` checks its results.
+//! How an index follows the ledger: how much it reads, and that it loses no change. `indexes` checks the lists.
 
 use std::cell::Cell;
 use std::ops::Range;
@@ -59,7 +59,12 @@ impl Column for Version {
 impl Version {
     /// The number of customers that were ever changed.
     async fn changed(self, indexes: &Indexes, cluster: &Cluster) -> u64 {
-        indexes.of(cluster).await.within(self, 2..=u64::MAX).await.len()
+        self.above(1, indexes, cluster).await
+    }
+
+    async fn above(self, version: u64, indexes: &Indexes, cluster: &Cluster) -> u64 {
+        let mut index = indexes.of(cluster).await;
+        index.within(self, version + 1..=u64::MAX).await.len()
     }
 }
 
@@ -130,14 +135,62 @@ async fn an_index_survives_more_changes_during_its_build_than_the_ledger_keeps()
     let (server, indexes) = (with_customers(1_500).await, Indexes::default());
     let (cluster, column) = (server.server.node().cluster(), Version { is_sum: false });
     drop(indexes.of::<Version>(cluster).await);
-    let start = cluster.ledger(|ledger| ledger.recent_changes().end());
     let mut build = pin!(column.changed(&indexes, cluster));
+    assert!(futures::poll!(&mut build).is_pending());
+    // It has been read, and the ledger drops its only change.
+    rename(cluster, 0..1, 1).await;
+    let start = cluster.ledger(|ledger| ledger.recent_changes().end());
     while cluster.ledger(|ledger| ledger.recent_changes().since(start).is_some()) {
         assert!(futures::poll!(&mut build).is_pending());
-        rename(cluster, 0..1_000, 11).await;
+        rename(cluster, 1..1_000, 11).await;
     }
     build.await;
     assert_eq!(VALUES_READ.take(), 1_500);
     assert_eq!(column.changed(&indexes, cluster).await, 1_000);
     assert_eq!(VALUES_READ.take(), 1_000);
+}
+
+#[tokio::test]
+async fn an_index_that_has_missed_changes_is_built_again() {
+    let (server, indexes) = (with_customers(1_500).await, Indexes::default());
+    let (cluster, column) = (server.server.node().cluster(), Version { is_sum: false });
+    assert_eq!(column.changed(&indexes, cluster).await, 0);
+    rename(cluster, 0..1, 1).await;
+    let start = cluster.ledger(|ledger| ledger.recent_changes().end());
+    while cluster.ledger(|ledger| ledger.recent_changes().since(start).is_some()) {
+        rename(cluster, 1..1_000, 11).await;
+    }
+    assert_eq!(column.changed(&indexes, cluster).await, 1_000);
+    assert_eq!(VALUES_READ.take(), 2 * 1_500);
+}
+
+#[tokio::test]
+async fn a_row_that_changes_again_after_it_was_read_is_read_again() {
+    let (server, indexes) = (with_customers(1).await, Indexes::default());
+    let (cluster, column) = (server.server.node().cluster(), Version { is_sum: false });
+    assert_eq!(column.changed(&indexes, cluster).await, 0);
+    rename(cluster, 0..1, 1).await;
+    VALUES_READ.set(0);
+    let mut following = pin!(indexes.follow(cluster, false));
+    while VALUES_READ.get() == 0 {
+        assert!(futures::poll!(&mut following).is_pending());
+    }
+    rename(cluster, 0..1, 2).await;
+    following.await;
+    assert_eq!(column.above(2, &indexes, cluster).await, 1);
+}
+
+#[tokio::test]
+async fn a_call_that_gives_up_leaves_its_changes_to_the_next() {
+    let (server, indexes) = (with_customers(1).await, Indexes::default());
+    let (cluster, column) = (server.server.node().cluster(), Version { is_sum: false });
+    assert_eq!(column.changed(&indexes, cluster).await, 0);
+    rename(cluster, 0..1, 1).await;
+    assert_eq!(column.changed(&indexes, cluster).now_or_never(), None);
+    assert_eq!(
+        (CHANGES_SEEN.get(), VALUES_READ.get()),
+        (1, 1),
+        "it has seen the change, but not read the row"
+    );
+    assert_eq!(column.changed(&indexes, cluster).await, 1);
 }
