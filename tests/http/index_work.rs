@@ -137,7 +137,7 @@ async fn an_index_survives_more_changes_during_its_build_than_the_ledger_keeps()
     drop(indexes.of::<Version>(cluster).await);
     let mut build = pin!(column.changed(&indexes, cluster));
     assert!(futures::poll!(&mut build).is_pending());
-    // It has been read, and the ledger drops its only change.
+    // The build has read this customer. Its only change is among those that the ledger drops.
     rename(cluster, 0..1, 1).await;
     let start = cluster.ledger(|ledger| ledger.recent_changes().end());
     while cluster.ledger(|ledger| ledger.recent_changes().since(start).is_some()) {
