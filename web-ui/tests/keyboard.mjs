@@ -6,10 +6,6 @@ const PARTS_MAX = 6;
 
 /** Runs in the page: records the focused elements, and how they look with and without the focus. */
 function begin() {
-  // Without transitions, styles are final immediately.
-  const still = new CSSStyleSheet();
-  still.replaceSync('*, *::before, *::after { transition: none !important; animation-duration: 0s !important }');
-  if (!window.walk) document.adoptedStyleSheets = [...document.adoptedStyleSheets, still];
   const nameOf = (element) =>
     `${element.tagName.toLowerCase()} "${(element.getAttribute('aria-label') ?? element.textContent ?? '').trim().slice(0, 50)}"`;
   // The focus ring of a radio or switch may be on its label or next to it.

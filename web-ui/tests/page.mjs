@@ -60,12 +60,7 @@ export async function open(browser, options = {}) {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   if (process.env.USHER_UI_DIST) await serveBuiltFiles(context, process.env.USHER_UI_DIST);
   const wrong = [];
-  await context.exposeFunction('usherTestWrong', (text) => wrong.push(text));
-  await context.addInitScript(() => {
-    document.addEventListener('securitypolicyviolation', ({ violatedDirective, blockedURI, sourceFile, lineNumber }) =>
-      window.usherTestWrong(`policy: ${violatedDirective} ${blockedURI} at ${sourceFile}:${lineNumber}`),
-    );
-  });
+  await context.addInitScript({ path: join(import.meta.dirname, 'in-page.js') });
   const page = await context.newPage();
   page.on('pageerror', (error) => wrong.push(`error: ${error.stack ?? error.message}`));
   page.on('console', (message) => {
@@ -86,15 +81,11 @@ export async function open(browser, options = {}) {
   return { page, context, wrong };
 }
 
-/** Waits until all finite animations have ended. */
+/** Waits until the page shows its final state. */
 export async function stands(page) {
   // A menu that opened a dialog closes with a delay.
   await page.waitForFunction(() => !document.querySelector('[role=dialog]') || !document.querySelector('[role=menu]'));
-  await page.evaluate(async () => {
-    const ends = ({ effect }) => effect?.getComputedTiming().endTime !== Number.POSITIVE_INFINITY;
-    const moving = document.getAnimations().filter(ends);
-    await Promise.all(moving.map((animation) => animation.finished.catch(() => null)));
-  });
+  await page.evaluate(() => window.usherTest.drawn());
 }
 
 /** Waits until the page has no pending requests for two frames. */
@@ -104,7 +95,7 @@ export async function settled(page) {
   const asked = unanswered.get(page);
   const deadline = Date.now() + 15_000;
   for (let quiet = 0; quiet < 2; ) {
-    await page.evaluate(() => new Promise((seen) => requestAnimationFrame(() => requestAnimationFrame(seen))));
+    await page.evaluate(() => window.usherTest.drawn());
     quiet = asked.size === 0 ? quiet + 1 : 0;
     assert.ok(Date.now() < deadline, `no answer: ${[...asked].map((request) => request.url())}`);
   }
@@ -113,33 +104,11 @@ export async function settled(page) {
 /** Waits until a dialog or menu has taken the focus, a moment after it appears. Earlier keys go to another element. */
 export const takesFocus = (locator) => locator.and(locator.page().locator(':focus-within')).waitFor();
 
-/** The findings of axe-core on the current page. An element that fades meanwhile, such as a toast, has too little contrast. */
+/** The findings of axe-core on the current page. */
 export async function violations(page) {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe);
-  const deadline = Date.now() + 15_000;
-  for (;;) {
-    await stands(page);
-    const { found, isFading } = await page.evaluate(runAxe);
-    if (!isFading || Date.now() > deadline) return found;
-  }
-}
-
-/** Runs in the page. `isFading`: all findings are about contrast, and something faded while it was measured. */
-async function runAxe() {
-  let fades = document.getAnimations().some(({ transitionProperty }) => transitionProperty === 'opacity');
-  const note = ({ propertyName }) => {
-    fades ||= propertyName === 'opacity';
-  };
-  document.addEventListener('transitionrun', note);
-  const { violations } = await window.axe.run(document, { resultTypes: ['violations'] });
-  document.removeEventListener('transitionrun', note);
-  const found = violations.flatMap(({ id, nodes }) =>
-    nodes.map(
-      ({ html, failureSummary }) =>
-        `axe ${id}: ${html.slice(0, 160)} ${failureSummary.replace(/\s+/g, ' ').slice(0, 260)}`,
-    ),
-  );
-  return { found, isFading: fades && violations.length === 1 && violations[0].id === 'color-contrast' };
+  await stands(page);
+  return page.evaluate(() => window.usherTest.violations());
 }
 
 /** Asserts that axe-core finds nothing. */
