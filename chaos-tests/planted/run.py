@@ -15,11 +15,11 @@ import pathlib
 import re
 import subprocess
 import sys
-import tomllib
 
-HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parent.parent
+import suites
+from sources import ROOT, cargo_environment, copy_tree, planted_sources, read_bugs
 
+SWITCH_FILE = "licensing/src/lib.rs"
 SWITCH = """
 /// Whether the bug of this name is enabled. Only copies of the sources with planted bugs have this function.
 pub fn planted(name: &str) -> bool {
@@ -27,53 +27,6 @@ pub fn planted(name: &str) -> bool {
     ON.get_or_init(|| std::env::var("USHER_PLANTED").ok()).as_deref() == Some(name)
 }
 """
-
-
-def read_bugs() -> list[dict[str, str]]:
-    return tomllib.loads((HERE / "bugs.toml").read_text())["bug"]
-
-
-def planted_sources(bugs: list[dict[str, str]]) -> dict[str, str]:
-    """The changed files with all bugs. Exits with a message unless each place exists exactly once."""
-    sources: dict[str, str] = {"licensing/src/lib.rs": (ROOT / "licensing/src/lib.rs").read_text() + SWITCH}
-    for bug in bugs:
-        if "file" not in bug:
-            continue
-        text = sources.get(bug["file"]) or (ROOT / bug["file"]).read_text()
-        if text.count(bug["before"]) != 1:
-            times = text.count(bug["before"])
-            sys.exit(
-                f"planted/bugs.toml: {bug['name']}: `before` occurs {times} times in {bug['file']}, not once; "
-                "update it to the current source"
-            )
-        sources[bug["file"]] = text.replace(bug["before"], bug["after"])
-    return sources
-
-
-def copy_tree(tree: pathlib.Path, sources: dict[str, str]) -> None:
-    """Writes only files that differ, so that cargo rebuilds only those."""
-    listed = subprocess.run(
-        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-        cwd=ROOT,
-        check=True,
-        capture_output=True,
-        text=True,
-    )
-    names = {name for name in listed.stdout.split("\0") if name and (ROOT / name).is_file()}
-    for name in names:
-        source, copy = ROOT / name, tree / name
-        bytes_ = sources[name].encode() if name in sources else source.read_bytes()
-        if not copy.exists() or copy.read_bytes() != bytes_:
-            copy.parent.mkdir(parents=True, exist_ok=True)
-            copy.write_bytes(bytes_)
-    for copy in tree.rglob("*"):
-        if copy.is_file() and str(copy.relative_to(tree)) not in names:
-            copy.unlink()
-
-
-def cargo_environment(target: pathlib.Path) -> dict[str, str]:
-    # The flag is named here because cargo would find it twice: in the copy's folder and in ours above it.
-    return dict(os.environ, CARGO_TARGET_DIR=str(target), RUSTFLAGS="--cfg tokio_unstable")
 
 
 def build(target: pathlib.Path, tree: pathlib.Path) -> pathlib.Path:
@@ -99,7 +52,7 @@ def run(simulate: pathlib.Path, bug: str | None, seeds: int, jobs: int) -> tuple
     environment = dict(os.environ, RUST_BACKTRACE="0")
     if bug is not None:
         environment["USHER_PLANTED"] = bug
-    command = [simulate, "many", "1", str(seeds), "--jobs", str(jobs), "--until-broken"]
+    command = [str(simulate), "many", "1", str(seeds), "--jobs", str(jobs), "--until-broken"]
     ran = subprocess.run(command, env=environment, capture_output=True, text=True)
     counted = re.search(r"^(\d+) seeds: ", ran.stdout, re.MULTILINE)
     broken = re.findall(r"^seed \d+: BROKEN (.*)$", ran.stdout, re.MULTILINE)
@@ -157,17 +110,19 @@ def write_table(file: pathlib.Path, counted: str, rows: list[str]) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("target", type=pathlib.Path)
-    parser.add_argument("--check", action="store_true", help="only check that the place of each bug exists")
+    parser.add_argument("--check", action="store_true", help="only check that the place of each bug in any list exists")
     parser.add_argument("--ledger", action="store_true", help="run the property tests instead of the simulation")
     parser.add_argument("--only", action="append", default=[], metavar="NAME")
     parser.add_argument("--seeds", type=int, default=200, help="stop looking for a bug after this many seeds")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     parser.add_argument("--table", type=pathlib.Path, help="a Markdown file whose table of planted bugs to update")
     asked = parser.parse_args()
-    bugs = read_bugs()
+    bugs = read_bugs("bugs")
     sources = planted_sources(bugs)
     if asked.check:
+        suites.check()
         return
+    sources[SWITCH_FILE] = sources.get(SWITCH_FILE, (ROOT / SWITCH_FILE).read_text()) + SWITCH
     tree = (asked.target / "planted/tree").resolve()
     copy_tree(tree, sources)
     program = (build_ledger_tests if asked.ledger else build)(asked.target.resolve(), tree)
