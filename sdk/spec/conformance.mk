@@ -1,11 +1,18 @@
+##@ SDKs
+
 # The cases that every SDK must pass. README.md describes them.
 
 SDKS ?= python rust c cpp $(LANGUAGES)
+# The SDKs that wrap the Rust client. They run only the cases that are marked for them, unless ALL is set.
+WRAPPERS := c cpp dotnet java node
+# Cases wait for programs and servers, so more of them run at once than there are cores.
+WORKERS ?= 3
 # The command line of each SDK's driver. bindings.mk has the others.
 DRIVER_python ?= $(abspath $(PYTHON)) $(CURDIR)/sdk/spec/python_driver.py
 DRIVER_rust ?= $(TARGET)/sdk/debug/examples/driver
 DRIVER_c ?= $(C_PROGRAMS)/driver-c
 DRIVER_cpp ?= $(C_PROGRAMS)/driver-cpp
 
-conformance: build $(KIT) $(if $(filter rust,$(SDKS)),sdk-build) $(if $(filter c cpp,$(SDKS)),c-build) $(patsubst %,%-build,$(filter dotnet java node,$(SDKS))) ## Run the same cases on every SDK: SDKS="python rust" ONLY=pattern
-	SDKS='$(SDKS)' $(foreach sdk,$(SDKS),DRIVER_$(sdk)='$(DRIVER_$(sdk))') $(PYTEST) sdk/spec/conformance $(CHOSEN)
+conformance: build $(KIT) $(if $(filter rust,$(SDKS)),sdk-build) $(if $(filter c cpp,$(SDKS)),c-build) $(patsubst %,%-build,$(filter dotnet java node,$(SDKS))) ## Run the cases that the SDKs share: SDKS="python rust" ONLY=pattern ALL=1
+	SDKS='$(SDKS)' WRAPPERS='$(if $(ALL),,$(WRAPPERS))' $(foreach sdk,$(SDKS),DRIVER_$(sdk)='$(DRIVER_$(sdk))') \
+		$(PYTEST) --numprocesses $(WORKERS) --dist worksteal sdk/spec/conformance $(CHOSEN)

@@ -1,4 +1,7 @@
-"""Runs each case for every SDK in the variable SDKS. The variable DRIVER_name has the command line of a driver."""
+"""Runs the cases for the SDKs in the variable SDKS. The variable DRIVER_name has the command line of a driver.
+
+The SDKs in the variable WRAPPERS run only the cases that are marked `bindings`.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ from typing import Any
 
 import pytest
 from usher_client.testing import FakeUsher
-from usher_kit import Cluster, require_isolation
+from usher_kit import Cluster
 
 from .machine import HARDWARE, Machine
 from .program import Sdk
@@ -20,6 +23,11 @@ from .vendor import Vendor
 
 Serve = Callable[..., FakeUsher]
 NAMES = os.environ.get("SDKS", "").split()
+WRAPPERS = os.environ.get("WRAPPERS", "").split()
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "bindings: it also runs on the SDKs that wrap the Rust client")
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
@@ -38,6 +46,19 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         metafunc.parametrize(("first", "second"), pairs, ids=lambda sdk: sdk.name)
 
 
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    kept: list[pytest.Item] = []
+    deselected: list[pytest.Item] = []
+    for item in items:
+        # The real nodes get no other host. A case that names one to a client calls `require_isolation`.
+        item.add_marker("loopback_only")
+        values = item.callspec.params.values() if hasattr(item, "callspec") else ()
+        has_wrapper = any(isinstance(value, Sdk) and value.name in WRAPPERS for value in values)
+        (deselected if has_wrapper and not item.get_closest_marker("bindings") else kept).append(item)
+    config.hook.pytest_deselected(items=deselected)
+    items[:] = kept
+
+
 def pytest_unconfigure(config: pytest.Config) -> None:
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None:
@@ -51,7 +72,6 @@ def pytest_unconfigure(config: pytest.Config) -> None:
 
 @pytest.fixture
 def machine(tmp_path: Path) -> Iterator[Machine]:
-    require_isolation()
     yield (made := Machine(tmp_path))
     made.crash()
 
@@ -84,6 +104,7 @@ def activating(serve: Serve, machine: Machine) -> FakeUsher:
 
 @pytest.fixture(scope="session")
 def vendor(binary: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Vendor]:
+    """Each worker has its own cluster, so a case may kill a node."""
     with Cluster(binary, tmp_path_factory.mktemp("vendor") / "cluster") as cluster:
         yield Vendor(cluster)
         # An orderly stop would take seconds.

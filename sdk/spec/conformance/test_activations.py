@@ -6,6 +6,7 @@ import json
 from datetime import datetime, timezone
 from pathlib import Path
 
+import pytest
 from usher_kit import Node
 
 from .machine import CHECK, DAY, Machine
@@ -13,6 +14,7 @@ from .program import ONE_ROUND, Sdk
 from .vendor import Vendor
 
 
+@pytest.mark.bindings
 def test_a_machine_is_activated_replaced_and_deactivated(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
     sold = vendor.sell_activations(machine, plan={"entitlements": {"gpu": True}})
     old = machine.run(sdk, product="conformance").acquire()
@@ -66,6 +68,7 @@ def test_a_machine_stays_the_same_while_two_parts_are_as_at_first(sdk: Sdk, mach
     assert program.seat["reason"]["code"] == "ACTIVATION_ENDED"
 
 
+@pytest.mark.bindings
 def test_a_build_that_is_too_new_waits_for_a_renewal(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
     sold = vendor.sell_activations(machine, updates_until="2040-01-01T00:00:00Z")
     program = machine.run(sdk, released="2040-01-02")
@@ -92,6 +95,7 @@ def test_a_trial_becomes_a_purchase(sdk: Sdk, machine: Machine, vendor: Vendor, 
     assert program.acquire().seat["trial"]
 
 
+@pytest.mark.bindings
 def test_a_machine_is_activated_by_files(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
     sold = vendor.sell_activations(machine)
     program = machine.run(sdk, url=f"http://{closed}", acquire_timeout=ONE_ROUND)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import time
 
-from usher_kit import until
+import pytest
+from usher_kit import require_isolation, until
 
 from .machine import HOUR, Machine
 from .program import ONE_ROUND, Sdk
@@ -14,6 +15,7 @@ QUICK_BEATS = ("--heartbeat", "1s", "--ttl", "5m")
 CORES = ("--seats", "unlimited", "--unit", "cores=64")
 
 
+@pytest.mark.bindings
 def test_a_seat_from_acquire_to_release(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
     entitlements = (f"--entitlement={one}" for one in ("gpu", "projects=20", "edition=studio"))
     sold = vendor.sell(machine, "--name", "Studio", *QUICK_BEATS, *entitlements)
@@ -55,6 +57,7 @@ def test_a_seat_survives_the_leader(sdk: Sdk, machine: Machine, vendor: Vendor) 
 
 
 def test_a_loan_needs_no_network_settings(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
+    require_isolation()
     program = machine.run(sdk, {"all_proxy": f"socks://{closed}/"})
     file = vendor.lend(machine, program)
     program.set(url="https://license.example", acquire_timeout=ONE_ROUND)
@@ -69,6 +72,7 @@ def test_a_loan_needs_no_network_settings(sdk: Sdk, machine: Machine, vendor: Ve
     assert program.state() == "lost"
 
 
+@pytest.mark.bindings
 def test_the_doctor_finds_a_revoked_license(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
     sold = vendor.sell(machine)
     program = machine.run(sdk, real_time=True, timeout=30)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
@@ -30,7 +30,11 @@ TABLE = [
         re.MULTILINE,
     )
 ]
-each_row = pytest.mark.parametrize("row", TABLE, ids=lambda row: f"{row.code}-{row.status}")
+
+
+def each_row(is_for_bindings: Callable[[Row], bool]) -> pytest.MarkDecorator:
+    rows = [pytest.param(row, marks=[pytest.mark.bindings] if is_for_bindings(row) else []) for row in TABLE]
+    return pytest.mark.parametrize("row", rows, ids=lambda row: f"{row.code}-{row.status}")
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +66,7 @@ def starts_offline(program: Program, server: FakeUsher) -> bool:
     return started
 
 
-@each_row
+@each_row(lambda row: row.acquire.startswith("fail"))
 def test_a_code_in_the_first_acquire(row: Row, program: Program, machine: Machine, server: FakeUsher) -> None:
     if row.acquire.startswith("retry"):
         server.refuse(row.code, "acquire", times=1, status=int(row.status))
@@ -80,7 +84,7 @@ def test_a_code_in_the_first_acquire(row: Row, program: Program, machine: Machin
     assert row.acquire == ("fail" if starts_offline(program, server) else "fail and delete")
 
 
-@each_row
+@each_row(lambda row: row.code in {"SESSION_REVOKED", "NO_LEADER"})
 def test_a_code_in_a_heartbeat(row: Row, program: Program, machine: Machine, server: FakeUsher) -> None:
     session = program.acquire().seat["session"]
     assert program.events(1) == ["active"]
@@ -104,6 +108,7 @@ def test_a_code_in_a_heartbeat(row: Row, program: Program, machine: Machine, ser
         program.release()
 
 
+@pytest.mark.bindings
 def test_a_refusal_has_its_details(program: Program, server: FakeUsher) -> None:
     page = "https://license.example/why"
     server.refuse("SEAT_LIMIT_REACHED", times=1, limit=3, in_use=4, retry_after=7, explanation_url=page)

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 import pytest
 from usher_client.testing import FakeUsher
-from usher_kit import REPOSITORY, until
+from usher_kit import REPOSITORY, require_isolation, until
 
 from .conftest import Serve
 from .machine import BEAT, Machine, bodies
@@ -76,6 +76,7 @@ def test_a_token_under_another_root_is_no_seat(sdk: Sdk, machine: Machine, serve
     until(lambda: server.seats_in_use == 0, "the release of the session")
 
 
+@pytest.mark.bindings
 def test_a_token_of_another_product_is_no_seat(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
     program = machine.run(sdk, product="another")
     assert program.refusal() == "SIGNATURE_INVALID"
@@ -88,6 +89,7 @@ def test_a_token_of_another_machine_is_no_seat(sdk: Sdk, machine: Machine, serve
     assert program.set(hardware_id="another-machine").refusal() == "SIGNATURE_INVALID"
 
 
+@pytest.mark.bindings
 def test_tls_trusts_only_the_named_ca(sdk: Sdk, machine: Machine, serve: Serve) -> None:
     stranger, server = serve(tls=True), serve(tls=True)
     program = machine.run(sdk)
@@ -99,10 +101,14 @@ def test_tls_trusts_only_the_named_ca(sdk: Sdk, machine: Machine, serve: Serve) 
 
 @pytest.mark.parametrize(
     ("scheme", "asked"),
-    [("http", "POST http://license.example:8080/api/v1/"), ("https", "CONNECT license.example:8080 ")],
+    [
+        ("http", "POST http://license.example:8080/api/v1/"),
+        pytest.param("https", "CONNECT license.example:8080 ", marks=pytest.mark.bindings),
+    ],
     ids=["http", "https"],
 )
 def test_calls_go_through_a_proxy(sdk: Sdk, machine: Machine, serve: Serve, scheme: str, asked: str) -> None:
+    require_isolation()
     server = serve(tls=scheme == "https", hostnames=("license.example",))
     with Proxy(("127.0.0.1", urlsplit(server.url).port)) as proxy:
         variables = {f"{scheme}_proxy": proxy.url.replace("://", "://me:s%40fe@"), "USHER_CACERT": server.ca_file or ""}

@@ -10,6 +10,7 @@ from .machine import BEAT, HOUR, Machine, bodies
 from .program import ONE_ROUND, Sdk
 
 
+@pytest.mark.bindings
 def test_a_seat_is_degraded_then_in_grace_then_lost(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
     program = machine.run(sdk).acquire()
     assert program.event() == {"previous": "idle", "state": "active", "reason": None}

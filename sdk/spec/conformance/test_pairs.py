@@ -13,7 +13,7 @@ from .vendor import Vendor
 POD = {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "USHER_NODE_NAME": "node-1"}
 
 
-@pytest.mark.parametrize("variables", [{}, POD], ids=["host", "pod"])
+@pytest.mark.parametrize("variables", [{}, pytest.param(POD, marks=pytest.mark.bindings)], ids=["host", "pod"])
 def test_both_find_the_same_machine(
     first: Sdk, second: Sdk, machine: Machine, serve: Serve, variables: dict[str, str]
 ) -> None:
@@ -42,6 +42,7 @@ def test_both_share_one_seat(first: Sdk, second: Sdk, machine: Machine, vendor: 
     programs[0].acquire()
 
 
+@pytest.mark.bindings
 def test_one_starts_offline_from_the_token_of_the_other(
     first: Sdk, second: Sdk, machine: Machine, server: FakeUsher
 ) -> None:
@@ -67,6 +68,7 @@ def test_one_starts_offline_from_the_token_of_the_other(
     assert bodies(server, "acquire")[-1]["replaces"] == crashed.session_id
 
 
+@pytest.mark.bindings
 def test_one_uses_and_returns_the_loan_of_the_other(
     first: Sdk, second: Sdk, machine: Machine, vendor: Vendor, closed: str
 ) -> None:
@@ -124,6 +126,7 @@ def test_both_share_a_permit_and_the_kept_key(first: Sdk, second: Sdk, machine: 
     assert one.set(license_key="").refusal() == "KEY_REQUIRED"
 
 
+@pytest.mark.bindings
 def test_both_use_the_login_of_one(first: Sdk, second: Sdk, machine: Machine, serve: Serve) -> None:
     server = serve(users=True)
     program = machine.run(first)

@@ -12,7 +12,7 @@ import pytest
 from usher_client.testing import FakeUsher
 from usher_client.testing._node import Answer, Request
 from usher_client.testing._vendor import Key
-from usher_kit import WITHIN, until
+from usher_kit import WITHIN, require_isolation, until
 
 from .conftest import Serve
 from .machine import CHECK, DAY, HOUR, Machine, bodies
@@ -41,7 +41,9 @@ class Silence:
         return self._respond(request)
 
 
+@pytest.mark.bindings
 def test_a_start_from_a_permit_needs_no_network(sdk: Sdk, machine: Machine, activating: FakeUsher, closed: str) -> None:
+    require_isolation()
     first = machine.run(sdk).acquire()
     seat = first.seat
     assert (seat["state"], seat["session"], seat["activation"]) == ("active", None, activating.activations[0].id)
@@ -62,6 +64,7 @@ def test_a_start_from_a_permit_needs_no_network(sdk: Sdk, machine: Machine, acti
     assert len(bodies(activating, "acquire")) == 1
 
 
+@pytest.mark.bindings
 def test_a_clock_that_is_set_back_gains_no_days(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     machine.run(sdk).acquire()
     with activating.cut_off():
@@ -268,6 +271,7 @@ def test_a_close_waits_for_an_overdue_check_once_a_day(sdk: Sdk, machine: Machin
     assert machine.permit["permit"] != before
 
 
+@pytest.mark.bindings
 def test_a_wrong_key_costs_no_permit(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     program = machine.run_offline(sdk, product="coditect", keep_key="true", license_key="")
     assert program.refusal() == "KEY_REQUIRED"
@@ -286,6 +290,7 @@ def test_a_wrong_key_costs_no_permit(sdk: Sdk, machine: Machine, activating: Fak
     assert program.acquire().seat["activation"] == activation
 
 
+@pytest.mark.bindings
 def test_a_trial_counts_its_days_and_leads_to_the_shop(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     shop = activating.plan.renewal_url = "https://vendor.example/shop"
     program = machine.run(sdk, license_key="", trial_key=activating.trial_key).acquire()
@@ -314,7 +319,7 @@ def dates(program: Program) -> list[object]:
     return [program.seat[name] for name in ("state", "days_left", "overdue")]
 
 
-@pytest.mark.parametrize("kind", ["floating", "activation"])
+@pytest.mark.parametrize("kind", ["floating", pytest.param("activation", marks=pytest.mark.bindings)])
 def test_dates_count_without_a_network(sdk: Sdk, machine: Machine, serve: Serve, kind: str) -> None:
     flags = {f"feature-{number}": True for number in range(150)}
     server = serve(seat=kind, entitlements=flags, grace_seconds=7 * DAY)

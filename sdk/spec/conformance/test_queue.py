@@ -15,6 +15,7 @@ def has_polled(server: FakeUsher, times: int = 1) -> None:
     until(lambda: len(bodies(server, "wait")) >= times, "a poll")
 
 
+@pytest.mark.bindings
 def test_a_job_moves_up_and_its_token_counts_from_its_turn(sdk: Sdk, machine: Machine, serve: Serve) -> None:
     server = serve(units={"cores": 16}, offline="strict", seats=9)
     server.plan.ttl_seconds = 2 * HOUR
@@ -38,6 +39,7 @@ def test_a_job_moves_up_and_its_token_counts_from_its_turn(sdk: Sdk, machine: Ma
         assert program.state() != "lost"
 
 
+@pytest.mark.bindings
 def test_a_wait_ends_with_its_time_and_position(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
     server.plan.ttl_seconds = 9 * HOUR
     with server.seat(hardware_id="another-machine"):

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from .conftest import Serve
 from .machine import HOUR, Machine, bodies
 from .program import ONE_ROUND, Sdk
 
 
+@pytest.mark.bindings
 def test_a_job_gets_all_of_its_units_or_none(sdk: Sdk, machine: Machine, serve: Serve) -> None:
     server = serve(units={"cores": 24, "credits": 100})
     server.plan.counted_features = {"solver": ("credits", 25)}
