@@ -1,18 +1,26 @@
 # The benchmarks; see docs/internals/measuring.md. The Makefile includes this file.
 
-bench-webhooks: selling-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe
+##@ Benchmarks
+
+bench-webhooks: network-namespace selling-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe
 	$(RELEASE)
 	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(TARGET)/release/usher
 
-bench: ## Benchmark a release build: see docs/internals/measuring.md
+bench: $(VENV)/.installed ## Benchmark a release build: see docs/internals/measuring.md
 	$(RELEASE)
 	bash bench/measure.sh
 
-bench-peers: $(KIT) ## Compare usher with etcd and a classic server: see bench/peers/README.md
+peers-tools:
+	@$(if $(findstring classic,$(or $(SYSTEMS),classic)),$(NEED) redis-server=redis-server $(if $(shell command -v initdb),,postgresql))
+
+bench-peers: peers-tools $(KIT) ## Compare usher with etcd and a classic server: see bench/peers/README.md
 	$(RELEASE)
 	$(PYTHON) bench/peers/run.py
 
-bench-steps: $(KIT) ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root and perf; SPREAD=1
+perf-tools: root-user
+	@$(NEED) linux-perf=perf binutils=nm
+
+bench-steps: perf-tools $(KIT) ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root; SPREAD=1
 	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
 	$(PYTHON) bench/steps.py $(TARGET)/release/usher $(if $(SPREAD),--spread)
 
@@ -31,7 +39,7 @@ bench-lists: $(KIT) ## Measure pages of lists with up to a million licenses: BEF
 bench-sizing: $(KIT) ## Measure what a license, session or activation takes, and fill a node with 400 MB
 	$(RELEASE)
 	$(PYTHON) bench/sizing.py $(TARGET)/release/usher
-	cargo run --quiet -p storage --example usage_size
+	cargo run --locked --quiet -p storage --example usage_size
 	$(PYTHON) bench/memory_cap.py $(TARGET)/release/usher
 
 bench-flood: $(KIT) ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)
@@ -41,7 +49,7 @@ bench-flood: $(KIT) ## Flood three nodes with one customer's keys: FLOOD_SECONDS
 flood: build $(KIT) ## Check with a short flood and small budgets that one customer cannot harm another
 	$(PYTEST) bench/test_flood.py
 
-bench-pools: $(KIT) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: BINARY=path OUT=picture.svg
+bench-pools: network-namespace $(KIT) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: BINARY=path OUT=picture.svg
 	$(if $(BINARY),,$(RELEASE))
 	$(ISOLATED) $(PYTHON) -m tests.pools.jobs $(or $(BINARY),$(TARGET)/release/usher) $(if $(OUT),--picture $(OUT))
 	$(ISOLATED) $(PYTHON) -m tests.pools.speed $(or $(BINARY),$(TARGET)/release/usher)

@@ -10,12 +10,11 @@ glibc=${GLIBC:-2.17}
 triple=$(uname -m)-unknown-linux-gnu
 tools=$PWD/.venv/zig
 
-[ -x "$tools/bin/pip" ] || python3 -m venv "$tools"
-"$tools/bin/pip" install --quiet --disable-pip-version-check cargo-zigbuild==0.24.1 ziglang==0.17.1 >&2
+scripts/venv.sh "$tools" cargo-zigbuild==0.24.1 ziglang==0.17.1
 
 # RUSTFLAGS replaces the flags of .cargo/config.toml, which only tests need.
 PATH=$tools/bin:$PATH RUSTFLAGS="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo" \
-    cargo zigbuild --release --locked --bin usher --target "$triple.$glibc" >&2
+    cargo zigbuild --release --locked --package usher --target "$triple.$glibc" >&2
 
 binary=$(realpath "${CARGO_TARGET_DIR:-target}/$triple/release/usher")
 needed=$(packaging/needed-glibc.sh "$binary")

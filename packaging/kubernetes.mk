@@ -13,20 +13,24 @@ CONDA_s3 := minio-server=2025.01
 # The OCI archive that `pods-test` runs. Default: one with the debug build.
 PODS_IMAGE ?=
 
-chart-tools: $(KUBERNETES_VENV)/clients.installed $(KUBERNETES_VENV)/tofu.installed
+##@ Kubernetes
 
-chart: build chart-tools ## Check the Helm chart, the plain manifests and the GKE module
+chart-tools: $(KUBERNETES_VENV)/.installed $(KUBERNETES_VENV)/clients.installed $(KUBERNETES_VENV)/tofu.installed
+
+chart: network-namespace chart-tools build ## Check the Helm chart, the plain manifests and the GKE module
 	$(KUBERNETES_ENV) USHER=$(USHER) $(ISOLATED) $(KUBERNETES_PYTHON) -m pytest --quiet tests/kubernetes
 
 chart-package: $(KUBERNETES_VENV)/clients.installed ## Pack the Helm chart into dist/
 	$(KUBERNETES_ENV) helm package packaging/helm/usher --destination dist
 
-manifests: $(KUBERNETES_VENV)/clients.installed ## Copy the alerts and the dashboard into the Helm chart, and generate the plain manifests
+manifests: $(KUBERNETES_VENV)/.installed $(KUBERNETES_VENV)/clients.installed ## Copy the alerts and the dashboard into the Helm chart, and generate the plain manifests
 	cp packaging/monitoring/{alerts.yml,dashboard.json} packaging/helm/usher/files
 	$(KUBERNETES_ENV) $(KUBERNETES_PYTHON) tests/kubernetes/chart.py
 
-pods-test: build web-ui/node_modules/.installed $(KUBERNETES_VENV)/clients.installed $(KUBERNETES_VENV)/servers.installed ## Run the chart's pods through failures and docs/operate/kubernetes.md; needs root
-	$(KUBERNETES_ENV) $(KUBERNETES_PYTHON) -c 'from usher_kit import podman; podman.install(*podman.PACKAGES, "openssl")'
+pods-tools: root-user network-namespace $(addprefix $(KUBERNETES_VENV)/,.installed clients.installed servers.installed)
+	$(KUBERNETES_PYTHON) -c 'from usher_kit import podman; podman.install(*podman.PACKAGES, "openssl")'
+
+pods-test: pods-tools web-ui/node_modules/.installed build ## Run the chart's pods through failures and docs/operate/kubernetes.md; needs root
 	$(if $(PODS_IMAGE),,COMPRESSION=1 bash packaging/image/build.sh $(USHER) $(TARGET)/pods-image.tar)
 	$(KUBERNETES_ENV) $(ISOLATED) $(KUBERNETES_PYTHON) -u tests/kubernetes/pods.py $(USHER) $(or $(PODS_IMAGE),$(TARGET)/pods-image.tar)
 
@@ -35,6 +39,6 @@ $(KUBERNETES_VENV)/.installed: tests/kubernetes/requirements.txt tests/kit/pypro
 	$(KUBERNETES_PYTHON) $(PIP_INSTALL) --requirement $< --editable sdk/python --editable tests/kit
 	@touch $@
 
-$(KUBERNETES_VENV)/%.installed: packaging/kubernetes.mk $(KUBERNETES_VENV)/.installed
-	$(KUBERNETES_PYTHON) tests/kubernetes/install_tools.py $(KUBERNETES_VENV)/$* $(CONDA_$*)
+$(KUBERNETES_VENV)/%.installed: packaging/kubernetes.mk
+	@scripts/conda.sh $(KUBERNETES_VENV)/$* $(CONDA_$*)
 	@touch $@

@@ -13,9 +13,21 @@ PACKAGE_VERSION = $(word 2,$(shell $(PACKAGED) --version))
 PACKAGE_ARCHITECTURE = $(shell dpkg --print-architecture)
 PACKAGE_IMAGE = dist/usher-$(PACKAGE_VERSION)-image-$(PACKAGE_ARCHITECTURE).tar
 
+# Debian's packages, as arguments of $(NEED).
+PACKAGING_PACKAGES = $(C_LIBRARY_PACKAGES) apt=apt-get dpkg=dpkg-deb openssh-client=ssh-keygen
+
+##@ Packages
+
+packages-tools:
+	@$(NEED) $(PACKAGING_PACKAGES)
+	@$(if $(SIGNING_KEY)$(BINARY),ls $(SIGNING_KEY) $(BINARY) > /dev/null)
+
+bundle-tools:
+	@$(NEED) $(PACKAGING_PACKAGES) $(if $(PLATFORMS),$(SDKS_PACKAGES))
+
 # The date of the commit, so that the same binary gives the same packages.
 packages bundle: export SOURCE_DATE_EPOCH ?= $(shell git log -1 --format=%ct 2> /dev/null || date +%s)
-packages: packaged-binary $(PACKAGES_VENV)/.installed ## Build all packages into dist/: SIGNING_KEY=file BINARY=file
+packages: packages-tools $(PACKAGES_VENV)/.installed packaged-binary ## Build all packages into dist/: SIGNING_KEY=file BINARY=file
 	rm -rf dist && mkdir dist
 	packaging/debian/build.sh $(PACKAGED) dist/usher_$(PACKAGE_VERSION)_$(PACKAGE_ARCHITECTURE).deb
 	packaging/tarball.sh $(PACKAGED) dist/usher-$(PACKAGE_VERSION)-linux-$(PACKAGE_ARCHITECTURE).tar.gz
@@ -30,13 +42,13 @@ ifeq ($(filter bundle,$(MAKECMDGOALS))$(SIGNING_KEY),bundle)
 $(error make bundle needs SIGNING_KEY, your private SSH key; create one with: ssh-keygen -t ed25519 -f FILE)
 endif
 
-bundle: packages ## Pack the packages, docs and wheels into one signed archive in dist/bundle/: see docs/operate/air-gap.md
-	@if command -v micromamba > /dev/null; then $(MAKE) --no-print-directory sdks; \
-	else echo "The bundle has only the Python SDK: building the others needs micromamba."; fi
+bundle: bundle-tools packages ## Pack the packages, docs and wheels into one signed archive in dist/bundle/: see docs/operate/air-gap.md
+	@$(if $(PLATFORMS),$(MAKE) --no-print-directory sdks,echo "PLATFORMS is empty, so the bundle has only the Python SDK.")
 	PYTHON=$(PACKAGES_PYTHON) WHEEL_PYTHONS='$(WHEEL_PYTHONS)' WHEEL_PLATFORMS='$(WHEEL_PLATFORMS)' \
 		packaging/bundle/build.sh dist usher-$(PACKAGE_VERSION)-bundle-$(PACKAGE_ARCHITECTURE) $(SIGNING_KEY)
 
 installer-test: $(KIT)
+	@$(NEED) openssh-client=ssh-keygen
 	$(PYTHON) -m pytest --quiet --noconftest tests/install/test_installer.py
 
 # The license texts of the console's libraries are in node_modules.
@@ -45,12 +57,13 @@ packaged-binary: $(if $(BINARY),web-ui/node_modules/.installed,web-docs)
 	binary=$$($(if $(BINARY),realpath --canonicalize-existing $(BINARY),packaging/build-binary.sh)) && cp --remove-destination "$$binary" $(PACKAGED)
 
 # With ONLY, it leaves out the pods and the simulation.
-install-test: bundle ## Install the packages in containers as docs/operate/install.md says; needs root: BINARY=file ONLY=name
+install-test: root-user bundle ## Install the packages in containers as docs/operate/install.md says; needs root: BINARY=file ONLY=name
 	$(PACKAGES_PYTHON) -m pytest --verbose tests/install --downloads=$(TARGET)/install-test -k '$(ONLY)'
 	$(if $(ONLY),,$(MAKE) --no-print-directory --assume-old=build pods-test USHER=$(PACKAGED) PODS_IMAGE=$(CURDIR)/$(PACKAGE_IMAGE))
 	$(if $(ONLY),,$(MAKE) --no-print-directory bootstraps SEEDS=200)
 
-cargo-install-test: $(PACKAGES_VENV)/.installed ## Test `cargo install --git` of the last commit: QUICK=1 does not optimize
+cargo-install-test: c-library-tools $(PACKAGES_VENV)/.installed ## Test `cargo install --git` of the last commit: QUICK=1 does not optimize
+	@$(NEED) git=git
 	$(if $(QUICK),CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off) $(PACKAGES_PYTHON) -m pytest --verbose tests/install/cargo_install.py
 
 $(PACKAGES_VENV)/.installed: packaging/requirements.txt tests/kit/pyproject.toml

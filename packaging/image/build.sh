@@ -19,7 +19,14 @@ packages=(libc6 ca-certificates)
 # apt downloads as its own user if it is run by root.
 mkdir "$work/debs"
 if [ "$(id -u)" = 0 ]; then chmod 711 "$work" && chown _apt "$work/debs"; fi
-(cd "$work/debs" && apt-get -qq download "${packages[@]}" >&2)
+download() { (cd "$work/debs" && apt-get -qq "$@" download "${packages[@]}" >&2); }
+# The machine's lists of packages can be absent or too old, and only root may update them.
+if ! download 2> /dev/null; then
+    mkdir -p "$work/lists/partial"
+    own_lists=(-o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work/lists")
+    apt-get -qq "${own_lists[@]}" update >&2
+    download "${own_lists[@]}"
+fi
 
 mkdir -p "$root"/{etc/ssl/certs,etc/usher,var/lib/dpkg/status.d}
 for package in "${packages[@]}"; do

@@ -11,11 +11,12 @@ THIS_LIBRARY := $(BINDINGS)/libraries/$(THIS_PLATFORM)/libusher.so
 
 DOTNET := $(CURDIR)/sdk/dotnet/dotnet.sh
 # Debian has no .NET. Its SDK is found by its folder, because dotnet itself runs only without a network.
-DOTNET_PROGRAMS := $(realpath $(VENV)/dotnet/lib/dotnet/dotnet $(shell command -v dotnet))
-DOTNET_SDK := $(wildcard $(addsuffix sdk/8.*,$(dir $(DOTNET_PROGRAMS))))
-HAS_DOTNET := $(or $(DOTNET_SDK),$(shell command -v micromamba))
-NEEDS_DOTNET := it needs the .NET SDK 8 or micromamba
-LANGUAGES ?= $(if $(HAS_DOTNET),dotnet) java node
+SYSTEM_DOTNET = $(wildcard $(addsuffix sdk/8.*,$(dir $(realpath $(shell command -v dotnet)))))
+LANGUAGES ?= dotnet java node
+# Debian's packages, as arguments of $(NEED).
+JDK_PACKAGE := default-jdk-headless=javac
+PACKAGES_java := $(JDK_PACKAGE) junit5=/usr/share/java/junit-platform-console.jar
+BINDINGS_PACKAGES = $(C_LIBRARY_PACKAGES) iproute2=ip $(foreach language,$(LANGUAGES),$(PACKAGES_$(language)))
 WITH_NODE := export PATH="$(CURDIR)/$(NODE_VENV)/bin:$$PATH" &&
 JAVA_SOURCES := $(shell find sdk/java -name '*.java')
 JAVA_PATH := $(PACKED)/usher-client-$(SDK_VERSION).jar:$(BINDINGS)/java
@@ -34,15 +35,18 @@ COST_dotnet = $(DOTNET) $(BINDINGS)/dotnet/Usher.Tests.dll cost
 COST_java = java -cp $(JAVA_PATH) usher.client.Host cost
 COST_node = node $(BINDINGS)/node/test/cost.js
 
-dotnet-tools:
-	@$(if $(HAS_DOTNET),,echo "Cannot build the SDK for .NET: $(NEEDS_DOTNET)." >&2; exit 69)
-	@if [ -z "$(DOTNET_SDK)" ]; then \
-		micromamba create --quiet --yes --prefix $(CURDIR)/$(VENV)/dotnet --channel conda-forge dotnet-sdk=8.0.408; fi
+##@ SDKs
 
-java-tools: c-tools
-	@if ! { command -v javac checkstyle | awk 'END { exit NR < 2 }' && [ -e /usr/share/java/junit-platform-console.jar ]; }; then \
-		$(call require_installer,default-jdk-headless checkstyle junit5); \
-		$(APT_INSTALL) --no-install-recommends $$(command -v javac > /dev/null || echo default-jdk-headless) checkstyle junit5 > /dev/null; fi
+bindings-tools: bindings-debian-tools network-namespace $(LANGUAGES:%=%-tools)
+bindings-debian-tools:
+	@$(NEED) $(BINDINGS_PACKAGES)
+
+dotnet-tools: network-namespace dotnet-sdk
+dotnet-sdk:
+	@$(if $(SYSTEM_DOTNET),,scripts/conda.sh $(VENV)/dotnet dotnet-sdk=8.0.408)
+
+java-tools:
+	@$(NEED) $(PACKAGES_java)
 
 node-tools: sdk/node/node_modules/.installed
 sdk/node/node_modules/.installed: sdk/node/package-lock.json | node
@@ -50,24 +54,27 @@ sdk/node/node_modules/.installed: sdk/node/package-lock.json | node
 	@touch $@
 
 # The compilers check the rest: the types, the comments, and the format and the analyzers of C#.
-bindings-check: $(LANGUAGES:%=%-tools)
+bindings-check: node-tools
+	@$(NEED) clang-format=clang-format checkstyle=checkstyle
 	$(WITH_NODE) cd sdk/node && npm run --silent check
 	@clang-format --dry-run --Werror $(JAVA_SOURCES)
 	@checkstyle -c sdk/java/checkstyle.xml $(filter-out %/module-info.java,$(JAVA_SOURCES))
 
-bindings-fix: $(LANGUAGES:%=%-tools)
+bindings-fix: node-tools $(if $(filter dotnet,$(LANGUAGES)),dotnet-tools)
+	@$(NEED) clang-format=clang-format
 	$(WITH_NODE) cd sdk/node && npm run --silent fix
 	clang-format -i $(JAVA_SOURCES)
-	$(if $(HAS_DOTNET),$(DOTNET) format whitespace sdk/dotnet --folder)
+	$(if $(filter dotnet,$(LANGUAGES)),$(DOTNET) format whitespace sdk/dotnet --folder)
+
+# Builds of several languages can arrive here together. Only the first one writes the file.
+$(THIS_LIBRARY): $(BUILT_LIBRARY)
+	@mkdir -p $(@D) && exec 9< $(@D) && flock 9 && if [ $< -nt $@ ]; then $(STRIP) -o $(@D).new $< && mv $(@D).new $@; fi
 
 # A binding is built again when the library or one of its files is newer.
-$(THIS_LIBRARY): $(BUILT_LIBRARY)
-	mkdir -p $(dir $@) && $(STRIP) -o $@ $<
-$(TARGET)/sdk/debug/libusher.so: sdk-build ;
-
 define binding
-$(1)-build: $(BINDINGS)/$(1)/.built
-$(BINDINGS)/$(1)/.built: $(THIS_LIBRARY) $(shell git ls-files --cached --others --exclude-standard sdk/$(1) 2> /dev/null) sdk/bindings/pack.sh | $(1)-tools
+$(1)-build: $(1)-tools $(THIS_LIBRARY)
+	+@$$(call make_once,$(BINDINGS)/$(1))
+$(BINDINGS)/$(1)/.built: $(THIS_LIBRARY) $(call files_in,sdk/$(1)) sdk/bindings/pack.sh
 	rm -rf $$(@D) && mkdir -p $$(@D)
 	$$(WITH_NODE) sdk/bindings/pack.sh $(1) $(BINDINGS)/libraries $(PACKED)
 	$$(TESTS_$(1))
@@ -80,25 +87,18 @@ TESTS_node = tar --extract --strip-components 1 --directory $(@D) --file $(PACKE
 	cp -r sdk/node/test sdk/node/sample $(@D)
 $(foreach language,dotnet java node,$(eval $(call binding,$(language))))
 
-sdk-bindings: build $(LANGUAGES:%=%-build) $(KIT) ## Test the SDKs for .NET, Java and Node.js, and their packages: LANGUAGES="java node" ONLY=pattern
-	@$(if $(HAS_DOTNET),,echo "SKIPPED: the SDK for .NET: $(NEEDS_DOTNET)")
-	$(WITH_NODE) LANGUAGES='$(LANGUAGES)' BINDINGS=$(BINDINGS) PACKAGES=$(PACKED) SDK_VERSION=$(SDK_VERSION) JUNIT=$(JUNIT) $(PYTEST) sdk/bindings $(CHOSEN)
+sdk-bindings: bindings-tools $(KIT) build $(LANGUAGES:%=%-build) ## Test the SDKs for .NET, Java and Node.js, and their packages: LANGUAGES="java node" ONLY=pattern
+	$(WITH_NODE) LANGUAGES='$(LANGUAGES)' BINDINGS=$(BINDINGS) PACKAGES=$(PACKED) SDK_VERSION=$(SDK_VERSION) JUNIT=$(JUNIT) \
+		$(PYTEST) $(IN_PARALLEL) sdk/bindings $(CHOSEN)
 
 compare-sdks: $(LANGUAGES:%=%-build)
 	$(WITH_NODE) $(ISOLATED) $(PYTHON) sdk/c/bench/compare.py $(USHER) $(TARGET)/sdk/seat $(BUILT_LIBRARY) \
 		$(foreach language,$(LANGUAGES),'$(language)=$(COST_$(language))')
 
-binding-packages: dotnet-tools java-tools node-tools
-	@$(WITH_NODE) for language in dotnet java node; do sdk/bindings/pack.sh $$language $(CROSS)/libraries dist/sdks; done
-	@ls dist/sdks/*
+mono-tools:
+	@$(NEED) mono-devel=/usr/lib/mono/4.7.2-api iproute2=ip
 
-conformance-mono: build ## Run the tests and the conformance cases of the .NET SDK on Mono: ONLY=pattern
-	@if [ ! -d /usr/lib/mono/4.7.2-api ] && $(CAN_INSTALL); then $(APT_INSTALL) --no-install-recommends mono-devel > /dev/null; fi
-	@if [ -z "$(HAS_DOTNET)" ]; then echo "SKIPPED: conformance-mono: $(NEEDS_DOTNET)"; \
-	elif [ ! -d /usr/lib/mono/4.7.2-api ]; then echo "SKIPPED: conformance-mono: it needs the package mono-devel"; \
-	else $(MAKE) --no-print-directory conformance-mono-tests; fi
-
-conformance-mono-tests: dotnet-build
+conformance-mono: mono-tools dotnet-build build ## Run the tests and the conformance cases of the .NET SDK on Mono: ONLY=pattern
 	rm -rf $(BINDINGS)/mono
 	$(call BUILD_DOTNET_TESTS,$(BINDINGS)/mono) -property:MonoApi=/usr/lib/mono/4.7.2-api
 	$(ISOLATED) mono $(BINDINGS)/mono/Usher.Tests.exe
@@ -108,12 +108,12 @@ conformance-mono-tests: dotnet-build
 # async methods, even in a program without usher.
 WINE_RUNTIMES := $(CURDIR)/$(VENV)/wine/runtimes
 WINE_BUILT := $(BINDINGS)/wine
-bindings-wine: wine $(KIT) ## Run the tests of the SDKs for Java and Node.js with the Windows library, under Wine
-	@if $(HAS_WINE) && command -v micromamba > /dev/null; then $(MAKE) --no-print-directory bindings-wine-tests; \
-	else echo "SKIPPED: bindings-wine: it needs micromamba and the packages $(WINE_PACKAGES)"; fi
+bindings-wine-tools:
+	@$(NEED) $(WINE_PACKAGES) $(PACKAGES_java)
+	@scripts/conda.sh $(WINE_RUNTIMES) --platform win-64 nodejs=20 openjdk=17
 
 # Node.js cannot write to the pipes that Wine inherits, so it gets a file.
-bindings-wine-tests: $(WINE_RUNTIMES)/.installed
+bindings-wine: bindings-wine-tools network-namespace web-ui/node_modules/.installed ## Run the tests of the SDKs for Java and Node.js with the Windows library, under Wine
 	sdk/c/packaging/cross-package.sh windows-x64 $(CROSS) dist
 	$(MAKE) --no-print-directory java-build node-build BINDINGS=$(WINE_BUILT) \
 		THIS_LIBRARY=$(WINE_BUILT)/libraries/windows-x64/usher.dll BUILT_LIBRARY=$(CROSS)/libraries/windows-x64/usher.dll STRIP=x86_64-w64-mingw32-strip
@@ -122,8 +122,3 @@ bindings-wine-tests: $(WINE_RUNTIMES)/.installed
 	timeout 600 sdk/wine/run.sh $(WINE_RUNTIMES)/Library/lib/jvm/bin/java.exe \
 		-cp '$(subst :,;,$(WINE_BUILT)/packages/usher-client-$(SDK_VERSION).jar:$(WINE_BUILT)/java:$(JUNIT))' \
 		org.junit.platform.console.ConsoleLauncher --fail-if-no-tests --select-class usher.client.SeatTest
-
-$(WINE_RUNTIMES)/.installed:
-	rm -rf $(@D)
-	micromamba create --quiet --yes --prefix $(@D) --platform win-64 --channel conda-forge nodejs=20 openjdk=17
-	touch $@

@@ -1,24 +1,22 @@
 # The Python SDK's tests on Windows' Python, under Wine.
 
 WINE_PYTHON := $(VENV)/wine/python
-WINE_PACKAGES := wine wine64 gcc-mingw-w64-x86-64-win32
-HAS_WINE := command -v wine > /dev/null && command -v x86_64-w64-mingw32-gcc > /dev/null
+WINE_PACKAGES = wine=wine wine64=wine $(PACKAGES_windows-x64) iproute2=ip
 
-python-wine: wine ## Run the SDK's tests on Windows' Python under Wine: ONLY=pattern
-	@if $(HAS_WINE) && command -v micromamba > /dev/null; then $(MAKE) --no-print-directory python-wine-tests; \
-	else echo "SKIPPED: python-wine: it needs micromamba and the packages $(WINE_PACKAGES)"; fi
+##@ SDKs
 
-wine:
-	@if ! { $(HAS_WINE); } && $(CAN_INSTALL); then $(APT_INSTALL) --no-install-recommends $(WINE_PACKAGES) > /dev/null; fi
+wine: wine-tools network-namespace
+wine-tools:
+	@$(NEED) $(WINE_PACKAGES)
 
-python-wine-tests: $(WINE_PYTHON)/.installed
+python-wine: wine $(WINE_PYTHON)/.installed ## Run the SDK's tests on Windows' Python under Wine: ONLY=pattern
 	cd sdk/python && WINEPATH='Z:$(CURDIR)/$(WINE_PYTHON)/Library/bin' timeout 1800 ../wine/run.sh \
 		$(CURDIR)/$(WINE_PYTHON)/python.exe -m pytest --quiet -p no:cacheprovider --timeout 120 $(if $(ONLY),-k '$(ONLY)')
 
 # A query of WMI crashes Wine 8, and pytest makes one. Without the module, Python uses the registry.
 $(WINE_PYTHON)/.installed: $(VENV)/.installed sdk/python/wine.mk
 	rm -rf $(WINE_PYTHON)
-	micromamba create --quiet --yes --prefix $(CURDIR)/$(WINE_PYTHON) --platform win-64 --channel conda-forge python=3.12
+	scripts/conda.sh $(WINE_PYTHON) --platform win-64 python=3.12
 	rm $(WINE_PYTHON)/DLLs/_wmi.pyd
 	$(PYTHON) $(PIP_INSTALL) --target $(WINE_PYTHON)/Lib/site-packages --upgrade --platform win_amd64 --python-version 3.12 \
 		--only-binary :all: cryptography colorama pytest-timeout==2.4.0 \

@@ -1,19 +1,23 @@
 # The Rust client, `usher-run` and the C library, which are a separate workspace. The Makefile includes this file.
 
-SDK := --manifest-path sdk/Cargo.toml --target-dir $(TARGET)/sdk --workspace --features usher-client/testing,usher-c/testing
+SDK := --locked --manifest-path sdk/Cargo.toml --target-dir $(TARGET)/sdk --workspace --features usher-client/testing,usher-c/testing
 # How many random event sequences `make sdk-traces` compares.
 SEQUENCES ?= 3000
 
-sdk-build:
+##@ SDKs
+
+sdk-build: c-library-tools
 	cargo build $(SDK) --lib --bins --examples --tests --quiet
 
-sdk-check:
+$(TARGET)/sdk/debug/libusher.so: sdk-build ;
+
+sdk-check: c-library-tools
 	cargo clippy $(SDK) --all-targets --quiet -- -D warnings
 
-sdk-rust: sdk-build $(KIT) ## Test the Rust client, the examples of its documentation, and usher-run with a permit
+sdk-rust: network-namespace $(KIT) sdk-build ## Test the Rust client, the examples of its documentation, and usher-run with a permit
 	$(ISOLATED) cargo test $(SDK) --quiet
 	USHER_RUN=$(TARGET)/sdk/debug/usher-run $(PYTEST) sdk/run/tests
 
-sdk-traces: sdk-build $(VENV)/.installed ## Compare the state machines of Python and Rust: SEQUENCES=n SEED=n
+sdk-traces: $(VENV)/.installed sdk-build ## Compare the state machines of Python and Rust: SEQUENCES=n SEED=n
 	$(PYTHON) sdk/spec/traces.py 40 | cmp - sdk/spec/traces.jsonl
 	$(PYTHON) sdk/spec/traces.py $(SEQUENCES) --first-seed $(or $(SEED),40) | TRACES=/dev/stdin cargo test $(SDK) --lib --quiet traces

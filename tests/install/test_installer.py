@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
 import pytest
 from manual import ROOT
 from shell import sh
-from usher_kit import podman
 
 UNPACK = f"sh '{ROOT}/packaging/bundle/install.sh' 'a bundle.tar' allowed_signers unpacked"
 SIGN_AGAIN = "rm *.sig; ssh-keygen -q -Y sign"
@@ -16,8 +14,6 @@ SIGN_AGAIN = "rm *.sig; ssh-keygen -q -Y sign"
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    if not shutil.which("ssh-keygen"):
-        podman.install("openssh-client")
     script = """
         for key in vendor other; do ssh-keygen -q -t ed25519 -N '' -f $key; done
         echo "usher $(cat vendor.pub)" > allowed_signers

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Builds a part of the clients' workspace for a platform, on Linux x86-64, and prints the folder of the target's profiles.
 # Usage: cross-cargo.sh PLATFORM TARGET_FOLDER [ARGUMENT OF cargo build]...
-# The first run installs Rust and zig in .venv/cross.
+# The first run installs Rust and zig in .venv/cross. sdk/c/cross.mk lists the Debian packages for each platform.
 set -euo pipefail
 
 platform=$1 folder=$(realpath -m "$2")
@@ -18,27 +18,17 @@ declare -A targets=(
 )
 target=${targets[$platform]:?is unknown; the platforms are ${!targets[*]}}
 
-need() { command -v "$1" > /dev/null || { echo "The build for $platform needs $1: install $2." >&2; exit 69; }; }
-
 install_rust() {
-    [ ! -e "$tools/rust/.installed-$rust" ] || return 0
-    need micromamba "it from https://mamba.readthedocs.io"
-    local libraries=("${targets[@]/#/rust-std-}")
-    rm -rf "$tools/rust"
-    micromamba create --quiet --yes --prefix "$tools/rust" --channel conda-forge --no-deps "rust=$rust" "${libraries[@]/%/=$rust}"
-    touch "$tools/rust/.installed-$rust"
+    local libraries
+    mapfile -t libraries < <(printf "rust-std-%s=$rust\n" "${targets[@]}" | sort)
+    "$top/scripts/conda.sh" "$tools/rust" --no-deps "rust=$rust" "${libraries[@]}"
 }
 
-install_zig() {
-    [ ! -x "$tools/zig/bin/cargo-zigbuild" ] || return 0
-    python3 -m venv "$tools/zig"
-    "$tools/zig/bin/pip" install --quiet --disable-pip-version-check --no-compile ziglang==0.14.1 cargo-zigbuild==0.24.1
-}
+install_zig() { "$top/scripts/venv.sh" "$tools/zig" ziglang==0.14.1 cargo-zigbuild==0.24.1; }
 
 # Instead of Microsoft's SDK: mingw-w64's compiler and import libraries, and our own start-up code.
 prepare_windows() {
     local mingw=x86_64-w64-mingw32 kit=$folder/windows-kit llvm=$tools/rust/lib/rustlib/x86_64-unknown-linux-gnu/bin name
-    need $mingw-gcc "the Debian package gcc-mingw-w64-x86-64-win32"
     mkdir -p "$kit"
     for name in advapi32 bcrypt crypt32 dbghelp kernel32 msvcrt ntdll userenv ws2_32; do
         ln -sf "$($mingw-gcc -print-file-name=lib$name.a)" "$kit/$name.lib"
@@ -87,12 +77,12 @@ END
     export CARGO_ENCODED_RUSTFLAGS
 }
 
-install_rust >&2
+install_rust
 export PATH=$tools/rust/bin:$tools/zig/bin:$PATH RUSTFLAGS=
 case $platform in
     windows-*) prepare_windows; build=(cargo build --target "$target") ;;
-    linux-*) install_zig >&2; build=(cargo-zigbuild zigbuild --target "$target.2.17") ;;
-    macos-*) install_zig >&2; prepare_macos; build=(cargo-zigbuild zigbuild --target "$target") ;;
+    linux-*) install_zig; build=(cargo-zigbuild zigbuild --target "$target.2.17") ;;
+    macos-*) install_zig; prepare_macos; build=(cargo-zigbuild zigbuild --target "$target") ;;
 esac
 "${build[@]}" --manifest-path "$top/sdk/Cargo.toml" --target-dir "$folder" --locked "$@" >&2
 echo "$folder/$target"

@@ -43,7 +43,6 @@ case $platform in
         ;;
     linux-*)
         [ "$platform" = linux-x64 ] && gcc=gcc || gcc=aarch64-linux-gnu-gcc
-        command -v $gcc > /dev/null || { echo "The static library for $platform needs $gcc and its binutils." >&2; exit 69; }
         PATH=$(dirname "$(command -v "$($gcc -print-prog-name=ld)")"):$PATH "$here/install.sh" "$built" "$prefix"
         install -D -t "$prefix/bin" "$built/usher-run"
         require_old_glibc "$prefix/lib/libusher.so"
