@@ -18,13 +18,14 @@ export LC_ALL=C
 unset "${!USHER_@}"
 python=.venv/bin/python
 test -x $python || make --no-print-directory .venv/.installed
-test -x "$usher" || { echo "$usher does not exist: run \`cargo build --release\`, or set USHER to another binary" >&2 && exit 1; }
+test -x "$usher" || { echo "$usher does not exist: run \`cargo build --release --package usher\`, or set USHER to another binary" >&2 && exit 1; }
 # Not in /tmp, which may be in memory: the nodes must write to a disk.
 facts=$(mktemp -d -p "${TMPDIR:-/var/tmp}")
 
 # Stops everything that this script started, even after an error.
 finish() {
-    local own=($(jobs -pr))
+    local own
+    mapfile -t own < <(jobs -pr)
     ((${#own[@]} == 0)) || kill -KILL "${own[@]}" 2> /dev/null || true
     test ! -e "$facts/demo/demo.json" || "$usher" demo --stop --data "$facts/demo" > /dev/null || true
     rm -rf "$facts"

@@ -1,4 +1,5 @@
 # Sourced with the path of a private SSH key, or an empty one. Sets `key` to it, or to a new key in the folder `work`.
+# shellcheck shell=bash disable=SC2154
 if [ -n "$1" ]; then
     key=$(realpath --canonicalize-existing "$1")
 else

@@ -49,7 +49,7 @@ pack_node() {
 java_path() { echo "usher/client/native/$1/$2"; }
 pack_java() {
     local name=$dist/usher-client-$version sources=$sdk/java/src/main/java
-    local source=(--release 11 -encoding UTF-8 -Xdoclint:all,-missing "$sources"/*.java "$sources"/usher/client/*.java)
+    local source=(--release 11 -encoding UTF-8 '-Xdoclint:all,-missing' "$sources"/*.java "$sources"/usher/client/*.java)
     require_version java/pom.xml "<version>$version</version>"
     gather java_path "$contents/META-INF"
     install -D -m 644 -t "$contents/META-INF/maven/usher/usher-client" "$sdk/java/pom.xml"

@@ -36,7 +36,8 @@ flock 9
 [ "$1" != --prepare ] || exit 0
 
 # Wine's server opens the sockets, so each network namespace needs its own server, and for that its own prefix.
-export WINEPREFIX=$home/namespace-$(stat --dereference --format %i /proc/self/ns/net)
+WINEPREFIX=$home/namespace-$(stat --dereference --format %i /proc/self/ns/net)
+export WINEPREFIX
 if [ ! -d "$WINEPREFIX" ]; then
     mkdir "$WINEPREFIX"
     cp -a "$home"/template/{*.reg,dosdevices,.update-timestamp} "$WINEPREFIX"
