@@ -12,8 +12,11 @@ from pathlib import Path
 import pytest
 
 from . import surface
+from .releases import commits
 
-RELEASED = json.loads((Path(__file__).parent / "surface-53e2513.json").read_text(encoding="utf-8"))
+pytestmark = pytest.mark.loopback_only
+
+RELEASED = json.loads((Path(__file__).parent / f"surface-{commits()[0]}.json").read_text(encoding="utf-8"))
 
 
 @pytest.mark.parametrize("file", sorted(Path(__file__).parent.glob("surface-*.json")), ids=lambda path: path.stem)

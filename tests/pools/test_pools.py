@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from compat.releases import commits
 from usher_kit import REPOSITORY, Cluster, until
 
 from . import jobs
@@ -33,7 +34,7 @@ def test_every_job_runs_and_keeps_its_place_while_the_leader_is_killed(binary: P
     assert "80 jobs share 64 cores" in draw(record)
 
 
-@pytest.mark.parametrize("release", ["53e2513", "12de488"])
+@pytest.mark.parametrize("release", commits(data_format_max=2))
 def test_a_released_sdk_is_charged_the_default_use_and_takes_nothing_of_the_queue(
     binary: Path, tmp_path: Path, release: str
 ) -> None:

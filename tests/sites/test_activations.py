@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from compat.releases import commits
 from usher_kit import REPOSITORY
 
 from .world import Installation, World
@@ -24,7 +25,7 @@ def acquire(cluster: Installation, key: str, computer: int, released: str = "202
     return answer.get("code") or json.loads(base64.urlsafe_b64decode(answer["permit"].split(".")[1] + "=="))
 
 
-@pytest.mark.parametrize("release", ["53e2513", "12de488"])
+@pytest.mark.parametrize("release", commits(data_format_max=2))
 def test_a_released_sdk_gets_no_more_seats_than_there_are_activations(world: World, release: str) -> None:
     archive = subprocess.run(["git", "-C", REPOSITORY, "archive", release, "sdk/python"], capture_output=True)
     if archive.returncode != 0:

@@ -10,6 +10,7 @@ from datetime import datetime
 from pathlib import Path
 
 import pytest
+from compat.releases import commits
 from usher_kit import REPOSITORY, until
 
 from .world import Installation, World
@@ -83,7 +84,7 @@ def test_three_nodes_serve_a_grant_report_their_usage_and_renew_without_a_route(
     site.refuses("grant install 1.grant", "serial 2 is installed")
 
 
-@pytest.mark.parametrize("release", ["53e2513", "12de488"])
+@pytest.mark.parametrize("release", commits())
 def test_the_released_sdk_accepts_the_tokens_of_a_site(world: World, release: str) -> None:
     archive = subprocess.run(["git", "-C", REPOSITORY, "archive", release, "sdk/python"], capture_output=True)
     if archive.returncode != 0:

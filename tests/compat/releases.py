@@ -1,0 +1,32 @@
+"""The releases that scripts/releases.txt lists."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from usher_kit import REPOSITORY
+
+
+@dataclass(frozen=True)
+class Release:
+    version: str
+    full_commit: str
+    date: str
+    data_format: int
+
+    @property
+    def commit(self) -> str:
+        """The digits in the names of its recordings and its build."""
+        return self.full_commit[:7]
+
+
+_LINES = (REPOSITORY / "scripts/releases.txt").read_text(encoding="utf-8").splitlines()
+RELEASES = [
+    Release(version, commit, date, int(data_format))
+    for version, commit, date, data_format in (line.split() for line in _LINES if line[:1].isdigit())
+]
+
+
+def commits(data_format_max: int | None = None) -> list[str]:
+    """Oldest first."""
+    return [one.commit for one in RELEASES if data_format_max is None or one.data_format <= data_format_max]

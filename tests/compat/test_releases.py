@@ -1,0 +1,23 @@
+"""The list of releases agrees with their recordings and the changelog."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from usher_kit import REPOSITORY
+
+from .releases import RELEASES, Release, commits
+
+
+@pytest.mark.parametrize(
+    "pattern", ["tests/compat/surface-*.json", "tests/compat/data-*.tgz", "licensing/tests/released/*.record"]
+)
+def test_every_release_and_nothing_else_is_recorded(pattern: str) -> None:
+    assert set(REPOSITORY.glob(pattern)) == {REPOSITORY / pattern.replace("*", commit) for commit in commits()}
+
+
+@pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.version)
+def test_a_release_has_a_full_commit_a_date_and_a_section_in_the_changelog(release: Release) -> None:
+    assert re.fullmatch(r"[0-9a-f]{40} \d{4}-\d\d-\d\d", f"{release.full_commit} {release.date}")
+    assert f"\n## {release.version}" in (REPOSITORY / "CHANGELOG.md").read_text(encoding="utf-8")
