@@ -20,15 +20,6 @@ INTEGRATORS_WORDS = re.compile(
     re.IGNORECASE,
 )
 
-REPORT_POLICY = "addEventListener('securitypolicyviolation', (e) => reportError(new Error(e.violatedDirective)))"
-VIOLATIONS = """async () => {
-    const moving = document.getAnimations().filter((each) => each.effect.getComputedTiming().endTime !== Infinity);
-    await Promise.allSettled(moving.map((each) => each.finished));
-    const { violations } = await axe.run(document, { resultTypes: ['violations'] });
-    const found = violations.flatMap(({ id, nodes }) => nodes.map((n) => `${id}: ${n.html} ${n.failureSummary}`));
-    return document.documentElement.scrollWidth > innerWidth ? [...found, 'wider than the screen'] : found;
-}"""
-
 
 def serve_built_file(route: Route, folder: Path) -> None:
     """Answers with the console in this folder instead of the one in the binary. The server's headers stay."""
@@ -52,7 +43,7 @@ class Tab:
         self.page = page
         self.errors: list[str] = []
         self.clicks = 0
-        page.add_init_script(REPORT_POLICY)
+        page.add_init_script(path=WEB_UI / "tests/in-page.js")
         if built := os.environ.get("USHER_UI_DIST"):
             page.route(re.compile(r"^\w+://[^/]+/(?!api/)"), lambda route: serve_built_file(route, Path(built)))
         page.on("pageerror", lambda error: self.errors.append(str(error)))
@@ -90,22 +81,25 @@ class Tab:
         self.press("Sign in")
         expect(self.page.get_by_label("Password", exact=True)).to_be_hidden()
 
-    def inspect(self, name: str) -> None:
+    def inspect(self, name: str, axe: bool = True) -> None:
         """Checks accessibility, width, and words that buyers do not know. With PICTURES=folder, saves a screenshot."""
         expect(self.page.locator('[aria-label="Loading"], .account-place')).to_have_count(0)
-        if not self.page.evaluate("'axe' in window"):
-            self.page.evaluate((WEB_UI / "node_modules/axe-core/axe.min.js").read_text())
-        # An element that is fading has too little contrast for a moment.
-        for _ in range(5):
-            if not (found := self.page.evaluate(VIOLATIONS)):
-                break
-            self.page.wait_for_timeout(300)
-        self.errors += [f"{name}: {violation}" for violation in found]
+        if axe:
+            if not self.page.evaluate("'axe' in window"):
+                self.page.evaluate((WEB_UI / "node_modules/axe-core/axe.min.js").read_text())
+            self.errors += [f"{name}: {violation}" for violation in self.page.evaluate("usherTest.violations()")]
+        if self.page.evaluate("usherTest.drawn().then(() => document.documentElement.scrollWidth > innerWidth)"):
+            self.errors.append(f"{name}: wider than the screen")
         if urlsplit(self.page.url).path.startswith(BUYERS_PAGES):
             text = f"{self.page.title()} {self.page.inner_text('body')}"
             self.errors += [f"{name}: buyers do not know {word[0]!r}" for word in INTEGRATORS_WORDS.finditer(text)]
         if folder := os.environ.get("PICTURES"):
             self.page.screenshot(path=f"{folder}/{name}.png", full_page=not self.dialog.count())
+
+    def inspect_either_size(self, name: str) -> None:
+        """For a page that is seen on both screens. axe runs on the phone, where labels hide and tables scroll."""
+        is_phone = self.page.viewport_size == PHONE
+        self.inspect(f"{'phone' if is_phone else 'desktop'}-{name}", axe=is_phone)
 
     def illustrate(self, name: str) -> None:
         """Inspects a page of which the manual has a picture. List the test under `docs-pictures` in tests/suites.mk."""

@@ -37,42 +37,40 @@ def sell_to_three(shop: Shop) -> dict[str, str]:
     return customers
 
 
-def begin(shop: Shop, tab: Tab, screen: ViewportSize, email: str) -> str:
-    """Signs in, and returns the start of the names of screenshots."""
+def begin(shop: Shop, tab: Tab, screen: ViewportSize, email: str) -> None:
     tab.page.set_viewport_size(screen)
     tab.page.goto(shop.url)
     tab.sign_in(email)
-    return "phone" if screen == PHONE else "desktop"
 
 
 @SCREENS
 def test_the_vendor_goes_from_the_overview_to_the_unpaid_invoice(shop: Shop, tab: Tab, screen: ViewportSize) -> None:
     sell_to_three(shop)
     shop.usher.person("olga@lumen.example", "owner")
-    size = begin(shop, tab, screen, "olga@lumen.example")
+    begin(shop, tab, screen, "olga@lumen.example")
     tab.sees("monthly revenue", "$348")
     ending = tab.page.get_by_role("table", name="Licenses that end next")
     expect(ending).to_contain_text("Globex")
     expect(ending).not_to_contain_text("Acme")
     sale = tab.page.get_by_role("listitem").filter(has_text="Make the first sale")
     expect(sale.get_by_role("img", name="Done")).to_be_visible()
-    tab.inspect(f"{size}-overview")
+    tab.inspect_either_size("overview")
 
     tab.page.get_by_role("table", name="Failed payments").get_by_role("link", name="Engines").click()
     expect(tab.page.get_by_role("table", name="Invoices")).to_contain_text(re.compile("open.*paid"))
-    tab.inspect(f"{size}-customer")
+    tab.inspect_either_size("customer")
 
     tab.follow("Studio Pro")
     expect(tab.page.get_by_role("listitem").filter(has_text="License created")).to_contain_text("Stripe")
-    tab.inspect(f"{size}-failed-license")
+    tab.inspect_either_size("failed-license")
     tab.press("Extend")
     expect(tab.dialog).to_contain_text("Stripe sets the date again")
-    tab.inspect(f"{size}-extend")
+    tab.inspect_either_size("extend")
 
     tab.page.goto(f"{shop.url}/licenses")
     for name, state in ("Acme", "Renews"), ("Engines", "Payment failed, ends"), ("Globex", "Cancelled, ends"):
         expect(tab.page.get_by_role("row").filter(has_text=name)).to_contain_text(re.compile(f"{state} {DATE}"))
-    tab.inspect(f"{size}-licenses")
+    tab.inspect_either_size("licenses")
     with tab.page.expect_download() as saved:
         tab.press("CSV")
     assert re.search(r"it@acme.example,renews,\d{4}-\d\d-\d\d", saved.value.path().read_text())
@@ -81,11 +79,11 @@ def test_the_vendor_goes_from_the_overview_to_the_unpaid_invoice(shop: Shop, tab
 @SCREENS
 def test_a_team_admin_sees_a_failed_payment_on_the_first_page(shop: Shop, tab: Tab, screen: ViewportSize) -> None:
     shop.usher.person(BUYER, customer=sell_to_three(shop)["Engines"])
-    size = begin(shop, tab, screen, BUYER)
+    begin(shop, tab, screen, BUYER)
     tab.sees("The payment for Studio Pro failed", "Payment failed, ends")
     mark = tab.page.get_by_role("navigation", name="Main").get_by_text("unpaid")
     expect(mark).to_have_count(1)
-    tab.inspect(f"{size}-portal-failed")
+    tab.inspect_either_size("portal-failed")
 
     tab.follow("Update your card or pay the invoice")
     [failed] = shop.usher.must("GET", "/billing/subscriptions?state=payment_failed")["items"]
@@ -97,7 +95,7 @@ def test_a_team_admin_sees_a_failed_payment_on_the_first_page(shop: Shop, tab: T
     expect(tab.page.get_by_role("main")).not_to_contain_text(re.compile("Ends|failed"))
     tab.follow("Studio Pro")
     tab.sees("Subscription", "Renews")
-    tab.inspect(f"{size}-portal-renews")
+    tab.inspect_either_size("portal-renews")
 
 
 def test_support_learns_why_it_cannot_extend(shop: Shop, tab: Tab) -> None:

@@ -34,7 +34,7 @@ def is_the_vendors(tab: Tab, name: str) -> None:
     expect(tab.page.locator(".mark")).to_have_count(0)
     for url in LINKS.values():
         expect(tab.page.locator(f'a[href="{url}"]').first).to_be_attached()
-    tab.inspect(f"team-{'phone' if tab.page.viewport_size == PHONE else 'desktop'}-{name}")
+    tab.inspect_either_size(f"team-{name}")
 
 
 def has_first_steps(tab: Tab, key: str) -> None:
