@@ -1,7 +1,7 @@
 // What a browser test can ask for. Every test gets new servers, so it cannot depend on another test.
 import assert from 'node:assert/strict';
 import { test as base } from '@playwright/test';
-import { open } from './page.mjs';
+import { open, PATIENCE_MS } from './page.mjs';
 import { startCluster, startNode } from './servers.mjs';
 
 /** Adds a customer that no test uses, so that a filter or a search that does nothing is noticed. */
@@ -26,7 +26,7 @@ export const test = base.extend({
   /** A cluster of one node. */
   server: async ({ after }, use) => use(await withOtherCustomer(await startNode(after))),
 
-  /** A cluster of three nodes, which takes some seconds longer to start and to stop. */
+  /** A cluster of three nodes, which takes some seconds longer to start. */
   cluster: async ({ after }, use) => use(await withOtherCustomer(await startCluster(after))),
 
   /**
@@ -37,7 +37,7 @@ export const test = base.extend({
     const opened = [];
     await use(async (options) => {
       const one = await open(browser, options);
-      one.page.setDefaultTimeout(15_000);
+      one.page.setDefaultTimeout(PATIENCE_MS);
       opened.push(one);
       return one.page;
     });

@@ -3,8 +3,12 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+
+/** How long a test waits for anything. Only a failure takes this time, so it is enough for a busy machine. */
+export const PATIENCE_MS = 60_000;
 
 const DISABLED_FEATURES = [
   // Each window would load two pages for its address bar, which takes a second of processor time.
@@ -26,8 +30,11 @@ const DISABLED_FEATURES = [
   'ThirdPartyStoragePartitioning',
 ];
 
+// The same engine without the browser's windows. Tests need a quarter less processor time with it.
+const HEADLESS_SHELL = '/usr/bin/chromium-headless-shell';
+
 export const LAUNCH_OPTIONS = {
-  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+  executablePath: process.env.CHROMIUM ?? (existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : '/usr/bin/chromium'),
   args: ['--disable-dev-shm-usage', `--disable-features=${DISABLED_FEATURES}`],
 };
 
@@ -88,18 +95,41 @@ export async function stands(page) {
   await page.evaluate(() => window.usherTest.drawn());
 }
 
-/** Waits until the page has no pending requests for two frames. */
+/** Waits until the page has loaded all its parts. */
 export async function settled(page) {
   // The account menu loads after the page.
   await page.waitForFunction(() => document.querySelector('[aria-label="Loading"], .account-place') === null);
+  await answered(page);
+}
+
+/** Waits until the page has no pending requests for two frames. */
+async function answered(page) {
   const asked = unanswered.get(page);
-  const deadline = Date.now() + 15_000;
+  const deadline = Date.now() + PATIENCE_MS;
   for (let quiet = 0; quiet < 2; ) {
     await page.evaluate(() => window.usherTest.drawn());
     quiet = asked.size === 0 ? quiet + 1 : 0;
     assert.ok(Date.now() < deadline, `no answer: ${[...asked].map((request) => request.url())}`);
   }
 }
+
+/** Refreshes the page's data until `isReached` returns true, instead of waiting for the page to poll. */
+export async function refreshUntil(page, isReached, message) {
+  const deadline = Date.now() + PATIENCE_MS;
+  while (!(await isReached())) {
+    assert.ok(Date.now() < deadline, message);
+    await page.evaluate(() => window.usherTest.refresh());
+    await answered(page);
+    // The server may need time, so it is not asked again at once.
+    if (!(await isReached())) await setTimeout(250);
+  }
+}
+
+/** Refreshes the page's data until it shows this element. */
+export const appears = (locator) => refreshUntil(locator.page(), () => locator.isVisible(), `${locator} is missing`);
+
+/** Refreshes the page's data until this element is gone. */
+export const disappears = (locator) => refreshUntil(locator.page(), () => locator.isHidden(), `${locator} stays`);
 
 /** Waits until a dialog or menu has taken the focus, a moment after it appears. Earlier keys go to another element. */
 export const takesFocus = (locator) => locator.and(locator.page().locator(':focus-within')).waitFor();

@@ -5,7 +5,7 @@ import { createServer, request } from 'node:http';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-import { freePorts, responds, start, startNode } from './servers.mjs';
+import { reservePorts, responds, start, startNode } from './servers.mjs';
 
 const BASE = '/licensing';
 
@@ -35,7 +35,7 @@ function nginx(port, to, dir) {
 
 /** Starts a node and its proxy. */
 export async function behindProxy(after) {
-  const [port] = await freePorts(1);
+  const [port] = await reservePorts(after);
   const node = await startNode(after, `http://127.0.0.1:${port}${BASE}`);
   after((process.env.NGINX ? nginx : forward)(port, new URL(node.direct).host, node.dir));
   await responds(`${node.url}/`);

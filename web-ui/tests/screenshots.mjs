@@ -142,7 +142,7 @@ try {
     }
   }
   if (isAsked('no-quorum')) {
-    for (const { pid } of demo.nodes.slice(1)) process.kill(pid, 'SIGKILL');
+    demo.nodes.slice(1).forEach(demo.kill);
     for (const { operator, member, isForStates } of cameras) {
       if (!isForStates) continue;
       await withoutQuorum(operator, pagesOf(made));

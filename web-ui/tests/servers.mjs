@@ -1,6 +1,5 @@
 // Starts servers. Each function takes `after`, with which it registers what stops the server and deletes its data.
 import { execFile, spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -9,6 +8,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { expect } from '@playwright/test';
 import { Api } from './api.mjs';
+import { PATIENCE_MS } from './page.mjs';
 
 export const USHER = resolve(process.env.USHER ?? join(import.meta.dirname, '../../target/debug/usher'));
 
@@ -20,23 +20,44 @@ export function temporaryDirectory(after) {
   return dir;
 }
 
-// Each worker uses its own range of ports, in turn. All are below those that the system gives to outgoing connections.
-const PORTS_PER_WORKER = 500;
-const FIRST_PORT = 11_000 + PORTS_PER_WORKER * Number(process.env.TEST_PARALLEL_INDEX ?? 0);
-let portsUsed = randomInt(PORTS_PER_WORKER);
+// The blocks of tests/kit/usher_kit/addresses.py. A listener on the last port of a block reserves the others.
+const BLOCK = 30;
+const FIRST_PORT = 5300;
+const BLOCKS = 890;
+// Blocks are used in turn, so that no connection that a test left open leads to the server of the next.
+let nextBlock = 0;
 
-/** Consecutive ports on which nothing listens. */
-export async function freePorts(length) {
-  for (;;) {
-    if (portsUsed + length > PORTS_PER_WORKER) portsUsed = 0;
-    const ports = Array.from({ length }, () => FIRST_PORT + portsUsed++);
-    const listeners = ports.map((port) => createServer().listen(port, '127.0.0.1'));
-    const results = await Promise.allSettled(listeners.map((listener) => once(listener, 'listening')));
-    await Promise.all(listeners.map((listener) => once(listener.close(), 'close')));
-    const failure = results.find(({ reason }) => reason)?.reason;
-    if (!failure) return ports;
-    if (failure.code !== 'EADDRINUSE') throw failure;
+/** A listener on this port, or null if the port is in use. */
+async function listen(port) {
+  const listener = createServer().listen(port, '127.0.0.1');
+  try {
+    await once(listener, 'listening');
+    return listener;
+  } catch (error) {
+    if (error.code === 'EADDRINUSE') return null;
+    throw error;
   }
+}
+
+const close = (listener) => listener && once(listener.close(), 'close');
+
+/** Consecutive ports that no other test gets, also while their server is stopped. */
+export async function reservePorts(after) {
+  for (let tries = 0; tries < BLOCKS; tries++) {
+    const first = FIRST_PORT + BLOCK * (nextBlock++ % BLOCKS);
+    const reservation = await listen(first + BLOCK - 1);
+    if (!reservation) continue;
+    // Other programs know nothing of reservations.
+    const ports = Array.from({ length: BLOCK - 1 }, (_, offset) => first + offset);
+    const probes = await Promise.all(ports.map(listen));
+    await Promise.all(probes.map(close));
+    if (probes.every(Boolean)) {
+      after(() => close(reservation));
+      return ports;
+    }
+    await close(reservation);
+  }
+  throw new Error('all ports are reserved');
 }
 
 /** Starts a program, and returns the function that stops it. */
@@ -51,12 +72,12 @@ export function start(program, args) {
 
 /** Waits until the address answers with success. */
 export const responds = (url) =>
-  expect(async () => expect((await fetch(url)).ok, url).toBe(true)).toPass({ timeout: 30_000, intervals: [50] });
+  expect(async () => expect((await fetch(url)).ok, url).toBe(true)).toPass({ timeout: PATIENCE_MS, intervals: [50] });
 
 /** A cluster of one node. `advertised` is the address of a proxy in front of it. */
 export async function startNode(after, advertised, settings = []) {
   const dir = temporaryDirectory(after);
-  const [api, peer, ops] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+  const [api, peer, ops] = (await reservePorts(after)).map((port) => `127.0.0.1:${port}`);
   const direct = `http://${api}`;
   const url = advertised ?? direct;
   const env = { PATH: process.env.PATH, USHER_URL: url, USHER_STATE_DIR: join(dir, 'state') };
@@ -71,13 +92,18 @@ export async function startNode(after, advertised, settings = []) {
   return new Api({ url, nodes: [{ api: url }], direct, token, setUpLink, root, dir, run });
 }
 
-/** A cluster of three nodes. */
+/** A cluster of three nodes. Its `kill` ends one of its `nodes`. */
 export async function startCluster(after) {
   const dir = temporaryDirectory(after);
-  // Each node uses three ports, and the next node's are 10 higher.
-  const [port] = await freePorts(23);
+  const [port] = await reservePorts(after);
   const started = await usher(['demo', '--detach', '-o', 'json', '--data', dir, '--base-port', String(port)]);
-  after(() => usher(['demo', '--stop', '--data', dir]));
   const { nodes, admin_token: token, setup_link: setUpLink, root_file: root } = JSON.parse(started);
-  return new Api({ url: nodes[0].api, nodes, token, setUpLink, root, dir });
+  const running = new Set(nodes);
+  const kill = (node) => running.delete(node) && process.kill(node.pid, 'SIGKILL');
+  after(async () => {
+    // An orderly stop would take seconds. The command waits until the processes have ended.
+    nodes.forEach(kill);
+    await usher(['demo', '--stop', '--data', dir]);
+  });
+  return new Api({ url: nodes[0].api, nodes, token, setUpLink, root, dir, kill });
 }

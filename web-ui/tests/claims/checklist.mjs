@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { test } from '../fixtures.mjs';
-import { clean, settled, signIn } from '../page.mjs';
+import { appears, settled, signIn } from '../page.mjs';
 import { startNode, temporaryDirectory } from '../servers.mjs';
 
 const steps = (page) => page.getByRole('list', { name: 'First steps' });
@@ -16,16 +16,16 @@ test('the_checklist_ticks_itself_off_and_can_be_hidden', async ({ page, after })
   const server = await startNode(after);
   await signIn(page, server.url, server.token);
   await page.getByText('0 of 7 done').waitFor();
-  await clean(page);
   for (const guide of await steps(page).locator('a[target]').all()) {
     expect(await (await page.request.get(server.url + (await guide.getAttribute('href')))).text()).toContain('<h1');
   }
 
   const { license_key } = await server.sell({ product: 'Paint', plan: 'Solo', customer: 'Acme', seats: 1 });
+  // The page refreshes unprompted. Other tests do not wait for that.
   await page.getByText('4 of 7 done').waitFor();
   const { session_id } = await server.acquire(license_key, 'laptop');
   await server.call('POST', '/licenses/release', { session_id });
-  await done(page).getByText('Take the first seat').waitFor();
+  await appears(done(page).getByText('Take the first seat'));
 
   await page.getByRole('button', { name: 'Hide checklist' }).click();
   await page.reload();
@@ -44,5 +44,6 @@ test('the_first_good_backup_ticks_its_step', async ({ page, server, after }) => 
   ];
   const backedUp = await startNode(after, undefined, settings);
   await signIn(page, backedUp.url, backedUp.token);
-  await expect(done(page)).toHaveText(['Set up backups'], { timeout: 60_000 });
+  await appears(done(page));
+  await expect(done(page)).toHaveText(['Set up backups']);
 });

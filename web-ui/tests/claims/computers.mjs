@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from '../fixtures.mjs';
-import { clean, pick, signIn, signInByPassword } from '../page.mjs';
+import { appears, clean, pick, signIn, signInByPassword } from '../page.mjs';
 
 const DAY = 86_400;
 
@@ -52,7 +52,7 @@ test('a_plan_is_chosen_by_its_picture_and_staff_extend_one_trial', async ({ page
   const { items } = await server.call('GET', `/licenses/${id}/activations`);
   const extended = items.filter(({ trial_ends_at }) => trial_ends_at.startsWith(lastDay)).map(({ name }) => name);
   assert.deepEqual(extended, ['laptop']);
-  await page.getByText('2 computers activated, 0 deactivated').waitFor();
+  await appears(page.getByText('2 computers activated, 0 deactivated'));
 });
 
 test('a_team_admin_activates_and_returns_a_computer_without_a_network', async ({ page, server }) => {
@@ -117,7 +117,7 @@ test('a_license_has_a_term_a_late_period_and_large_entitlements', async ({ page,
   await page.goto(`${server.url}/licenses/${id}?dialog=dates`);
   await dialog.getByLabel('Late period').fill('7');
   await dialog.getByRole('button', { name: 'Save' }).click();
-  await page.getByText('overdue', { exact: true }).waitFor();
+  await appears(page.getByText('overdue', { exact: true }));
 
   await page.getByRole('button', { name: 'Plan and seats' }).click();
   await dialog.getByLabel('Entitlements').fill(Array.from({ length: 70 }, (_, n) => `feature_${n}`).join('\n'));

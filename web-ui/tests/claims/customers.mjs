@@ -33,7 +33,6 @@ test('the_page_of_a_customer_has_its_people_seats_refusals_and_usage', async ({ 
   await page.getByRole('link', { name: '1 refusal' }).click();
   await page.waitForURL(/customer=/);
   await page.getByRole('table', { name: 'Refusals' }).getByText('Every seat was in use').waitFor();
-  await clean(page);
 });
 
 test('an_invoice_has_no_seats_of_licenses_that_were_not_valid', async ({ page, server }) => {

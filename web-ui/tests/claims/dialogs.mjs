@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from '../fixtures.mjs';
-import { clean, signIn, takesFocus } from '../page.mjs';
+import { signIn, takesFocus } from '../page.mjs';
 
 test('back_closes_a_dialog_and_a_reload_keeps_what_was_typed', async ({ page, server }) => {
   const { product } = await server.sell({ product: 'Drafts', customer: 'Drafts Ltd', seats: 2 });
@@ -21,7 +21,6 @@ test('back_closes_a_dialog_and_a_reload_keeps_what_was_typed', async ({ page, se
   await page.reload();
   await name.waitFor();
   await page.waitForFunction(() => document.querySelector('[role=dialog] input')?.value === 'Half typed');
-  await clean(page);
   // Escape keeps the text too; Cancel discards it.
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
@@ -67,7 +66,6 @@ test('a_plan_with_few_sessions_per_holder_is_offered_the_new_default', async ({ 
   const offer = dialog.getByRole('button', { name: 'Allow 10,000, as new plans do' });
   await page.getByRole('button', { name: 'Edit Team' }).click();
   await offer.click();
-  await clean(page);
   await dialog.getByRole('button', { name: 'Review changes' }).click();
   await dialog.getByRole('button', { name: 'Save these changes' }).click();
   await dialog.waitFor({ state: 'detached' });

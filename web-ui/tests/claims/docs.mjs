@@ -71,9 +71,9 @@ test('the_search_has_the_answer_among_its_first_three_results', async ({ page, s
     ['drain_seconds', 'settings.html'],
   ]) {
     await page.getByRole('searchbox').clear();
-    await expect.poll(first, { timeout: 15_000 }).toBe('');
+    await expect.poll(first).toBe('');
     await page.getByRole('searchbox').fill(question);
-    await expect.poll(first, { message: question, timeout: 15_000 }).toContain(answer);
+    await expect.poll(first, { message: question }).toContain(answer);
   }
   await clean(page);
   await page.getByRole('searchbox').fill('<zzzzqq>');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from '../fixtures.mjs';
-import { clean, signIn } from '../page.mjs';
+import { appears, clean, signIn } from '../page.mjs';
 
 test('the_console_keeps_working_when_the_leader_dies', async ({ page, cluster, another }) => {
   // The page comes from a follower; the leader is killed.
@@ -14,7 +14,7 @@ test('the_console_keeps_working_when_the_leader_dies', async ({ page, cluster, a
   const stranded = await another();
   await signIn(stranded, dying.api, cluster.token, '/products');
   await stranded.getByText('Healthy').waitFor();
-  process.kill(dying.pid, 'SIGKILL');
+  cluster.kill(dying);
   await page.getByRole('button', { name: 'New customer' }).click();
   await page.getByRole('dialog').getByLabel('Name').fill('After the fall');
   await page.getByRole('button', { name: 'Create customer' }).click();
@@ -22,14 +22,8 @@ test('the_console_keeps_working_when_the_leader_dies', async ({ page, cluster, a
   await page.getByRole('link', { name: 'Live seats' }).click();
   await page.getByText('Live', { exact: true }).waitFor();
   await page.getByRole('link', { name: 'Cluster' }).click();
-  await page
-    .getByRole('row', { name: new RegExp(`\\(${leader}\\)`) })
-    .getByText('does not respond')
-    .waitFor();
-  await page
-    .getByRole('main')
-    .getByText(/is down/)
-    .waitFor();
+  await appears(page.getByRole('row', { name: new RegExp(`\\(${leader}\\)`) }).getByText('does not respond'));
+  await appears(page.getByRole('main').getByText(/is down/));
   await clean(page);
   // Phones show it on the first screen of every page.
   await page.setViewportSize({ width: 390, height: 800 });

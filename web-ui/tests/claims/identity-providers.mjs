@@ -18,7 +18,6 @@ test('an_identity_provider_is_added_used_and_removed', async ({ page, server, an
   await dialog.getByLabel('Issuer').fill('http://id.example.com');
   await dialog.getByLabel('Client id').fill('usher');
   await dialog.getByRole('textbox', { name: 'Client secret' }).fill('secret-of-usher');
-  await clean(page);
   await dialog.getByRole('button', { name: 'Add provider' }).click();
   // A field's error is shown at the field only.
   await dialog.getByText(/id\.example\.com.* is neither an https:\/\/ address/).waitFor();
@@ -74,7 +73,6 @@ test('signing_in_with_a_provider_returns_to_the_requested_page', async ({ page, 
   await server.call('POST', '/people', { email: 'cleo@example.com', name: 'Cleo', role: 'auditor' });
   await page.goto(`${server.url}/licenses`);
   await page.getByRole('link', { name: 'Continue with Example ID' }).waitFor();
-  await clean(page);
   await logIn(page, `${server.url}/licenses`, 'cleo');
   await page.getByRole('heading', { name: 'Licenses' }).waitFor();
   assert.equal(page.url(), `${server.url}/licenses`);

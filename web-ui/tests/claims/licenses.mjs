@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from '../fixtures.mjs';
-import { clean, pick, signIn, takesFocus } from '../page.mjs';
+import { appears, clean, pick, signIn, takesFocus } from '../page.mjs';
 
 test('a_new_license_is_used_and_its_session_ended', async ({ page, server }) => {
   await signIn(page, server.url, server.token, '/products');
@@ -82,10 +82,7 @@ test('a_new_license_is_used_and_its_session_ended', async ({ page, server }) => 
   await server.acquire(key, 'grace-desk', {}, 'SEAT_LIMIT_REACHED');
   await page.getByRole('link', { name: 'Overview', exact: true }).click();
   const latest = page.getByRole('table', { name: 'Latest refusals' });
-  await latest
-    .getByRole('row', { name: /Hopper & Co/ })
-    .getByText('Every seat was in use')
-    .waitFor();
+  await appears(latest.getByRole('row', { name: /Hopper & Co/ }).getByText('Every seat was in use'));
 
   await page.getByRole('link', { name: 'Live seats' }).click();
   await row.getByRole('button', { name: 'End the session of grace-laptop' }).click();
@@ -142,7 +139,7 @@ test('a_license_is_suspended_reinstated_extended_edited_rekeyed_and_revoked', as
   await clean(page);
   await dialog.getByRole('button', { name: 'Save' }).click();
   await page.getByText('0 of 9').waitFor();
-  await page.getByRole('list').getByText("the plan's number").waitFor();
+  await appears(page.getByRole('list').getByText("the plan's number"));
   await page.getByRole('link', { name: 'All activity' }).click();
   await page
     .getByRole('row', { name: /License changed/ })
@@ -164,9 +161,8 @@ test('a_license_is_suspended_reinstated_extended_edited_rekeyed_and_revoked', as
   await dialog.getByLabel('Reason').fill('Refunded');
   await dialog.getByRole('button', { name: 'Revoke license' }).click();
   await status.getByText('revoked').waitFor();
-  await page.getByRole('list').getByText('License revoked').waitFor();
+  await appears(page.getByRole('list').getByText('License revoked'));
   await page.getByRole('list').getByText('License key replaced').waitFor();
-  await clean(page);
 });
 
 test('a_form_continues_after_somebody_else_changed_the_same_plan', async ({ page, server }) => {
@@ -215,5 +211,5 @@ test('a_license_is_renewed_in_the_time_zone_of_the_vendor_and_moved', async ({ p
   await pick(page, 'Customer', 'Unrelated Inc');
   await dialog.getByRole('button', { name: 'Move license' }).click();
   await page.getByRole('link', { name: 'Unrelated Inc' }).waitFor();
-  await page.getByText('License moved to another customer').waitFor();
+  await appears(page.getByText('License moved to another customer'));
 });

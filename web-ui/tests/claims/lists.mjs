@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from '../fixtures.mjs';
-import { clean, signIn } from '../page.mjs';
+import { signIn } from '../page.mjs';
 
 test('lists_are_sorted_filtered_and_exported', async ({ page, server }) => {
   const { license_key } = await server.sell({ product: 'Sorter', customer: 'Aardvark Ltd', seats: 1 });
@@ -25,7 +25,6 @@ test('lists_are_sorted_filtered_and_exported', async ({ page, server }) => {
   await page.getByRole('main').getByText('Refused', { exact: true }).click();
   await page.getByRole('table', { name: 'Activity' }).getByText('Seat refused').first().waitFor();
   await page.getByRole('table').getByText('Seat taken').first().waitFor({ state: 'detached' });
-  await clean(page);
 });
 
 test('filters_are_in_the_address_and_survive_going_back', async ({ page, server }) => {
@@ -46,7 +45,6 @@ test('filters_are_in_the_address_and_survive_going_back', async ({ page, server 
   await table.getByRole('button', { name: 'Customer' }).click();
   await page.waitForURL(/search=filter.*order=desc/);
   await rows.nth(1).getByText('Filter Two').waitFor();
-  await clean(page);
   const isKept = async () => {
     await rows.nth(1).getByText('Filter Two').waitFor();
     await rows.nth(2).getByText('Filter One').waitFor();

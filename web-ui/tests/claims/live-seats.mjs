@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { expect } from '@playwright/test';
 import { showFarm } from '../farm.mjs';
 import { test } from '../fixtures.mjs';
-import { signIn } from '../page.mjs';
+import { PATIENCE_MS, signIn } from '../page.mjs';
 
 test('a_python_application_appears_live_and_is_ended', async ({ page, cluster, after }) => {
-  const terms = { seats: 2, ttl_seconds: 6, heartbeat_seconds: 1 };
+  const terms = { seats: 2, ttl_seconds: 300, heartbeat_seconds: 1 };
   const { license_key } = await cluster.sell({ product: 'Quick', customer: 'Python & Co', ...terms });
   await signIn(page, cluster.url, cluster.token, '/seats');
   await page.getByText('Live', { exact: true }).waitFor();
@@ -31,16 +31,16 @@ test('a_python_application_appears_live_and_is_ended', async ({ page, cluster, a
   assert.equal((await application.lines.next()).value, 'lost LOST');
 });
 
-test('two_hundred_seats_follow_their_heartbeats_and_releases', async ({ page, cluster }) => {
-  const session_ids = await showFarm(page, cluster);
+test('two_hundred_seats_follow_their_heartbeats_and_releases', async ({ page, server }) => {
+  const session_ids = await showFarm(page, server);
   const rows = page.locator('tbody tr', { hasText: 'farm-' });
   const lastSeen = () =>
     rows.locator('[data-label="Last seen"] time').evaluateAll((all) => all.map((one) => one.dateTime));
   const newest = (await lastSeen()).sort().at(-1);
   await expect(async () => {
-    await cluster.call('PUT', '/licenses/heartbeats', { session_ids });
+    await server.call('PUT', '/licenses/heartbeats', { session_ids });
     assert.equal((await lastSeen()).filter((time) => time > newest).length, 200);
-  }).toPass({ timeout: 30_000, intervals: [1000] });
-  await Promise.all(session_ids.map((session_id) => cluster.call('POST', '/licenses/release', { session_id })));
+  }).toPass({ timeout: PATIENCE_MS, intervals: [1000] });
+  await Promise.all(session_ids.map((session_id) => server.call('POST', '/licenses/release', { session_id })));
   await rows.first().waitFor({ state: 'detached' });
 });

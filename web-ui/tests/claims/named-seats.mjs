@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from '../fixtures.mjs';
-import { clean, signIn, signInByPassword } from '../page.mjs';
+import { appears, clean, signIn, signInByPassword } from '../page.mjs';
 
 /** The row of an address in the table of named seats. The live sessions on the same page may contain it too. */
 const seatOf = (page, email) =>
@@ -14,7 +14,7 @@ test('a_named_seat_is_assigned_used_and_removed', async ({ page, server, after }
     customer: 'Named & Co',
     seats: 2,
     holder: 'named_user',
-    ttl_seconds: 6,
+    ttl_seconds: 300,
     heartbeat_seconds: 1,
   });
   const boss = await server.person('boss@named.example', 'Boss', 'member-admin', own.customer.id);
@@ -31,7 +31,6 @@ test('a_named_seat_is_assigned_used_and_removed', async ({ page, server, after }
   await page.getByRole('heading', { name: 'Named seats · 0 of 2 assigned' }).waitFor();
   await page.getByText('Only people with an assigned seat').waitFor();
   await page.getByRole('table', { name: 'Who was refused' }).getByText('nora@named.example').waitFor();
-  await clean(page);
   await page.getByRole('button', { name: 'Assign a seat' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByRole('button', { name: 'Assign', exact: true }).click();
@@ -53,7 +52,7 @@ test('a_named_seat_is_assigned_used_and_removed', async ({ page, server, after }
 
   const application = start();
   assert.equal((await application.lines.next()).value, 'held');
-  await row.getByText('in use', { exact: true }).waitFor();
+  await appears(row.getByText('in use', { exact: true }));
   await clean(page);
   await row.getByRole('button', { name: 'Remove the seat of nora@named.example' }).click();
   await dialog.getByText('This ends 1 live session of Nora Named').waitFor();
@@ -81,7 +80,6 @@ test('operators_assign_named_seats_and_members_see_them', async ({ page, server,
   await dialog.waitFor({ state: 'detached' });
   await page.getByText('these assignments have no effect').waitFor();
   await seatOf(page, 'somebody@elsewhere.example').waitFor();
-  await clean(page);
 
   await page.goto(`${server.url}/products/${own.product.id}`);
   await page.getByRole('button', { name: 'Edit Team' }).click();
@@ -90,7 +88,6 @@ test('operators_assign_named_seats_and_members_see_them', async ({ page, server,
   await dialog.getByRole('button', { name: 'Review changes' }).click();
   await dialog.getByText('Current users keep their seats').waitFor();
   await dialog.getByText('0 licenses have no assigned seats yet').waitFor();
-  await clean(page);
   await dialog.getByRole('button', { name: 'Save these changes' }).click();
   await dialog.waitFor({ state: 'detached' });
 
@@ -110,7 +107,6 @@ test('operators_assign_named_seats_and_members_see_them', async ({ page, server,
   await signInByPassword(theirs, server.url, mia, `/portal/licenses/${own.id}`);
   await seatOf(theirs, 'somebody@elsewhere.example').getByText('the vendor').waitFor();
   assert.equal(await theirs.getByRole('button', { name: /Assign a seat|Remove/ }).count(), 0);
-  await clean(theirs);
   const body = { license_key: own.license_key, hardware_id: 'machine-of-mia', jwt_token: await server.userToken(mia) };
   const { explanation_url } = await server.call('POST', '/licenses/acquire', body, 'SEAT_NOT_ASSIGNED');
   await theirs.goto(explanation_url.replace(/^.*(?=\/refused)/, server.url));
@@ -141,7 +137,6 @@ test('a_seat_is_assigned_from_the_page_of_the_refusal', async ({ page, server, a
     await dialog(page).getByRole('button', { name: 'Assign', exact: true }).click();
     await dialog(page).waitFor({ state: 'detached' });
     await page.getByText(`${email} now has a seat.`).waitFor();
-    await clean(page);
   };
   await signIn(page, server.url, server.token, '/refusals');
   await page

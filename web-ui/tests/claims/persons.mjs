@@ -62,13 +62,15 @@ test('a_corrected_address_and_a_reset_each_show_a_new_link', async ({ page, serv
     await page.getByRole('button', { name: 'More about Joan' }).click();
     await page.getByRole('menuitem', { name: 'Edit' }).click();
     await change();
-    await clean(page);
     await dialog.getByRole('button', { name: 'Save' }).click();
     const link = await page.getByTestId('secret').textContent();
     await page.getByRole('button', { name: 'I have saved it' }).click();
     return link;
   };
-  const corrected = await edit(() => dialog.getByLabel('E-mail').fill('joan@example.com'));
+  const corrected = await edit(async () => {
+    await dialog.getByLabel('E-mail').fill('joan@example.com');
+    await clean(page);
+  });
   const stranger = await another();
   await stranger.goto(mistyped);
   await stranger.getByRole('alert').getByText('INVITATION_INVALID', { exact: true }).waitFor();

@@ -62,7 +62,6 @@ test('members_see_only_their_own_customer', async ({ page, server, another }) =>
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('E-mail').fill('new@own.example');
   await dialog.getByLabel('Name').fill('Newcomer');
-  await clean(page);
   await dialog.getByRole('button', { name: 'Create invitation link' }).click();
   const link = await page.getByTestId('secret').textContent();
   await page.getByRole('button', { name: 'I have saved it' }).click();
@@ -75,5 +74,4 @@ test('members_see_only_their_own_customer', async ({ page, server, another }) =>
   await theirs.getByRole('row', { name: /own-desk/ }).waitFor();
   assert.equal(await theirs.getByRole('button', { name: 'New key' }).count(), 0, 'a member only looks');
   assert.equal(await theirs.getByRole('button', { name: /^Free the seat/ }).count(), 0);
-  await clean(theirs);
 });

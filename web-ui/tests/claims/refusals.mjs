@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from '../fixtures.mjs';
-import { clean, signIn, signInByPassword } from '../page.mjs';
+import { appears, clean, disappears, signIn, signInByPassword } from '../page.mjs';
 
 test('a_refusal_is_listed_and_explained_to_the_user_without_an_account', async ({ page, cluster, another }) => {
   const { license_key } = await cluster.sell({ product: 'Sonar', plan: 'Solo', customer: 'Sounding Ltd', seats: 1 });
@@ -12,7 +12,7 @@ test('a_refusal_is_listed_and_explained_to_the_user_without_an_account', async (
   const refused = await cluster.acquire(license_key, 'ping-desk', {}, 'SEAT_LIMIT_REACHED');
 
   const row = page.getByRole('row', { name: /Sounding Ltd/ });
-  await row.getByText('1 of 1').waitFor();
+  await appears(row.getByText('1 of 1'));
   await row.getByText('ping-desk').waitFor();
   await clean(page);
   await row.getByRole('link', { name: 'Every seat was in use' }).click();
@@ -67,7 +67,6 @@ test('the_link_of_a_refusal_leads_support_to_the_remedy_in_one_click', async ({ 
   await holder.getByRole('button', { name: 'End' }).click();
   await page.getByRole('dialog').getByLabel('Reason').fill('Left running');
   await page.getByRole('dialog').getByRole('button', { name: 'End session' }).click();
-  await holder.getByText('still in use').waitFor({ state: 'detached' });
-  await clean(page);
+  await disappears(holder.getByText('still in use'));
   await server.call('PUT', '/licenses/heartbeat', { session_id: seat.session_id }, 'SESSION_REVOKED');
 });

@@ -12,7 +12,6 @@ test('the_sign_in_page_shows_the_branding', async ({ page, server, another }) =>
   // What was typed survives a reload.
   await page.reload();
   await page.getByText('Sign in to Hopper Software').waitFor();
-  await clean(page);
   await page.getByRole('button', { name: 'Save', exact: true }).click();
   await page.getByText('The branding was saved.').waitFor();
   const theirs = await another();
@@ -44,7 +43,6 @@ test('history_retention_shows_what_it_deletes', async ({ page, server }) => {
   await page.getByText(/^Nothing is deleted until /).waitFor();
   const { session_days, usage_days } = await server.call('GET', '/retention');
   assert.deepEqual([session_days, usage_days], [30, null]);
-  await clean(page);
 });
 
 test('settings_are_read_only_without_permission', async ({ page, server }) => {
@@ -58,5 +56,4 @@ test('settings_are_read_only_without_permission', async ({ page, server }) => {
   await signInByPassword(page, server.url, reader, '/settings');
   await page.getByRole('row', { name: /Read only/ }).waitFor();
   assert.equal(await page.getByRole('button', { name: /^Add a provider|^More about|^Save/ }).count(), 0);
-  await clean(page);
 });

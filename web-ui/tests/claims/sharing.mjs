@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from '../fixtures.mjs';
-import { clean, pick, settled, signIn, signInByPassword } from '../page.mjs';
+import { appears, clean, pick, settled, signIn, signInByPassword } from '../page.mjs';
 
 async function checked(page, picture) {
   await settled(page);
@@ -79,11 +79,9 @@ test('an_admin_reserves_cores_for_a_group_tries_a_request_and_sees_the_queue', a
   assert.equal((await job(server, license, 'bob', 40)).status, 200);
   assert.equal((await job(server, license, 'cy', 12)).status, 202);
   const cores = page.getByRole('region', { name: 'cores' });
-  for (const part of ['40 in use', '16 reserved', '8 free']) await cores.getByText(part).waitFor();
-  await page
-    .getByRole('table', { name: 'Queue' })
-    .getByRole('row', { name: /1 cy ws-cy 12 cores .* waits for cores/ })
-    .waitFor();
+  for (const part of ['40 in use', '16 reserved', '8 free']) await appears(cores.getByText(part));
+  const queue = page.getByRole('table', { name: 'Queue' });
+  await appears(queue.getByRole('row', { name: /1 cy ws-cy 12 cores .* waits for cores/ }));
   await page
     .getByRole('table', { name: 'Who they wait for' })
     .getByRole('row', { name: /bob ws-bob 40 cores/ })

@@ -2,27 +2,26 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { test } from '../fixtures.mjs';
 import { clean, pick, settled, signIn } from '../page.mjs';
-import { temporaryDirectory, USHER } from '../servers.mjs';
+import { reservePorts, temporaryDirectory, USHER } from '../servers.mjs';
 
-/** A cluster of one node on a separate loopback address. */
+/** A cluster of one node that can be stopped and restored. */
 class Single {
-  constructor(dir, name, after) {
-    const host = `127.${randomInt(1, 60)}.${randomInt(250)}.1`;
-    this.url = `http://${host}:4600`;
+  constructor(dir, name, ports, after) {
+    const [api, peer, ops] = ports.map((port) => `127.0.0.1:${port}`);
+    this.url = `http://${api}`;
     this.env = {
       USHER_URL: this.url,
       USHER_NODE__DATA_DIR: join(dir, name),
       USHER_API__TLS: 'off',
-      USHER_API__LISTEN: `${host}:4600`,
-      USHER_PEER__LISTEN: `${host}:4601`,
-      USHER_OPS__LISTEN: `${host}:4602`,
+      USHER_API__LISTEN: api,
+      USHER_PEER__LISTEN: peer,
+      USHER_OPS__LISTEN: ops,
     };
     this.options = { cwd: dir, env: this.env };
     after(() => this.stop());
@@ -52,7 +51,8 @@ class Single {
 
 async function clusters(after) {
   const dir = temporaryDirectory(after);
-  const [vendor, site] = ['vendor', 'site'].map((name) => new Single(dir, name, after));
+  const vendor = new Single(dir, 'vendor', await reservePorts(after), after);
+  const site = new Single(dir, 'site', await reservePorts(after), after);
   vendor.env.USHER_TOKEN = vendor.run('init').admin_token;
   vendor.run('key certify --root-key vendor/vendor-root.key.json --data vendor --sites --out vendor/certificate');
   vendor.run('key install vendor/certificate');

@@ -1,6 +1,6 @@
 // The figures of the last hour on the overview.
 import { test } from '../fixtures.mjs';
-import { clean, signIn } from '../page.mjs';
+import { appears, clean, signIn } from '../page.mjs';
 
 test('the_overview_shows_success_metrics_and_a_refusal_is_no_failure', async ({ page, cluster }) => {
   const { license_key } = await cluster.sell({ product: 'Gauge', customer: 'Gauge Ltd', seats: 1 });
@@ -8,7 +8,7 @@ test('the_overview_shows_success_metrics_and_a_refusal_is_no_failure', async ({ 
   await cluster.acquire(license_key, 'gauge-laptop', {}, 'SEAT_LIMIT_REACHED');
   await signIn(page, cluster.url, cluster.token, '/');
   const figure = (name) => page.getByRole('region', { name });
-  await figure('Acquire success').getByText('Target met: above 99 %').waitFor();
+  await appears(figure('Acquire success').getByText('Target met: above 99 %'));
   await figure('Average latency')
     .getByText(/^[\d.]+ ms$/)
     .waitFor();

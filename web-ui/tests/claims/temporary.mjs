@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from '../fixtures.mjs';
-import { clean, signIn } from '../page.mjs';
+import { appears, clean, signIn } from '../page.mjs';
 
 test('extra_seats_and_an_old_key_last_until_a_date_and_a_leak_ends_all_sessions', async ({ page, server }) => {
   const { id, license_key, key_hint } = await server.sell({ product: 'Season', customer: 'Season Ltd', seats: 1 });
@@ -29,7 +29,7 @@ test('extra_seats_and_an_old_key_last_until_a_date_and_a_leak_ends_all_sessions'
   await rotate('Works until a date', () => dialog.getByLabel('Last day of the old key').fill('2099-02-28'));
   await page.getByText(`The old key …${key_hint} works until 28 Feb 2099.`).waitFor();
   await server.acquire(license_key, 'season-desk');
-  await page.getByText('1 of 11').waitFor();
+  await appears(page.getByText('1 of 11'));
   await page.getByRole('button', { name: 'End extra seats' }).click();
   await dialog.getByRole('button', { name: 'End extra seats' }).click();
   await page.getByText('1 of 1', { exact: true }).waitFor();
@@ -37,6 +37,6 @@ test('extra_seats_and_an_old_key_last_until_a_date_and_a_leak_ends_all_sessions'
   await rotate('Has leaked', () => clean(page));
   await page.getByText('0 of 1', { exact: true }).waitFor();
   assert.equal((await server.acquire(license_key, 'thief', {}, 'LICENSE_NOT_FOUND')).code, 'LICENSE_NOT_FOUND');
-  await page.getByRole('list').getByText('10 until 31 Jan 2099').first().waitFor();
+  await appears(page.getByRole('list').getByText('10 until 31 Jan 2099').first());
   await page.getByRole('list').getByText('the old key works until 28 Feb 2099').waitFor();
 });

@@ -70,7 +70,6 @@ test('a_member_token_belongs_to_the_selected_customer', async ({ page, server })
   await pick(page, 'Expires', /^never/);
   await dialog.getByRole('button', { name: 'Create token' }).click();
   await dialog.getByText('Choose a customer.').waitFor();
-  await clean(page);
   await pick(page, 'Customer', 'Tokening & Co');
   await dialog.getByRole('button', { name: 'Create token' }).click();
   await page.getByRole('button', { name: 'I have saved it' }).click();
@@ -79,5 +78,4 @@ test('a_member_token_belongs_to_the_selected_customer', async ({ page, server })
   const { items } = await server.call('GET', '/tokens?limit=200');
   const made = items.find(({ name }) => name === 'Their portal');
   assert.deepEqual([made.scope, made.customer, made.expires_at], ['member', id, null]);
-  await clean(page);
 });

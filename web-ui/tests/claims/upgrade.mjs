@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { Api } from '../api.mjs';
 import { test } from '../fixtures.mjs';
-import { clean, signIn } from '../page.mjs';
+import { appears, clean, disappears, signIn } from '../page.mjs';
 import { temporaryDirectory, USHER } from '../servers.mjs';
 
 const RELEASED_DATA = resolve(import.meta.dirname, '../../../tests/compat/data-53e2513.tgz');
@@ -71,7 +71,7 @@ test('an_owner_makes_a_backup_and_finishes_an_upgrade', async ({ page, server, a
 
   await signIn(page, node.url, node.admin_token, '/cluster');
   await page.getByText(/It is finished automatically on/).waitFor();
-  await page.getByText('Last good backup').waitFor();
+  await appears(page.getByText('Last good backup'));
   await backedUp(node, 0);
   const before = readdirSync(node.backups);
   await page.getByRole('button', { name: 'Back up now' }).click();
@@ -79,7 +79,7 @@ test('an_owner_makes_a_backup_and_finishes_an_upgrade', async ({ page, server, a
   await clean(page);
   await page.getByRole('button', { name: 'Finish now' }).click();
   await page.getByRole('button', { name: 'Finish upgrade' }).click();
-  await page.getByText('Upgrade in progress').waitFor({ state: 'detached' });
+  await disappears(page.getByText('Upgrade in progress'));
   await backedUp(node, 1);
   assert.ok(readdirSync(node.backups).length > before.length);
 });

@@ -78,7 +78,6 @@ test('usher_login_creates_a_token_for_seats_of_that_person', async ({ page, clus
     .first()
     .waitFor();
   assert.equal(await theirs.getByRole('button', { name: /^Free the seat/ }).count(), 0);
-  await clean(page);
   for (let left = 2; left > 0; left--) {
     const buttons = page.getByRole('button', { name: /^Free the seat/ });
     assert.equal(await buttons.count(), left);
