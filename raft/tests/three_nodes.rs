@@ -1,6 +1,9 @@
 //! Three real nodes with mTLS on loopback and data on disk.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
+#[path = "../../tests/kit/ports.rs"]
+mod ports;
+
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,8 +26,7 @@ use storage::Directory;
 const LICENSE: LicenseId = LicenseId::from_bytes([4; 16]);
 
 fn free_address() -> String {
-    let socket = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-    socket.local_addr().unwrap().to_string()
+    format!("127.0.0.1:{}", ports::reserve_ports())
 }
 
 fn seams(dir: &Path) -> Seams {
@@ -49,13 +51,13 @@ async fn ask(cluster: &Cluster, command: Command) -> Outcome {
 }
 
 async fn wait_for(what: &str, mut condition: impl AsyncFnMut() -> bool) {
-    for _ in 0..400 {
+    for _ in 0..1_800 {
         if condition().await {
             return;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    panic!("{what} did not come within 20 s");
+    panic!("{what} did not come within 90 s");
 }
 
 struct Cluster3 {

@@ -7,7 +7,8 @@ use raft::seams::{Clock, SystemClock};
 use serde_json::{Value, json};
 
 use crate::node::{Node, token_of};
-use crate::usher::{Dev, Ended, Process, base_port, command, directory, post, shown, wait_for};
+use crate::ports::reserve_ports;
+use crate::usher::{Dev, Ended, Process, command, directory, post, shown, wait_for};
 
 /// A directory with the recovery key `key`, in which the commands run.
 struct Place {
@@ -125,7 +126,7 @@ fn a_copy_from_before_an_upgrade_runs_beside_the_original_and_signs_with_its_own
         .expect_code(0)
         .json();
     create(&dev);
-    let port = base_port();
+    let port = reserve_ports();
     let flags = format!(
         "--data copy --set api.tls=off --api-listen 127.0.0.1:{port} --peer-listen 127.0.0.1:{} --ops-listen 127.0.0.1:0",
         port + 1

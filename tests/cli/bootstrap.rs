@@ -5,7 +5,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::usher::{Ended, Process, base_port, command, directory, shown, usher, wait_for};
+use crate::ports::reserve_ports;
+use crate::usher::{Ended, Process, command, directory, shown, usher, wait_for};
 
 /// The machines of a cluster, each with a configuration file.
 struct Site {
@@ -19,7 +20,7 @@ const WITH_ROOT_KEY: &str = "bootstrap.root_key_file = 'root/vendor-root.key.jso
 
 impl Site {
     fn new(nodes: u16) -> Self {
-        let first = base_port();
+        let first = reserve_ports();
         let site = Self {
             servers: (0..nodes).map(|_| None).collect(),
             directory: directory(),

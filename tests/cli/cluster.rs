@@ -4,7 +4,8 @@ use std::process::Stdio;
 
 use serde_json::Value;
 
-use crate::usher::{Ended, Process, base_port, command, directory, shown, usher, wait_for};
+use crate::ports::reserve_ports;
+use crate::usher::{Ended, Process, command, directory, shown, usher, wait_for};
 
 /// A demo that is stopped at the end of the test.
 struct Demo {
@@ -21,7 +22,7 @@ impl Demo {
         let directory = directory();
         let line = format!(
             "demo --detach -o json --base-port {} --data {} {more}",
-            base_port(),
+            reserve_ports(),
             shown(directory.path())
         );
         let facts = usher(&line).expect_code(0).json();
@@ -223,7 +224,11 @@ fn a_demo_rejects_a_directory_with_other_files() {
 #[test]
 fn without_a_terminal_the_demo_shows_the_cluster_and_stops() {
     let directory = directory();
-    let line = format!("demo --base-port {} --data {}", base_port(), shown(directory.path()));
+    let line = format!(
+        "demo --base-port {} --data {}",
+        reserve_ports(),
+        shown(directory.path())
+    );
     let ended = usher(&line).expect_code(0);
     assert!(ended.out.contains("healthy: one node may fail"), "{}", ended.out);
     assert!(ended.err.contains("Stopping the nodes"), "{}", ended.err);
@@ -238,7 +243,7 @@ fn without_a_terminal_the_demo_shows_the_cluster_and_stops() {
 fn a_node_created_by_hand_uses_tls() {
     let directory = directory();
     let data = shown(&directory.path().join("data"));
-    let port = base_port();
+    let port = reserve_ports();
     let listen = format!(
         "--api-listen 127.0.0.1:{port} --peer-listen 127.0.0.1:{} --ops-listen 127.0.0.1:{}",
         port + 1,

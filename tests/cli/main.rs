@@ -27,6 +27,8 @@ mod lost_access;
 mod mistakes;
 mod node;
 mod pasted;
+#[path = "../kit/ports.rs"]
+mod ports;
 mod proxy;
 mod recovery;
 mod renewing;

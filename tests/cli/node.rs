@@ -6,7 +6,8 @@ use std::process::Stdio;
 
 use serde_json::Value;
 
-use crate::usher::{Ended, Process, base_port, command, directory, shown};
+use crate::ports::reserve_ports;
+use crate::usher::{Ended, Process, command, directory, shown};
 
 /// A node with its own loopback address and a unique name for others.
 pub(crate) struct Node {
@@ -19,7 +20,7 @@ impl Node {
     pub(crate) fn new() -> Self {
         Self {
             directory: directory(),
-            port: base_port(),
+            port: reserve_ports(),
             process: None,
         }
     }

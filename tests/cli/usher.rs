@@ -2,17 +2,15 @@
 
 use std::fmt::Write as _;
 use std::io::{BufRead, BufReader};
-use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
 /// The timeout for everything, on a busy machine.
-pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
+pub(crate) const DEADLINE: Duration = Duration::from_secs(90);
 
 /// The pause between two looks at a condition, which leaves the processor to the servers.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
@@ -114,20 +112,6 @@ pub(crate) fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T 
         assert!(Instant::now() < deadline, "{what} did not come in time");
         std::thread::park_timeout(LOOK_EVERY);
     }
-}
-
-/// The first of enough consecutive ports for a demo. They are below the range from which the system assigns ports. Each
-/// test process starts its search at another port, and continues from there.
-pub(crate) fn base_port() -> u16 {
-    const PORTS: u32 = 40;
-    static SETS: AtomicU32 = AtomicU32::new(0);
-    let set = || std::process::id().wrapping_mul(7) + SETS.fetch_add(1, Ordering::Relaxed);
-    let first = |set: u32| 10_000 + u16::try_from(set % 500 * PORTS).unwrap();
-    let free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
-    wait_for("free ports", || {
-        let first = first(set());
-        (first..first + 40).all(free).then_some(first)
-    })
 }
 
 /// A development server.

@@ -1,7 +1,6 @@
 //! Several nodes: each serves every call, and none is removed that the others need.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use licensing::id::NodeId;
 use licensing::ledger::Ledger;
@@ -157,13 +156,8 @@ async fn a_restarted_application_replaces_its_session_on_a_node_that_is_behind()
     let body = json!({"license_key": sold.key, "hardware_id": "laptop-fingerprint", "replaces": first["session_id"]});
     let second = ahead.public("POST", "/licenses/acquire", &body).await.expect(200);
     let body = json!({"license_key": sold.key, "hardware_id": "laptop-fingerprint", "replaces": second["session_id"]});
-    let opened = async {
-        // Longer than a proposal takes, and shorter than the election timeout.
-        tokio::time::sleep(Duration::from_millis(150)).await;
-        gate.set_open(true);
-    };
-    let (third, ()) = tokio::join!(behind.public("POST", "/licenses/acquire", &body), opened);
-    let third = third.expect(200);
+    let third = behind.public("POST", "/licenses/acquire", &body);
+    let third = gate.open_during(third).await.expect(200);
     assert_eq!(third["seats"]["in_use"], 1);
     behind.heartbeat(&text(&third["session_id"])).await.expect(200);
 }
@@ -192,15 +186,14 @@ async fn revoked_credentials_do_not_work_on_a_node_that_is_behind() {
     gate.set_open(false);
     let path = format!("/tokens/{}/revoke", text(&token["id"]));
     ahead.post(&path, json!({})).await.expect(200);
+    let answer = gate.open_during(Answer::of(by_token())).await;
+    answer.problem(401, "UNAUTHENTICATED");
+
+    gate.set_open(false);
     let out = ahead.call_as(&ann, "DELETE", "/logins", json!({})).await;
     out.expect(204);
-    let opened = async {
-        tokio::time::sleep(Duration::from_millis(150)).await;
-        gate.set_open(true);
-    };
-    let (by_token, by_login, ()) = tokio::join!(Answer::of(by_token()), Answer::of(by_login()), opened);
-    by_token.problem(401, "UNAUTHENTICATED");
-    by_login.problem(401, "UNAUTHENTICATED");
+    let answer = gate.open_during(Answer::of(by_login())).await;
+    answer.problem(401, "UNAUTHENTICATED");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

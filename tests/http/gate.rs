@@ -12,21 +12,48 @@ use tokio::sync::watch;
 const BUFFER_BYTES: usize = 64 << 10;
 
 /// A TCP network with a gate for connections from peers. The node's own connections are not delayed.
-pub(crate) struct Gate(watch::Sender<bool>);
+pub(crate) struct Gate {
+    is_open: watch::Sender<bool>,
+    /// Changes when the node sends something on a connection that it has opened.
+    asked: watch::Sender<()>,
+}
 
 impl Gate {
     pub(crate) fn open() -> Arc<Self> {
-        Arc::new(Self(watch::Sender::new(true)))
+        Arc::new(Self {
+            is_open: watch::Sender::new(true),
+            asked: watch::Sender::new(()),
+        })
     }
 
     pub(crate) fn set_open(&self, open: bool) {
-        self.0.send_replace(open);
+        self.is_open.send_replace(open);
+    }
+
+    /// Makes a call to the node, and opens the gate when the node has asked a peer: the call arrives while it is behind.
+    pub(crate) async fn open_during<T>(&self, call: impl Future<Output = T>) -> T {
+        let mut asked = self.asked.subscribe();
+        let opened = async {
+            asked.changed().await.unwrap();
+            self.set_open(true);
+        };
+        tokio::join!(call, opened).0
     }
 }
 
 impl Net for Gate {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>> {
-        Tcp.connect(address)
+        Box::pin(async move {
+            let stream = Tcp.connect(address).await?;
+            let (inside, outside) = tokio::io::duplex(BUFFER_BYTES);
+            let asked = self.asked.clone();
+            let report = move || {
+                asked.send_replace(());
+                std::future::ready(())
+            };
+            tokio::spawn(carry(Box::new(outside), stream, report));
+            Ok(Box::new(inside) as BoxStream)
+        })
     }
 
     fn listen<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {
@@ -36,7 +63,7 @@ impl Net for Gate {
         }
         Box::pin(async move {
             let listener = Tcp.listen(address).await?;
-            Ok(Box::new(Gated(listener, self.0.subscribe())) as Box<dyn Listener>)
+            Ok(Box::new(Gated(listener, self.is_open.subscribe())) as Box<dyn Listener>)
         })
     }
 }
@@ -48,7 +75,14 @@ impl Listener for Gated {
         Box::pin(async move {
             let (stream, from) = self.0.accept().await?;
             let (inside, outside) = tokio::io::duplex(BUFFER_BYTES);
-            tokio::spawn(carry(stream, outside, self.1.clone()));
+            let is_open = self.1.clone();
+            let wait = move || {
+                let mut is_open = is_open.clone();
+                async move {
+                    let _ = is_open.wait_for(|open| *open).await;
+                }
+            };
+            tokio::spawn(carry(stream, Box::new(outside), wait));
             Ok((Box::new(inside) as BoxStream, from))
         })
     }
@@ -58,23 +92,27 @@ impl Listener for Gated {
     }
 }
 
-/// Copies bytes in both directions until one side is closed.
-async fn carry(stream: BoxStream, node: tokio::io::DuplexStream, mut gate: watch::Receiver<bool>) -> io::Result<()> {
-    let (mut from_peer, mut to_peer) = tokio::io::split(stream);
-    let (mut from_node, mut to_node) = tokio::io::split(node);
-    let inward = async {
+/// Copies bytes in both directions until one side is closed. It awaits `before_forwarding` for the bytes of the caller.
+async fn carry<F: Future<Output = ()>>(
+    caller: BoxStream,
+    called: BoxStream,
+    before_forwarding: impl Fn() -> F,
+) -> io::Result<()> {
+    let (mut requests, mut to_caller) = tokio::io::split(caller);
+    let (mut answers, mut onward) = tokio::io::split(called);
+    let forward = async {
         let mut bytes = vec![0; BUFFER_BYTES];
         loop {
-            let read = from_peer.read(&mut bytes).await?;
-            if read == 0 || gate.wait_for(|open| *open).await.is_err() {
-                return to_node.shutdown().await;
+            let read = requests.read(&mut bytes).await?;
+            if read == 0 {
+                return onward.shutdown().await;
             }
-            to_node.write_all(&bytes[..read]).await?;
+            before_forwarding().await;
+            onward.write_all(&bytes[..read]).await?;
         }
     };
-    let outward = tokio::io::copy(&mut from_node, &mut to_peer);
     tokio::select! {
-        ended = inward => ended,
-        ended = outward => ended.map(drop),
+        ended = forward => ended,
+        ended = tokio::io::copy(&mut answers, &mut to_caller) => ended.map(drop),
     }
 }

@@ -165,10 +165,13 @@ async fn a_silent_connection_is_closed() {
 
 #[tokio::test]
 async fn an_idle_connection_stays_open_between_requests_until_its_timeout() {
-    let server = TestServer::with(impatient()).await;
+    let mut options = impatient();
+    options.serve_limits.idle_max = Duration::from_secs(4);
+    let server = TestServer::with(options).await;
     let mut stream = connect(&server).await;
     let mut answer = [0; 4_096];
-    for pause_ms in [0, 500, 500] {
+    // Each pause is longer than a head may take, and together they are longer than the timeout.
+    for pause_ms in [0].into_iter().chain([500; 9]) {
         tokio::time::sleep(Duration::from_millis(pause_ms)).await;
         stream
             .write_all(b"GET /api/v1/nothing HTTP/1.1\r\nHost: a\r\n\r\n")

@@ -42,6 +42,8 @@ mod openapi;
 mod ops;
 mod pasted;
 mod people;
+#[path = "../kit/ports.rs"]
+mod ports;
 mod probes;
 mod provider;
 mod refusals;

@@ -27,8 +27,10 @@ use usher_node::keys::Keys;
 use usher_node::limits::ApiLimits;
 use usher_node::listener::{ServeLimits, TrustedProxies};
 
-/// The timeout for everything that should happen immediately.
-pub(crate) const SOON: Duration = Duration::from_secs(10);
+use crate::ports::reserve_ports;
+
+/// The timeout for everything that should happen immediately, on a busy machine.
+pub(crate) const SOON: Duration = Duration::from_secs(90);
 
 /// A running server with its first admin token.
 pub(crate) struct TestServer {
@@ -223,7 +225,7 @@ impl TestServer {
         }
     }
 
-    /// Another node of this server's cluster, with its own disk.
+    /// Another node of this server's cluster, with its own disk. It starts no election, however slow the test is.
     pub(crate) async fn join(&self) -> Self {
         self.join_over(Arc::new(Tcp)).await
     }
@@ -256,6 +258,11 @@ impl TestServer {
         let keys = Keys::load(dir.path()).unwrap();
         let config = ServerConfig {
             api_limits,
+            tuning: Tuning {
+                election_min: SOON,
+                election_max: 2 * SOON,
+                ..Tuning::default()
+            },
             ..on_loopback(peer_address)
         };
         let server = Server::start(config, &keys, seams.clone()).await.unwrap();
@@ -420,10 +427,9 @@ pub(crate) fn client() -> Client {
     Client::builder().no_proxy().timeout(SOON).build().unwrap()
 }
 
-/// An address of this machine without a listener.
+/// An address of this machine without a listener, which no other test gets.
 pub(crate) fn free_address() -> String {
-    let socket = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-    socket.local_addr().unwrap().to_string()
+    format!("127.0.0.1:{}", reserve_ports())
 }
 
 /// The result of [`TestServer::sell`].
