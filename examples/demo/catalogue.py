@@ -6,6 +6,8 @@ from typing import Any
 
 from usher_kit import Cluster
 
+SHORT_TTL_SECONDS = 6
+
 
 class Catalogue:
     """A product with the plans that the scenarios use."""
@@ -23,7 +25,7 @@ class Catalogue:
             },
         )["id"]
         self._customer = cluster.must("POST", "/customers", {"name": "Walk-through Ltd"})["id"]
-        short = {"ttl_seconds": 6, "heartbeat_seconds": 1, "offline": "lenient", "grace_seconds": 60}
+        short = {"ttl_seconds": SHORT_TTL_SECONDS, "heartbeat_seconds": 1, "offline": "lenient", "grace_seconds": 60}
         self._plans = {"pro": self._plan("pro", "Pro", {}), "short": self._plan("short", "Short", short)}
         self._plans["home"] = self._plan("home", "Home", {"seat": "activation"})
 

@@ -20,9 +20,9 @@ from typing import Any, Callable
 
 import usher_client
 from apps import App
-from catalogue import Catalogue
+from catalogue import SHORT_TTL_SECONDS, Catalogue
 from usher_client.testing import hardware
-from usher_kit import Cable, Cluster
+from usher_kit import Cable, Cluster, until
 
 CLIENTS = 50
 LAPTOP, DESKTOP = "laptop-of-ada", "desktop-of-ada"
@@ -74,11 +74,9 @@ class Walk:
             tell(f"killed; after a restart, the same device has its seat again in {held['at'] - again.begun:.2f} s")
             again.kill()
         begun = time.monotonic()
-        while not self._takes_seat(DESKTOP, key):
-            time.sleep(0.2)
-        took = time.monotonic() - begun
-        check(took < 8, f"the seat was freed only after {took:.1f} s")
-        tell(f"killed again; another device acquires the seat after {took:.1f} s")
+        until(lambda: self._takes_seat(DESKTOP, key), "the seat is free again", every=0.2)
+        check(time.monotonic() - again.begun >= SHORT_TTL_SECONDS, "the seat was freed before its ttl had passed")
+        tell(f"killed again; another device acquires the seat after {time.monotonic() - begun:.1f} s")
 
     def _takes_seat(self, device: str, key: str) -> bool:
         """Whether an application gets a seat, which it releases immediately."""

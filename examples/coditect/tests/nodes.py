@@ -32,9 +32,13 @@ class Nodes:
         made: dict[str, Any] = self.cluster.must("POST", "/licenses", body)
         return made
 
+    def sessions(self, license_id: str) -> list[dict[str, Any]]:
+        """The live sessions of the license."""
+        return list(self.cluster.must("GET", f"/sessions?license={license_id}")["items"])
+
     def seats_in_use(self, license_id: str) -> int:
         """How many sessions hold a seat of the license. Each test has one machine or user for each seat."""
-        return len(self.cluster.must("GET", f"/sessions?license={license_id}")["items"])
+        return len(self.sessions(license_id))
 
     def environment(self, key: str, machine: str, *urls: str) -> dict[str, str]:
         """The variables of the application on a machine."""
@@ -55,7 +59,7 @@ def nodes(folder: Path) -> Iterator[Nodes]:
         product = {"code": "coditect-app", "name": "CODITECT", "key_prefix": "CODITECT", "renewal_url": renewal}
         product_id = cluster.must("POST", "/products", product)["id"]
         customer = cluster.must("POST", "/customers", {"name": "Ada Ltd"})["id"]
-        terms = {"ttl_seconds": 6, "heartbeat_seconds": 1, "offline": "lenient", "grace_seconds": 86_400}
+        terms = {"ttl_seconds": 120, "heartbeat_seconds": 1, "offline": "lenient", "grace_seconds": 86_400}
         plan = {"product": product_id, "code": "pro", "name": "Pro", "entitlements": {"projects": 20}, **terms}
         yield Nodes(cluster, product_id, customer, cluster.must("POST", "/plans", plan)["id"])
 

@@ -57,23 +57,21 @@ def test_happy_path(server: Nodes, model: StandIn, project: Path) -> None:
         app.see(r"Licensed: Pro\.")
         app.type("Hello")
         app.see(r"At your service\.")
-        # Longer than the seat lives without heartbeats.
-        time.sleep(7)
+        (before,) = server.sessions(license_["id"])
+        eventually(lambda: server.sessions(license_["id"])[0]["beat_at"] != before["beat_at"])
         app.type("Hello again")
         app.see(r"At your service\.")
-        assert server.seats_in_use(license_["id"]) == 1
+        assert [each["session"] for each in server.sessions(license_["id"])] == [before["session"]]
         app.type("/quit")
         assert app.end() == 0
     assert server.seats_in_use(license_["id"]) == 0
 
 
 def test_offline_mode(server: Nodes, model: StandIn, project: Path) -> None:
-    # With long sessions the client tries again at short intervals.
-    plan = server.add_plan(code="steady", name="Steady", ttl_seconds=120, heartbeat_seconds=1, offline="lenient")
-    license_ = server.license(plan=plan)
+    license_ = server.license()
     cable = Cable(server.cluster.urls[0])
     with start(project, model, server.environment(license_["license_key"], "laptop-of-ada", cable.url)) as app:
-        app.see(r"Licensed: Steady\.")
+        app.see(r"Licensed: Pro\.")
         cable.cut()
         app.shows(r"offline, licensed until \d\d:\d\d tomorrow")
         app.type("Hello")
@@ -107,6 +105,12 @@ def test_crash_recovery(server: Nodes, model: StandIn, project: Path) -> None:
     assert server.seats_in_use(license_["id"]) == 1
     with start(project, model, environment) as app:
         app.see(r"Licensed: Pro\.")
+
+
+def test_a_crash_frees_the_seat(server: Nodes, model: StandIn, project: Path) -> None:
+    license_ = server.license(plan=server.add_plan(code="short", name="Short", ttl_seconds=6, heartbeat_seconds=1))
+    with start(project, model, server.environment(license_["license_key"], "laptop-of-ada")) as app:
+        app.see(r"Licensed: Short\.")
         app.kill()
     eventually(lambda: server.seats_in_use(license_["id"]) == 0)
 

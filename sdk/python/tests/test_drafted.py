@@ -88,10 +88,12 @@ def test_the_seat_is_released_although_the_signal_handler_drops_its_coroutine(re
 
 @pytest.mark.not_on_windows("it has no signals between processes")
 def test_a_program_that_continues_after_ctrl_c_acquires_again(realtime: FakeUsher) -> None:
-    program = drafted(realtime, "time.sleep(600)", RETURN_SECONDS="0.2")
+    program = drafted(realtime, "time.sleep(600)", MANUAL_RETURN="1")
     program.wait_ready()
     for _ in range(5):
         program.signal(signal.SIGINT)
+    eventually(lambda: calls(realtime) == ["acquire", "release"])
+    print(file=program.process.stdin, flush=True)
     eventually(lambda: calls(realtime) == ["acquire", "release", "acquire"])
     time.sleep(1.5)
     assert calls(realtime) == ["acquire", "release", "acquire"], "what was pressed five times was meant once"

@@ -6,12 +6,22 @@ import asyncio
 import os
 import signal
 import sys
+import threading
 import time
 
 import usher_client.compat
 
-if os.environ.get("RETURN_SECONDS"):
-    usher_client.compat.RETURN_SECONDS = float(os.environ["RETURN_SECONDS"])
+if os.environ.get("MANUAL_RETURN"):
+    wait = threading.Event.wait
+
+    def wait_for_the_test(event, timeout=None):
+        """The pause before the client acquires again ends with a line on standard input."""
+        if timeout != usher_client.compat.RETURN_SECONDS:
+            return wait(event, timeout)
+        sys.stdin.readline()
+        return event.is_set()
+
+    threading.Event.wait = wait_for_the_test
 
 
 class ProjectOrchestrator:
