@@ -13,6 +13,8 @@ import pytest
 from usher_kit import Machine, until
 from usher_kit.manual import blocks
 
+pytestmark = pytest.mark.loopback_only
+
 PROMPT = re.compile(r"exit code (\d+)\n")
 
 

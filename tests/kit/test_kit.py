@@ -25,6 +25,18 @@ def test_a_command_does_not_run_without_a_namespace(tmp_path: Path) -> None:
     assert "not permitted" in ran.stderr
 
 
+def test_without_a_namespace_only_loopback_tests_get_the_binary(tmp_path: Path) -> None:
+    (tmp_path / "unshare").write_text("#!/bin/sh\necho not permitted >&2; exit 1\n")
+    (tmp_path / "unshare").chmod(0o755)
+    (tmp_path / "test_two.py").write_text(
+        "import pytest\ndef test_mail(binary): pass\n@pytest.mark.loopback_only\ndef test_seats(binary): pass"
+    )
+    command = [WITHOUT_NETWORK, "--if-possible", sys.executable, "-m", "pytest", "--quiet"]
+    output = try_command(*command, variables={"PATH": f"{tmp_path}:{os.environ['PATH']}"}, cwd=tmp_path).stdout
+    assert "SKIPPED: test_two.py::test_mail: it needs a network namespace" in output
+    assert "1 passed, 1 skipped" in output
+
+
 def test_the_variable_of_another_namespace_is_not_enough(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("WITHOUT_NETWORK", try_command(WITHOUT_NETWORK, "printenv", "WITHOUT_NETWORK").stdout)
     with pytest.raises(Failed):

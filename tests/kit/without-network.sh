@@ -1,9 +1,16 @@
 #!/usr/bin/env bash
-# Runs a command with only a loopback interface, and with its own mounts: without-network.sh COMMAND [ARGUMENT]...
+# Runs a command with only a loopback interface, and with its own mounts: without-network.sh [--if-possible] COMMAND...
 #
 # Tests give servers hosts and keys for mail, webhooks, Stripe and cloud storage, and those servers must reach nothing.
 # Without root, the command runs as root of a user namespace. If that is not possible, it does not run.
+# With --if-possible it then runs with the reason in NO_NAMESPACE, and must skip the tests that name other hosts.
 set -euo pipefail
+
+is_optional=
+if [ "$1" = --if-possible ]; then
+    is_optional=yes
+    shift
+fi
 
 unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
 # WITHOUT_NETWORK lets the kit check that it runs in these namespaces.
@@ -14,6 +21,7 @@ for user in "" --map-root-user; do
         exec unshare $user --net --mount sh -c "$inside" sh "$@"
     fi
 done
+[ -z "$is_optional" ] || NO_NAMESPACE=${problem:-unshare failed} exec "$@"
 echo "$1 was not run, because no network namespace can be created: $problem" >&2
 echo "Install util-linux and iproute2. Then allow user namespaces, or run this as root." >&2
 exit 69

@@ -11,10 +11,19 @@ from .commands import built_usher
 from .network import require_isolation
 
 
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "loopback_only: it names no other host to a server, so it needs no namespace")
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if "binary" in getattr(item, "fixturenames", ()) and not item.get_closest_marker("loopback_only"):
+        require_isolation()
+
+
 @pytest.fixture(scope="session")
 def binary() -> Path:
-    """The binary to test. Tests that use it run only without a network."""
-    require_isolation()
+    """The binary to test. Tests that use it run only without a network, unless they are marked `loopback_only`."""
     return built_usher()
 
 
