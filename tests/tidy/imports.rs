@@ -205,7 +205,7 @@ fn server_sources() -> Vec<String> {
 /// The largest number of files that may import each other in a circle.
 const CIRCLE_MAX: usize = 3;
 
-/// `cargo test --test tidy circle` runs this check alone and lists the imports of each circle.
+/// `cargo test --package tidy circle` runs this check alone and lists the imports of each circle.
 #[test]
 fn no_circle_of_imports_has_more_than_three_files() {
     let mut found = Vec::new();

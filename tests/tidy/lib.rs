@@ -1,4 +1,5 @@
 //! Repository rules that the compiler does not check. Each failure names the file and line.
+#![cfg(test)]
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod imports;
@@ -6,7 +7,8 @@ mod imports;
 use std::path::{Path, PathBuf};
 
 fn root() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+    let mut folders = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    folders.nth(2).unwrap().to_owned()
 }
 
 /// Every source file below `dir` with one of these endings, except for built or installed files and fixtures.
@@ -127,7 +129,7 @@ fn only_the_raft_crate_names_openraft() {
 fn nothing_is_left_over() {
     let files = without(
         sources(&root(), &[".rs", ".py", ".md", ".toml", "Makefile", ".mk"]),
-        &["tests/tidy/main.rs", "tests/tidy.rs"],
+        &["tests/tidy/lib.rs", "tests/tidy.rs"],
     );
     let words = [
         "TODO",
@@ -150,7 +152,7 @@ fn nothing_is_left_over() {
 
 #[test]
 fn words_of_the_glossary_are_not_misused() {
-    let files = without(sources(&root(), &[".rs"]), &["tests/tidy/main.rs", "tests/tidy.rs"]);
+    let files = without(sources(&root(), &[".rs"]), &["tests/tidy/lib.rs", "tests/tidy.rs"]);
     // Terms that other products use for seats and licenses. "Lease" is allowed for Raft's own leases.
     let words = ["licence", "licences", "lease", "leases", "checkout", "checkouts"];
     let found = lines(&files, |line| {
@@ -192,7 +194,44 @@ fn lines_end_cleanly() {
     );
 }
 
-/// `make test` runs documentation tests only for the clients: each costs a link of its whole crate.
+#[test]
+fn plain_cargo_test_tests_every_crate() {
+    let workspace = std::fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let (_, rest) = workspace.split_once("default-members = [").unwrap();
+    let (listed, _) = rest.split_once(']').unwrap();
+    let mut missing = Vec::new();
+    for manifest in sources(&root(), &["Cargo.toml"]) {
+        let is_member = std::fs::read_to_string(&manifest)
+            .unwrap()
+            .contains("publish.workspace");
+        let folder = manifest
+            .parent()
+            .unwrap()
+            .strip_prefix(root())
+            .unwrap()
+            .display()
+            .to_string();
+        let is_listed = folder.is_empty() || folder.starts_with("libs/") || listed.contains(&format!("\"{folder}\""));
+        let has_own_workspace = folder.starts_with("sdk/") || folder.starts_with("bench/peers/");
+        if is_member && !is_listed && !has_own_workspace {
+            missing.push(folder);
+        }
+    }
+    none(&missing, "add these to `default-members` in Cargo.toml");
+}
+
+/// Their manifests say `test = false`, because an empty test program costs a build and a link.
+#[test]
+fn programs_without_a_test_build_have_no_tests() {
+    let mut files = sources(&root().join("chaos-tests/src/bin"), &[".rs"]);
+    files.push(root().join("src/main.rs"));
+    none(
+        &lines(&files, |line| line.trim().ends_with("test]")),
+        "this test would never run; move it to the library",
+    );
+}
+
+/// CI runs documentation tests only for the clients: each costs a link of its whole crate.
 #[test]
 fn examples_in_comments_are_marked_as_text_because_nothing_runs_them() {
     let mut is_inside = false;
@@ -250,7 +289,7 @@ fn odd_phrases(line: &str) -> impl Iterator<Item = &'static (&'static str, &'sta
     let words = words(line);
     ODD_PHRASES
         .iter()
-        .filter(move |(odd, _)| words.contains(&format!(" {odd} ")))
+        .filter(move |(odd, _)| words.contains(odd) && words.contains(&format!(" {odd} ")))
 }
 
 /// Docs, help, messages and comments. The texts of `licensing` are hashed into the audit log, so they cannot be changed.
