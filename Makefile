@@ -1,31 +1,33 @@
-# usher's task runner: `make demo`, `make test`; `make help` lists all targets.
+# usher's task runner: `make demo`, `make test`; `make help` lists the usual targets.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# CI builds outside the clone, so that later runs reuse the dependencies. `outdated` removes our own crates: every new
-# clone builds them again, and the old builds would fill the disk.
+include scripts/release.mk
+
+# CI builds outside the clone, so that later runs reuse the dependencies. It builds each commit only once.
 ifdef CI
 export CARGO_TARGET_DIR ?= $(HOME)/.cache/usher/target
 export CARGO_INCREMENTAL := 0
 export CARGO_PROFILE_DEV_DEBUG := false
 export CARGO_PROFILE_DEV_CODEGEN_UNITS := 1
 # Unoptimised, this additional source of entropy delays the start of the servers and commands that tests run.
-test-quick test test-all: export AWS_LC_SYS_NO_JITTER_ENTROPY := 1
+demo-build test test-more test-all test-failed: export AWS_LC_SYS_NO_JITTER_ENTROPY := 1
 endif
 TARGET := $(or $(CARGO_TARGET_DIR),$(CURDIR)/target)
 USHER := $(TARGET)/debug/usher
-# The commits of all releases, oldest first.
-RELEASES := 53e2513 12de488
 FIRST_RELEASE := $(TARGET)/released/$(firstword $(RELEASES))/usher
 LAST_RELEASE := $(TARGET)/released/$(lastword $(RELEASES))/usher
 
 # Compiled with the `licensing` crate of a release, so no package of today's has it.
 RECORDER := licensing/tests/released/recorder/main.rs
 
-# Without the flags of .cargo/config.toml, which only tests need.
-RELEASE := RUSTFLAGS= cargo build --release --quiet
+# Without the flags of .cargo/config.toml and the features of other packages, which only tests need.
+RELEASE := RUSTFLAGS= cargo build --package usher --release --locked --quiet
+
+# The example is named so that the dependencies get the features that they have in the tests, and are compiled once.
+DEBUG_BUILD := cargo build --locked --workspace --example verdicts
 
 VENV := .venv
 PYTHON := $(VENV)/bin/python
@@ -61,68 +63,121 @@ BINARY ?=
 INPUTS ?= 5000
 CHANGES ?= 200
 # The Rust tests of `make rust`, as a filter of nextest.
-FILTER ?= all()
-QUICK_TESTS := kind(lib) | package(licensing) | binary(tidy)
+FILTER ?=
 PROPERTY_TESTS := package(licensing)
 COMMIT_SEED = $(shell printf %d 0x$$(git rev-parse --short=8 HEAD | head -c 8))
 
-PYTHON_SOURCES := sdk/python sdk/spec sdk/c sdk/bindings sdk/run bench chaos-tests examples packaging tests
-HAS_CHROMIUM := [ -x "$${CHROMIUM:-/usr/bin/chromium}" ]
+PYTHON_SOURCES := sdk/python sdk/spec sdk/c sdk/bindings sdk/run bench chaos-tests examples packaging scripts tests
 BROWSER := $(WEB) export USHER=$(USHER) PYTHON=$(CURDIR)/$(PYTHON) &&
+# Installs Debian packages as root, and otherwise fails with their names.
+NEED := $(CURDIR)/scripts/need.sh
 CAN_INSTALL := [ "$$(id -u)" = 0 ] && command -v apt-get > /dev/null
 APT_INSTALL := apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -qq
-create_venv = test -x $(1)/bin/python || python3 -m venv $(1) || { $(APT_INSTALL) python3-venv && python3 -m venv $(1); }
-RUN_TIER = @$(PYTHON) tests/runner/run.py tests/runner/tiers.toml $@ $(TARGET)
+create_venv = test -x $(1)/bin/pip || { python3 -c 'import ensurepip' 2> /dev/null || $(NEED) python3-venv; python3 -m venv $(1); }
+# The files at or below some paths. Git is not asked, because a source archive has none.
+files_in = $(shell find $(1) -name node_modules -prune -o -name dist -prune -o -type f -print)
+RUN_TIER = @python3 tests/runner/run.py tests/runner/tiers.toml $@ $(TARGET)
 
-help: ## List all targets
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
+include tests/suites.mk
+
+# What `make help` shows, in this order.
+USUAL := demo test test-failed test-more check fix build reference packages sdks bench clean help-all
+
+##@ Start
+
+help: ## List the targets that most people need
+	@awk -v only='$(USUAL)' -f scripts/help.awk $(MAKEFILE_LIST)
+
+help-all: ## List all targets by group
+	@awk -f scripts/help.awk $(MAKEFILE_LIST)
 
 demo: demo-build ## Run the main licensing scenarios on three local nodes
-	@$(DEMO_VENV)/bin/python examples/demo/walk.py $(TARGET)/demo/usher
-	@if [ -t 0 ] && [ -t 1 ]; then exec $(TARGET)/demo/usher demo; fi
+	@$(DEMO_VENV)/bin/python examples/demo/walk.py $(USHER)
+	@if [ -t 0 ] && [ -t 1 ]; then exec $(USHER) demo; fi
 
-demo-build: ## Build target/demo/usher with its console, and install the Python SDK in .venv/demo
+demo-build: requirements ## Build target/demo/usher, a link to the debug build, and install the Python SDK in .venv/demo
 	@echo "[1/3] Installing the Python SDK"
 	@$(MAKE) --no-print-directory --silent $(DEMO_VENV)/.installed
 	@echo "[2/3] Building the console"
-	@$(MAKE) --no-print-directory --silent $(CONSOLE)
+	@$(MAKE) --no-print-directory --silent console
 	@echo "[3/3] Compiling usher; the first time takes several minutes"
-	@AWS_LC_SYS_NO_JITTER_ENTROPY=1 cargo build --profile demo --bin usher
+	@$(DEBUG_BUILD) --bin usher
+	@mkdir -p $(TARGET)/demo && ln -sf ../debug/usher $(TARGET)/demo/usher
+
+requirements:
+	@scripts/requirements.sh
 
 $(DEMO_VENV)/.installed: sdk/python/pyproject.toml tests/kit/pyproject.toml
 	$(call create_venv,$(DEMO_VENV))
 	$(DEMO_VENV)/bin/python $(PIP_INSTALL) --editable sdk/python --editable tests/kit
 	touch $@
 
-test-quick: $(VENV)/.installed ## Run the lints and the fast tests
+build: requirements ## Build the server, target/debug/usher, and the simulation
+	$(DEBUG_BUILD) --bins --quiet
+
+clean: ## Remove all build output
+	cargo clean
+	rm -rf $(VENV) dist
+
+##@ Tests
+
+test: requirements ## Run the lints and the main tests; needs no root
 	$(RUN_TIER)
 
-test: $(VENV)/.installed $(if $(CI),outdated) ## Run the lints, then the tests that every commit must pass, as in CI
+test-failed: requirements ## Repeat the stages that have not passed
 	$(RUN_TIER)
 
-test-all: $(VENV)/.installed $(if $(CI),outdated) ## Run `test`, then the tests that take hours or need root
+test-more: requirements ## Run the other suites of CI: types, browser, selling, all SDKs, faults; installs their tools as root
 	$(RUN_TIER)
 
-runner-test: $(VENV)/.installed
-	$(VENV)/bin/mypy --strict tests/runner
-	$(PYTHON) -m pytest --quiet -p no:cacheprovider -p no:hypothesispytest --confcutdir tests/runner tests/runner
+test-all: requirements ## Run `test`, `test-more` and the tests that take hours; needs root
+	$(RUN_TIER)
+
+test-quick: test
+
+runner-test: $(KIT)
+	$(VENV)/bin/mypy --strict --cache-dir $(TARGET)/mypy-runner tests/runner
+	$(PYTHON) -m pytest --quiet --confcutdir tests/runner tests/runner
 
 install-test-if-root:
 	@if [ "$$(id -u)" = 0 ]; then $(MAKE) --no-print-directory install-test; \
 	else echo "SKIPPED: packages, installation and pods: these tests need root"; fi
 
-test-tools: $(SCHEMA_VENV)/.installed $(CODITECT_VENV)/.installed chromium chaos-tools chart-tools promtool selling-tools
+# Installs what the stages of `test-more` would otherwise install at the same time.
+test-tools: $(SCHEMA_VENV)/.installed $(CODITECT_VENV)/.installed chromium chaos-tools chart-tools promtool selling-tools postfix
 
-# The binary contains the console.
-build-tests: $(CONSOLE)
-	cargo build --workspace --bins --tests --example verdicts --quiet
+build-tests:
+	$(DEBUG_BUILD) --bins --tests --quiet
 
+# Every new clone builds our own crates again, and in CI the old builds would fill the disk.
 outdated:
 	cargo clean --quiet --workspace
 
-check: lint python-check selling-check web-check clippy sdk-check c-check bindings-check ## Check formatting, lints and types; changes nothing
+rust: ## Run the Rust tests: FILTER=expression of nextest, SEED=n for the property tests
+	cargo fetch --locked --quiet
+	PROPTEST_RNG_SEED=$(or $(SEED),1) $(ISOLATED) --if-possible tests/runner/rust-tests.sh '$(FILTER)'
+rust: $(if $(FILTER),nextest)
 
-lint: $(VENV)/.installed web-ui/node_modules/.installed ## Check formatting and the lints that compile nothing
+nextest:
+	@cargo nextest --version > /dev/null 2>&1 || cargo install cargo-nextest --locked
+
+python: build $(KIT) ## Run the Python SDK's tests
+	cd sdk/python && USHER=$(USHER) ../../$(VENV)/bin/pytest --quiet --numprocesses 3 $(CHOSEN)
+
+python-versions: build ## Run the SDK's tests on each supported Python that is installed: VERSIONS="3.9 3.15"
+	tests/runner/python-versions.sh $(USHER) $(VERSIONS)
+
+billing-histories: ## Check the invariants of billing in 10,000 random histories
+	HISTORIES=10000 cargo test --locked --workspace --test billing -- --nocapture
+
+coverage: nextest $(KIT) ## Measure the line coverage of each crate and of the SDK
+	bash tests/runner/coverage.sh
+
+##@ Lints
+
+check: lint tidy python-check selling-check web-check clippy sdk-check c-check bindings-check ## Check formatting, lints and types; changes nothing
+
+lint: tools ## Check formatting, links, and the lints that compile nothing
 	cargo fmt --all --check
 	cargo fmt --manifest-path sdk/Cargo.toml --all --check
 	cargo fmt --manifest-path bench/peers/Cargo.toml --all --check
@@ -132,9 +187,13 @@ lint: $(VENV)/.installed web-ui/node_modules/.installed ## Check formatting and 
 	$(VENV)/bin/ruff check $(PYTHON_SOURCES)
 	$(WEB) npx biome check .
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --check
+	$(PYTHON) -m pytest --quiet tests/docs/test_links.py
 
-clippy:
-	cargo clippy --workspace --all-targets --quiet -- -D warnings
+tidy: ## Check the rules for wording and imports
+	cargo test --locked --quiet --package tidy
+
+clippy: ## Run clippy on the server and its tests
+	cargo clippy --locked --workspace --all-targets --quiet -- -D warnings
 
 fix: tools bindings-fix ## Format the code and apply automatic fixes
 	cargo fmt --all
@@ -147,12 +206,7 @@ fix: tools bindings-fix ## Format the code and apply automatic fixes
 	$(VENV)/bin/ruff check --fix $(PYTHON_SOURCES)
 	@if [ -d web-ui/node_modules ]; then $(WEB) npm run --silent fix; fi
 
-build: ## Build the server and the test programs
-	cargo build --workspace --bins --example verdicts --quiet
-
-rust: tools ## Run the Rust tests: FILTER=expression, SEED=n for the property tests
-	cargo fetch --quiet
-	PROPTEST_RNG_SEED=$(or $(SEED),1) tests/kit/without-network.sh cargo nextest run --workspace --tests --no-fail-fast -E '$(FILTER)'
+##@ Console
 
 web: console web-check web-test ## Build the console; run its lints, type checks and unit tests
 
@@ -165,21 +219,20 @@ web-test: web-ui/node_modules/.installed
 console: web-docs
 
 # Rebuilt when a source is newer.
-$(CONSOLE): $(shell git ls-files web-ui 2> /dev/null | grep -v -e ^web-ui/crate -e ^web-ui/tests) web-ui/node_modules/.installed
+$(CONSOLE): $(filter-out web-ui/crate/% web-ui/tests/% web-ui/test-results/% web-ui/README.md,$(call files_in,web-ui)) web-ui/node_modules/.installed
 	$(WEB) npm run --silent build
 
 web-docs: web-ui/dist/docs-stamp ## Build the console, and render changed docs for /docs
-web-ui/dist/docs-stamp: $(CONSOLE) $(shell git ls-files docs '*.md' 2> /dev/null)
+web-ui/dist/docs-stamp: $(CONSOLE) $(call files_in,docs) $(wildcard *.md sdk/*/README.md)
 	$(WEB) node manual/build.mjs
 
-browser: console build chromium $(VENV)/.installed ## Test the console in a browser with real nodes: CLAIM=pattern SHUFFLE=seed
-	@if $(HAS_CHROMIUM); then $(BROWSER) npm run --silent browser -- $(if $(CLAIM),--grep '$(CLAIM)') $(if $(SHUFFLE),--shuffle $(SHUFFLE)); \
-	else echo "SKIPPED: browser: Chromium is not installed, and installing it needs root; CHROMIUM=path names another"; fi
+browser: chromium console build $(KIT) ## Test the console in a browser with real nodes: CLAIM=pattern SHUFFLE=seed
+	$(BROWSER) npm run --silent browser -- $(if $(CLAIM),--grep '$(CLAIM)') $(if $(SHUFFLE),--shuffle $(SHUFFLE))
 
-bench-console: $(CONSOLE) build chromium ## Measure the console's first load, and its frames with 200 updates a second
+bench-console: chromium $(CONSOLE) build ## Measure the console's first load, and its frames with 200 updates a second
 	$(BROWSER) npx playwright test --config tests --project=benchmarks --workers 1
 
-pictures: $(CONSOLE) build chromium ## Take screenshots of every console page, in target/pictures
+pictures: chromium $(CONSOLE) build ## Take screenshots of every console page, in target/pictures
 	$(BROWSER) node tests/screenshots.mjs $(TARGET)/pictures
 
 web-ui/node_modules/.installed: web-ui/package-lock.json | node
@@ -193,27 +246,10 @@ node:
 	fi
 
 chromium:
-	@if ! $(HAS_CHROMIUM) && $(CAN_INSTALL); then $(APT_INSTALL) chromium > /dev/null; fi
+	@$(NEED) chromium=$${CHROMIUM:-/usr/bin/chromium}
 
-python: $(VENV)/.installed ## Run the Python SDK's tests
-	cd sdk/python && ../../$(VENV)/bin/pytest --quiet
-
-python-versions: build ## Run the SDK's tests on each supported Python that is installed: VERSIONS="3.9 3.15"
-	tests/runner/python-versions.sh $(USHER) $(VERSIONS)
-
-billing-histories: ## Check the invariants of billing in 10,000 random histories
-	HISTORIES=10000 cargo test --workspace --test billing -- --nocapture
-
-coverage: tools $(VENV)/.installed ## Measure the line coverage of each crate and of the SDK
-	bash tests/runner/coverage.sh
-
-clean: ## Remove all build output
-	cargo clean
-	rm -rf $(VENV) dist
-
-# Installs the tools that the tests need.
-tools: $(VENV)/.installed
-	@cargo nextest --version > /dev/null 2>&1 || cargo install cargo-nextest --locked
+# Installs what `make test` needs.
+tools: $(KIT) web-ui/node_modules/.installed
 
 $(VENV)/.installed: sdk/python/pyproject.toml sdk/python/src/usher_client/_version.py
 	@$(call create_venv,$(VENV))
@@ -221,7 +257,7 @@ $(VENV)/.installed: sdk/python/pyproject.toml sdk/python/src/usher_client/_versi
 	@touch $@
 
 include sdk/python/wine.mk
-include tests/suites.mk
+include tests/selling/selling.mk
 include sdk/rust/rust.mk
 include sdk/c/c.mk
 include sdk/c/cross.mk

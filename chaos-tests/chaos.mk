@@ -2,7 +2,7 @@
 
 CHAOS := $(TARGET)/debug/chaos
 # The binary of `build` for the profile `dev`; only other profiles need a separate build.
-SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,cargo run --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
+SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,cargo run --locked --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
 
 # A mount namespace that another test creates would get a copy of a test disk's mount, and keep it from being unmounted.
 OWN_MOUNTS = $$(unshare --mount true 2> /dev/null && echo unshare --mount)
@@ -10,6 +10,8 @@ STORM = $(OWN_MOUNTS) $(CHAOS) --usher $(USHER) storm --label "$$(git describe -
 	$(if $(SEED),--seed $(SEED)) $(if $(RESULTS),--results $(abspath $(RESULTS)))
 
 SEEDS ?= 12
+# The seeds after these that find a planted bug, from the table that `make planted` writes.
+LATE_SEEDS = $(shell awk -F '|' '/ caught by . seeds /,/^$$/ { if ($$5 + 0 > $(SEEDS)) print $$5 }' chaos-tests/README.md | sort -nu)
 # Build profile of the simulation: `dev` compiles faster, `simulation` runs twice as fast.
 PROFILE ?= dev
 JOBS ?= $(shell nproc)
@@ -17,7 +19,7 @@ RESULTS ?=
 FROM ?= 1
 # Packages for fault injection. Without them, the storm prints what it skips.
 CHAOS_PACKAGES := iptables strace libfaketime iproute2 nftables e2fsprogs util-linux
-# Rounds of the process tests in `make test`; `make chaos` runs more.
+# Rounds of the process tests in `make test-more`; `make chaos` runs more.
 RUSH_ROUNDS ?= 6
 RACE_ROUNDS ?= 2
 KILL_ROUNDS ?= 3
@@ -27,10 +29,13 @@ STORM_MINUTES ?= 0.1
 # The file into which `make planted` writes its results.
 TABLE ?= chaos-tests/README.md
 
+##@ Faults
+
 sim: build ## Run seeds of the deterministic simulation: SEEDS=n FROM=seed JOBS=n PROFILE=simulation RESULTS=file
 	$(SIMULATE) twice $(FROM) 2
 	$(SIMULATE) many $(FROM) $(SEEDS) --jobs $(JOBS) \
 		$(if $(RESULTS),--results $(abspath $(RESULTS)) --label $(shell git describe --always --dirty))
+	$(if $(filter 1,$(FROM)),printf '%s\n' $(LATE_SEEDS) | xargs -r -P $(JOBS) -I SEED $(SIMULATE) many SEED 1)
 
 disasters: build ## Run seeds with a recovery, a cloned node or a reverted disk: SEEDS=n FROM=seed JOBS=n
 	$(SIMULATE) --disasters twice $(FROM) 1
@@ -39,9 +44,10 @@ disasters: build ## Run seeds with a recovery, a cloned node or a reverted disk:
 bootstraps: build ## Run seeds in which three empty nodes are started, wiped and separated: SEEDS=n FROM=seed JOBS=n
 	$(SIMULATE) --bootstrap many $(FROM) $(SEEDS) --jobs $(JOBS)
 
-planted: $(VENV)/.installed ## Plant deliberate bugs and count the seeds until each is found (one hour)
+planted: $(VENV)/.installed ## Plant deliberate bugs, and check that the simulation and the suites find each (over an hour)
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --ledger $(if $(TABLE),--table $(TABLE))
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --jobs $(JOBS) $(if $(TABLE),--table $(TABLE))
+	$(PYTHON) chaos-tests/planted/suites.py $(TARGET)
 
 processes: build chaos-tools $(KIT) ## Run short fault tests on real processes
 	$(PYTHON) -m pytest --quiet -p no:cacheprovider chaos-tests/test_applications.py
@@ -60,7 +66,7 @@ storm: build chaos-tools $(VENV)/.installed ## Inject every kind of fault into r
 	$(STORM) --minutes $(or $(MINUTES),10)
 
 chaos-tools:
-	@if $(CAN_INSTALL) && ! dpkg -s $(CHAOS_PACKAGES) > /dev/null 2>&1; then $(APT_INSTALL) $(CHAOS_PACKAGES) > /dev/null; fi
+	@$(NEED) --optional $(CHAOS_PACKAGES)
 
 # `TARGET` is a fuzz target only when given on the command line; otherwise it is cargo's target folder.
 fuzz: ## Fuzz the parsers of outside input: MINUTES=n in total, JOBS=n in parallel, TARGET=name for one

@@ -2,18 +2,20 @@
 
 KIT := $(VENV)/.kit
 ISOLATED := $(CURDIR)/tests/kit/without-network.sh
-PYTEST = USHER=$(USHER) $(ISOLATED) $(abspath $(PYTHON)) -m pytest --quiet
+# Where there are no namespaces, the kit skips the tests that need one.
+PYTEST = USHER=$(USHER) $(ISOLATED) --if-possible $(abspath $(PYTHON)) -m pytest --quiet
 # Runs only the tests of a suite whose names match this pytest expression.
 ONLY ?=
 CHOSEN = $(if $(ONLY),-k '$(ONLY)')
+# Only `make upgrade` builds the first release.
+SEALING_WITH_FIRST_RELEASE := tests/sealing/test_cluster.py::test_a_node_can_return_to_the_first_release_until_the_upgrade_is_finished
 
 $(KIT): tests/kit/pyproject.toml $(VENV)/.installed
-	@if ! command -v ip > /dev/null && $(CAN_INSTALL); then $(APT_INSTALL) iproute2 > /dev/null; fi
+	@$(NEED) --optional iproute2=ip
 	$(PYTHON) $(PIP_INSTALL) --editable tests/kit
 	@touch $@
 
-# The SDK's tests start servers too.
-tools python: $(KIT)
+##@ Suites
 
 kit: $(KIT) ## Test the test kit: its namespaces, its ports and its report of skipped tests
 	$(PYTEST) tests/kit
@@ -43,41 +45,17 @@ $(TINY_MODEL)/.downloaded: | $(VENV)/.installed
 		config.json model.safetensors special_tokens_map.json tokenizer.json tokenizer_config.json
 	@touch $@
 
-selling: $(CONSOLE) build selling-tools chromium postfix ## Test buying, billing, mail and webhooks with a stand-in for Stripe, without a network
-	$(WEB) $(PYTEST) ../tests/selling $(CHOSEN)
-
-# Unpacked, because an installed package would replace the machine's mail server. Only its libraries are installed.
-postfix:
-	@if [ ! -e $(VENV)/postfix/.unpacked ] && $(CAN_INSTALL); then \
-		apt-get update -qq; \
-		libraries=$$(apt-cache depends postfix | sed -n 's/^ *Depends: \(lib.*\)/\1/p'); \
-		$(APT_INSTALL) --no-upgrade openssl $$libraries > /dev/null; \
-		mkdir -p $(VENV)/postfix && cd $(VENV)/postfix; \
-		apt-get download -qq postfix sasl2-bin libsasl2-modules libsasl2-modules-db; \
-		for package in *.deb; do dpkg -x "$$package" . && rm "$$package"; done; \
-		touch .unpacked; \
-	fi
-
 docs-pictures: export UPDATE_PICTURES := 1
 docs-pictures: ## Take the manual's pictures of the console, the shop and the mails
 	$(MAKE) browser CLAIM=pictures_of_the_manual
 	$(MAKE) selling ONLY='pictures_of_mails or keeps_its_key_through_upgrades or visitor_holds_a_seat'
 
-selling-check: selling-tools
-	$(VENV)/bin/mypy tests/selling tests/compat/record.py
-
-selling-tools: $(VENV)/.selling
-$(VENV)/.selling: tests/selling/requirements.txt tests/selling/package-lock.json $(KIT) | node
-	$(PYTHON) $(PIP_INSTALL) --requirement tests/selling/requirements.txt
-	$(WEB) cd ../tests/selling && npm ci --ignore-scripts --no-audit --no-fund
-	@touch $@
-
 docs: build $(KIT) ## Run every command and example of the documentation on real servers
 	$(PYTEST) tests/docs $(CHOSEN)
 
 reference: export UPDATE_REFERENCE := 1
-reference: build tools ## Write docs/openapi.json and the generated parts of docs/reference
-	cargo nextest run --workspace --test reference
+reference: build $(KIT) ## Write docs/openapi.json and the generated parts of docs/reference
+	cargo test --locked --quiet --workspace --test reference
 	$(PYTEST) tests/watch -k reference_of_metrics
 
 verifiers: build $(KIT) ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n
@@ -87,16 +65,17 @@ bench-audit: $(VENV)/.installed ## Measure the verification of an audit export: 
 	$(RELEASE)
 	PYTHONPATH=packaging/scripts $(PYTHON) -m tests.verifiers.speed $(TARGET)/release/usher $(or $(RECORDS),10000000)
 
-sites: build $(KIT) ## Test a vendor and its sites in separate networks: grants, renewals, copies
+sites: build released $(KIT) ## Test a vendor and its sites in separate networks: grants, renewals, copies
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites $(CHOSEN)
 
 pools: build $(KIT) ## Run jobs that share cores while the leader is killed, and released SDKs beside them
 	$(PYTEST) tests/pools $(CHOSEN)
 
-moving: build $(KIT) ## Import what a real LibreOffice saves in three locales, and workbooks at the limits
-	@if ! command -v soffice > /dev/null && $(CAN_INSTALL); then \
-		$(APT_INSTALL) --no-install-recommends libreoffice-calc-nogui > /dev/null; fi
+moving: libreoffice build $(KIT) ## Import what a real LibreOffice saves in three locales, and workbooks at the limits
 	$(PYTEST) tests/moving $(CHOSEN)
+
+libreoffice:
+	@$(NEED) libreoffice-calc-nogui=soffice
 
 compat: build $(KIT) ## Check that this build keeps the surface and the data of every release
 	$(PYTEST) tests/compat $(CHOSEN)
@@ -104,12 +83,13 @@ compat: build $(KIT) ## Check that this build keeps the surface and the data of 
 upgrade: build $(KIT) ## Upgrade a cluster from each release to this build under load, and back: QUICK=1 for one way
 	for release in $(RELEASES); do released=$$(bash tests/upgrade/build-release.sh $$release); \
 		RELEASED=$$released $(PYTEST) tests/upgrade -k $(if $(QUICK),one_way,back_and_forth); done
+	RELEASED=$(FIRST_RELEASE) $(PYTEST) $(SEALING_WITH_FIRST_RELEASE)
 
 # Status 3: the clone does not have the commit.
 released:
-	@for release in $(RELEASES); do bash tests/upgrade/build-release.sh $$release || [ $$? = 3 ]; done
+	@bash tests/upgrade/build-release.sh $(lastword $(RELEASES)) || [ $$? = 3 ]
 
-upgrade-quick: build $(KIT)
+upgrade-quick: build released $(KIT)
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k one_way
 
 drill: build $(KIT) ## Delete the data of three nodes under load, and restore it from a scheduled backup
@@ -122,12 +102,12 @@ buckets: build $(KIT) $(VENV)/kubernetes/s3.installed ## Test backups to MinIO, 
 		$(ISOLATED) $(VENV)/buckets/bin/python -m pytest --quiet tests/backup/test_moto.py tests/backup/test_minio.py
 
 sealing: build $(KIT) ## Test sealed keys on real nodes with a stand-in for Cloud KMS, without a network
-	RELEASED=$(FIRST_RELEASE) $(PYTEST) tests/sealing $(CHOSEN)
+	$(PYTEST) tests/sealing --deselect $(SEALING_WITH_FIRST_RELEASE) $(CHOSEN)
 
-watch: build promtool $(KIT) ## Test the alert rules, the logs, `usher doctor`, the support bundle and the runbook
+watch: promtool build $(KIT) ## Test the alert rules, the logs, `usher doctor`, the support bundle and the runbook
 	$(PYTEST) tests/watch $(CHOSEN)
 
-prometheus: build promtool $(KIT) ## Fire alerts and query the dashboard in a real Prometheus: OUT=picture.svg
+prometheus: promtool build $(KIT) ## Fire alerts and query the dashboard in a real Prometheus: OUT=picture.svg
 	OUT=$(or $(OUT),$(TARGET)/dashboard.svg) $(PYTEST) -rP tests/watch/prometheus.py
 
 # Unpacked, because an installed package would start a service. Debian 13 has promtool in a separate package.

@@ -6,16 +6,22 @@ import contextlib
 import enum
 import os
 import re
+import shutil
 import signal
 import subprocess
-import sys
+import tempfile
 import time
+from collections.abc import Collection
 from pathlib import Path
+
+from tiers import Entry
 
 # `SKIPPED: <what>: <why>`, or, from `pytest -rs`, `SKIPPED [count] <where>: <why>`.
 SKIP = re.compile(r"^[ \t]*SKIPPED:? (.+)$", re.MULTILINE)
 # The time that an interrupted stage has to stop its servers.
 STOP_SECONDS = 20
+MEMORY = Path("/dev/shm")
+MEMORY_FREE_BYTES_MIN = 4 << 30
 
 
 class Result(enum.Enum):
@@ -27,64 +33,64 @@ class Result(enum.Enum):
     NOT_RUN = "not run"
 
 
-def lower_priority() -> None:
-    os.setpriority(os.PRIO_PROCESS, 0, 19)
-    # Linux may share the processor between sessions first.
+def folder_in_memory() -> str | None:
+    """A new folder in which syncs cost nothing, unless memory is short or programs cannot run from there."""
     with contextlib.suppress(OSError):
-        Path("/proc/self/autogroup").write_text("19")
+        facts = os.statvfs(MEMORY)
+        if facts.f_bavail * facts.f_frsize >= MEMORY_FREE_BYTES_MIN and not facts.f_flag & os.ST_NOEXEC:
+            folder = tempfile.mkdtemp(prefix="usher-", dir=MEMORY)
+            # As in /tmp: some tests run programs as another user.
+            Path(folder).chmod(0o1777)
+            return folder
+    return None
 
 
 class Stage:
-    def __init__(self, name: str, *, is_idle: bool = False) -> None:
-        self.name = name
-        self.target = name.split()[0]
+    def __init__(self, entry: Entry) -> None:
+        self.entry, self.name = entry, entry.name
         self.result = Result.NOT_RUN
         self.seconds = 0.0
+        # Of the processes that the stage has waited for.
+        self.processor_seconds = 0.0
         self.skips: list[str] = []
-        self._is_idle = is_idle
-        self._bytes_printed = 0
 
     @property
-    def is_pending(self) -> bool:
-        return self.result in (Result.NOT_RUN, Result.RUNNING)
+    def has_passed(self) -> bool:
+        return self.result in (Result.PASSED, Result.SKIPS)
 
-    def start(self, logs: Path) -> None:
+    def start(self, logs: Path, passed: Collection[str]) -> None:
+        """Starts the target. Those that have passed are not made again: a build would wait for cargo's lock."""
+        target, *variables = self.name.split()
+        done = [f"--assume-old={name}" for name in passed if name != target and " " not in name]
         # A file, because a server that outlives the stage would keep a pipe open.
-        self.log = logs / f"{len(list(logs.iterdir())) + 1:02}-{self.target}.log"
+        self.log = logs / f"{'-'.join(re.findall(r'[A-Za-z0-9]+', self.name))}.log"
+        self._temporary = None if self.entry.on_disk else folder_in_memory()
         self._began = time.monotonic()
         with self.log.open("w") as log:
             print(f"== make {self.name}", file=log, flush=True)
             self._process = subprocess.Popen(
-                # An earlier stage has built everything, and `build` would wait for cargo's lock.
-                ["make", "--no-print-directory", "--assume-old=build", *self.name.split()],
+                ["make", "--no-print-directory", *done, target, *variables],
+                env={**os.environ, "TMPDIR": self._temporary} if self._temporary else None,
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
                 start_new_session=True,
-                preexec_fn=lower_priority if self._is_idle else None,
             )
         self.result = Result.RUNNING
 
     def poll(self) -> None:
         """Sets the result if the stage has ended."""
         self.seconds = time.monotonic() - self._began
-        status = self._process.poll()
-        if status is None:
+        pid, status, usage = os.wait4(self._process.pid, os.WNOHANG)
+        if pid == 0:
             return
+        self._process.returncode = os.waitstatus_to_exitcode(status)
+        self.processor_seconds = usage.ru_utime + usage.ru_stime
         self.skips = list(dict.fromkeys(SKIP.findall(self.log.read_text(errors="replace"))))
         if status != 0 or (self.skips and os.environ.get("CI")):
-            self.result = Result.FAILED
+            self._end(Result.FAILED)
         else:
-            self.result = Result.SKIPS if self.skips else Result.PASSED
-
-    def print_output(self) -> None:
-        """Prints what the stage has written since the last call."""
-        if self.result is Result.NOT_RUN:
-            return
-        with self.log.open("rb") as log:
-            log.seek(self._bytes_printed)
-            self._bytes_printed += sys.stdout.buffer.write(log.read())
-        sys.stdout.flush()
+            self._end(Result.SKIPS if self.skips else Result.PASSED)
 
     def interrupt(self) -> None:
         """Sends what Ctrl-C sends, so that the tests stop their servers."""
@@ -96,7 +102,12 @@ class Stage:
             self._process.wait(STOP_SECONDS)
         self._signal(signal.SIGKILL)
         self._process.wait()
-        self.result = Result.STOPPED
+        self._end(Result.STOPPED)
+
+    def _end(self, result: Result) -> None:
+        self.result = result
+        if self._temporary:
+            shutil.rmtree(self._temporary, ignore_errors=True)
 
     def _signal(self, number: int) -> None:
         with contextlib.suppress(ProcessLookupError):

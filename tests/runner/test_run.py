@@ -8,13 +8,12 @@ import signal
 import subprocess
 import sys
 import time
-import tomllib
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from run import read_steps
+import tiers
 
 HERE = Path(__file__).resolve().parent
 DEADLINE_SECONDS = 60
@@ -24,7 +23,12 @@ good other: ; @echo "output of $@ $(WORD)"
 bad: ; @echo "output of bad"; false
 skips: ; @echo "SKIPPED: pods: not root"
 pytest: ; @PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 {sys.executable} -m pytest -rs test_skipping.py
-priority: ; @echo "niceness $$(nice)"
+flaky: built ; @test -e mended
+built: ; @echo built >> builds
+left right: ; @touch $@.began; until [ -e left.began ] && [ -e right.began ]; do sleep 0.01; done
+one two three: ; @echo "$@ began" >> order; sleep 0.2; echo "$@ ended" >> order
+busy: ; @{sys.executable} -c 'import time; exec("while time.process_time() < 0.5: pass")'
+temporary: ; @echo "$$TMPDIR" > folder
 # Its child ignores SIGINT, as all background jobs of a shell do.
 endless: ; @trap 'touch cleaned; exit 1' INT; sleep 600 & echo $$! > pid.new; mv pid.new pid; wait
 waits: ; @until [ -e pid ]; do sleep 0.01; done
@@ -39,15 +43,19 @@ class Run:
 
     @property
     def results(self) -> dict[str, str]:
-        return dict(re.findall(r"^(\S.*?) +(?:\d+ s)?  (passed|with skips|FAILED|stopped|not run)", self.output, re.M))
+        return dict(
+            re.findall(r"^(\S.*?) +(?:\d+ s +\d+ s)?  (passed|with skips|FAILED|stopped|not run)", self.output, re.M)
+        )
 
 
-def start(folder: Path, tiers: str, **variables: str) -> subprocess.Popen[str]:
+def start(folder: Path, stages: str, tier: str = "test", **variables: str) -> subprocess.Popen[str]:
     (folder / "Makefile").write_text(MAKEFILE)
-    (folder / "tiers.toml").write_text(f"gates = ['gate']\n{tiers}")
-    command = [sys.executable, str(HERE / "run.py"), "tiers.toml", "test", "target"]
-    environment = {"PATH": os.environ["PATH"], **variables}
-    return subprocess.Popen(command, cwd=folder, env=environment, stdout=subprocess.PIPE, text=True)
+    (folder / "tiers.toml").write_text(f"[test]\n{stages}")
+    command = [sys.executable, str(HERE / "run.py"), "tiers.toml", tier, "target"]
+    environment = {"PATH": os.environ["PATH"], "SLOTS": "4", **variables}
+    return subprocess.Popen(
+        command, cwd=folder, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    )
 
 
 def finish(process: subprocess.Popen[str]) -> Run:
@@ -72,20 +80,22 @@ def endless_has_ended(folder: Path) -> bool:
         return (folder / "pid").exists()
 
 
-def test_the_output_and_the_result_of_every_lane_are_shown(tmp_path: Path) -> None:
-    run = finish(start(tmp_path, "[[test]]\nlanes = [['good'], ['other WORD=one']]\nidle = ['priority']"))
-    assert (run.status, run.results) == (0, {"good": "passed", "other WORD=one": "passed", "priority": "passed"})
-    for text in ["output of good", "output of other one", "niceness 19"]:
-        assert run.output.count(text) == 1
-    assert run.output.endswith(": 3 passed\n")
+def test_a_failure_prints_its_output_and_stops_only_what_needs_it(tmp_path: Path) -> None:
+    run = finish(start(tmp_path, "bad = {}\ngood = { after = ['bad'] }\n'other WORD=one' = {}", SLOTS="1"))
+    assert (run.status, run.results) == (1, {"bad": "FAILED", "good": "not run", "other WORD=one": "passed"})
+    assert "output of bad" in run.output
+    assert "see target/test-logs/bad.log" in run.output
+    assert "output of other one" in (tmp_path / "target/test-logs/other-WORD-one.log").read_text()
 
 
-@pytest.mark.parametrize("lanes", ["[['bad', 'good']]", "[[], ['bad', 'good']]"])
-def test_a_failure_fails_the_run_and_the_other_stages_still_run(tmp_path: Path, lanes: str) -> None:
-    run = finish(start(tmp_path, f"[[test]]\nlanes = {lanes}\n[[test]]\nlanes = [['other']]"))
-    assert (run.status, run.results) == (1, {"bad": "FAILED", "good": "passed", "other": "passed"})
-    assert "see target/test-logs/01-bad.log" in run.output
-    assert "output of bad" in (tmp_path / "target/test-logs/01-bad.log").read_text()
+def test_stages_that_fit_run_at_the_same_time(tmp_path: Path) -> None:
+    assert finish(start(tmp_path, "left = { slots = 2 }\nright = { slots = 2 }")).status == 0
+
+
+def test_a_stage_larger_than_the_pool_runs_alone_and_is_not_overtaken(tmp_path: Path) -> None:
+    finish(start(tmp_path, "one = {}\ntwo = { slots = 99 }\nthree = {}"))
+    expected = [f"{name} {event}" for name in ("one", "two", "three") for event in ("began", "ended")]
+    assert (tmp_path / "order").read_text().splitlines() == expected
 
 
 @pytest.mark.parametrize(("ci", "status", "result"), [("", 0, "with skips"), ("true", 1, "FAILED")])
@@ -93,24 +103,23 @@ def test_a_skip_is_listed_with_its_reason_and_fails_only_in_ci(
     tmp_path: Path, ci: str, status: int, result: str
 ) -> None:
     (tmp_path / "test_skipping.py").write_text("import pytest\ndef test(): pytest.skip('no Chromium')")
-    run = finish(start(tmp_path, "[[test]]\nlanes = [['good', 'skips'], ['pytest']]", CI=ci))
+    run = finish(start(tmp_path, "good = {}\nskips = {}\npytest = {}", CI=ci))
     assert (run.status, run.results) == (status, {"good": "passed", "skips": result, "pytest": result})
     assert "    skipped pods: not root\n" in run.output
     assert "    skipped [1] test_skipping.py:2: no Chromium\n" in run.output
     assert ("a skip is a failure" in run.output) == bool(ci)
 
 
-def test_a_failed_gate_stops_the_other_lanes_and_starts_nothing_more(tmp_path: Path) -> None:
-    run = finish(start(tmp_path, "[[test]]\nlanes = [['endless'], ['gate', 'good']]\n[[test]]\nlanes = [['other']]"))
-    assert run.status == 1
-    assert run.results == {"endless": "stopped", "gate": "FAILED", "good": "not run", "other": "not run"}
+def test_a_failed_gate_stops_the_running_stages_and_starts_nothing_more(tmp_path: Path) -> None:
+    run = finish(start(tmp_path, "endless = {}\ngate = { gate = true }\ngood = {}", SLOTS="2"))
+    assert (run.status, run.results) == (1, {"endless": "stopped", "gate": "FAILED", "good": "not run"})
     assert "output of gate" in run.output
     until(lambda: endless_has_ended(tmp_path))
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
-def test_a_signal_ends_the_background_lanes_and_lets_them_clean_up(tmp_path: Path, number: int) -> None:
-    process = start(tmp_path, "[[test]]\nlanes = [[], ['endless', 'good']]")
+def test_a_signal_ends_the_stages_and_lets_them_clean_up(tmp_path: Path, number: int) -> None:
+    process = start(tmp_path, "endless = {}\ngood = {}", SLOTS="1")
     until((tmp_path / "pid").exists)
     process.send_signal(number)
     run = finish(process)
@@ -119,19 +128,78 @@ def test_a_signal_ends_the_background_lanes_and_lets_them_clean_up(tmp_path: Pat
     until(lambda: endless_has_ended(tmp_path))
 
 
-def test_the_times_of_every_run_are_kept_with_those_of_an_included_tier(tmp_path: Path) -> None:
+def test_what_failed_is_repeated_with_its_build_until_it_passes(tmp_path: Path) -> None:
+    stages = "built = {}\ngood = {}\nflaky = { after = ['built'] }\n[test-more]\nother = {}"
+    assert finish(start(tmp_path, stages)).status == 1
+    assert finish(start(tmp_path, stages, "test-more")).results == {"other": "passed"}
+    assert finish(start(tmp_path, stages, "test-failed")).results == {"built": "passed", "flaky": "FAILED"}
+    (tmp_path / "mended").touch()
+    assert finish(start(tmp_path, stages, "test-failed")).status == 0
+    run = finish(start(tmp_path, stages, "test-failed"))
+    assert (run.status, run.results) == (0, {})
+    assert (tmp_path / "builds").read_text() == "built\n" * 3, "once in each run, although `flaky` depends on it"
+
+
+def test_the_last_tier_has_all_stages(tmp_path: Path) -> None:
+    run = finish(start(tmp_path, "good = {}\n[test-more]\nother = {}\n[test-all]\nbuilt = {}", "test-all"))
+    assert list(run.results) == ["good", "other", "built"]
+
+
+def test_the_times_of_every_run_are_kept_with_the_processor_time(tmp_path: Path) -> None:
     for _ in range(2):
-        finish(start(tmp_path, "[[small]]\nlanes = [['good']]\n[[test]]\ntier = 'small'\n[[test]]\nlanes = [['bad']]"))
+        finish(start(tmp_path, "busy = {}\nbad = {}"))
     rows = [line.split("\t") for line in (tmp_path / "target/test-times.tsv").read_text().splitlines()]
-    expected = [("good", "passed"), ("bad", "FAILED"), ("total", "1 passed, 1 FAILED")]
-    assert [(stage, result) for _, _, stage, _, result in rows] == expected * 2
+    expected = [("busy", "passed"), ("bad", "FAILED"), ("total", "1 passed, 1 FAILED")]
+    assert [(stage, result) for _, _, stage, _, _, result in rows] == expected * 2
+    assert float(rows[0][4]) >= 0.5
 
 
-def test_every_stage_and_every_gate_of_the_real_tiers_is_a_target() -> None:
-    tiers = tomllib.loads((HERE / "tiers.toml").read_text())
-    gates = set(tiers.pop("gates"))
-    used = {stage.target for tier in tiers for step in read_steps(tiers, tier) for lane in step for stage in lane}
+def test_temporary_files_in_memory_are_removed(tmp_path: Path) -> None:
+    finish(start(tmp_path, "temporary = { on_disk = true }", TMPDIR=str(tmp_path)))
+    assert (tmp_path / "folder").read_text() == f"{tmp_path}\n"
+    finish(start(tmp_path, "temporary = {}", TMPDIR="/a/folder/for/machines/with/little/memory"))
+    assert not Path((tmp_path / "folder").read_text().strip()).exists()
+
+
+def test_a_run_ends_with_the_suites_that_the_changed_files_need(tmp_path: Path) -> None:
+    stages = "good = {}\n[test-more]\nother = { paths = ['web/*'] }\nbuilt = { paths = ['*.rs'] }"
+
+    def last_line() -> str:
+        return finish(start(tmp_path, stages)).output.splitlines()[-1].strip()
+
+    def commit() -> None:
+        subprocess.run(
+            "git add . && git -c user.name=a -c user.email=a commit -qm a", shell=True, cwd=tmp_path, check=True
+        )
+
+    assert last_line() == "`make test-more` runs the further suites."
+    subprocess.run(["git", "init", "--quiet"], cwd=tmp_path, check=True)
+    (tmp_path / ".gitignore").write_text("target")
+    commit()
+    assert last_line().startswith("The changed files need no further suite.")
+    (tmp_path / "web/deep").mkdir(parents=True)
+    (tmp_path / "web/deep/a page.ts").touch()
+    assert last_line() == "make other"
+    commit()
+    assert last_line() == "make other"
+
+
+@pytest.mark.parametrize(
+    ("stages", "slots", "message"),
+    [("good = {}", "many", "SLOTS must be a number"), ("good = { after = ['god'] }", "1", "good is after god")],
+)
+def test_a_mistake_is_named(tmp_path: Path, stages: str, slots: str, message: str) -> None:
+    run = finish(start(tmp_path, stages, SLOTS=slots))
+    assert run.status == 1
+    assert message in run.output
+
+
+def test_every_real_stage_is_a_target_and_its_paths_exist() -> None:
+    entries, root = tiers.read(HERE / "tiers.toml"), HERE.parents[1]
+    used = {entry.name.split()[0] for entry in entries}
     # Make succeeds for a name that is only a folder, such as `docs`.
-    rules = subprocess.run(["make", "--print-data-base", "help"], cwd=HERE.parents[1], capture_output=True, text=True)
-    assert gates <= used <= set(re.findall(r"^([\w-]+):(?!.*=)", rules.stdout, re.M))
+    rules = subprocess.run(["make", "--print-data-base", "help"], cwd=root, capture_output=True, text=True)
+    assert used <= set(re.findall(r"^([\w-]+):(?!.*=)", rules.stdout, re.M))
     assert used <= set(re.findall(r"^\.PHONY:(.*)", rules.stdout, re.M)[0].split())
+    folders = {path.partition("*")[0].rpartition("/")[0] for entry in entries for path in entry.paths}
+    assert [folder for folder in folders if not (root / folder).is_dir()] == []

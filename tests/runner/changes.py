@@ -1,0 +1,36 @@
+"""Which further suites the changed files need."""
+
+from __future__ import annotations
+
+import subprocess
+from fnmatch import fnmatch
+
+from tiers import Entry
+
+
+def git(*arguments: str) -> list[str] | None:
+    """The names that a command prints, or None if it fails."""
+    try:
+        ran = subprocess.run(["git", *arguments], capture_output=True, text=True, errors="replace", check=True)
+    except (OSError, subprocess.CalledProcessError):
+        return None
+    return [name.strip("\n") for name in ran.stdout.split("\0") if name]
+
+
+def changed_files() -> list[str] | None:
+    """What differs from the upstream branch, or else from the last commit, or else in it. None without git."""
+    # An unpacked archive may lie inside another repository.
+    if git("rev-parse", "--show-prefix") != [""]:
+        return None
+    (base,) = git("merge-base", "HEAD", "@{upstream}") or ["HEAD"]
+    new = git("ls-files", "-z", "--others", "--exclude-standard") or []
+    return new + (git("diff", "-z", "--name-only", base) or []) or git("diff", "-z", "--name-only", "HEAD~") or []
+
+
+def advice(entries: list[Entry], files: list[str] | None) -> str:
+    if files is None:
+        return "`make test-more` runs the further suites."
+    needed = [each.name for each in entries if any(fnmatch(file, path) for file in files for path in each.paths)]
+    if not needed:
+        return "The changed files need no further suite. CI also runs `make test-more`."
+    return f"The changed files also need these suites of `make test-more`:\n\n    make {' '.join(needed)}"

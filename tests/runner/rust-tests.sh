@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# Runs the workspace's tests: rust-tests.sh [FILTER]. It uses nextest if that is installed; FILTER needs it.
+set -euo pipefail
+
+# Most tests wait for servers.
+at_once=$((2 * $(nproc)))
+if cargo nextest --version > /dev/null 2>&1; then
+    exec cargo nextest run --locked --workspace --tests --no-fail-fast --test-threads $at_once -E "${1:-all()}"
+fi
+exec cargo test --locked --workspace --tests --no-fail-fast --quiet -- --test-threads $at_once

@@ -1,0 +1,51 @@
+"""Reads tiers.toml, which describes its own format."""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from pathlib import Path
+
+# Smallest first.
+TIERS = ("test", "test-more", "test-all")
+
+
+@dataclass(frozen=True)
+class Entry:
+    """What the file says about one stage."""
+
+    name: str
+    tier: str
+    after: list[str] = field(default_factory=list)
+    slots: int = 1
+    gate: bool = False
+    on_disk: bool = False
+    paths: list[str] = field(default_factory=list)
+
+
+def read(file: Path) -> list[Entry]:
+    """All stages in the order of the file. Each follows the stages that it needs."""
+    entries: dict[str, Entry] = {}
+    for tier, stages in tomllib.loads(file.read_text()).items():
+        if tier not in TIERS:
+            raise SystemExit(f"{file}: [{tier}] is not one of {', '.join(TIERS)}")
+        for name, settings in stages.items():
+            entry = Entry(name, tier, **settings)
+            if unknown := [needed for needed in entry.after if needed not in entries]:
+                raise SystemExit(f"{file}: {name} is after {unknown[0]}, which is not listed before it")
+            entries[name] = entry
+    return list(entries.values())
+
+
+def names_of(entries: list[Entry], tier: str) -> set[str]:
+    return {entry.name for entry in entries if tier in (entry.tier, "test-all")}
+
+
+def with_needs(entries: list[Entry], names: Collection[str]) -> list[Entry]:
+    """The stages of these names and all that they need, in order."""
+    wanted = set(names)
+    for entry in reversed(entries):
+        if entry.name in wanted:
+            wanted.update(entry.after)
+    return [entry for entry in entries if entry.name in wanted]
