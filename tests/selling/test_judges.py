@@ -6,13 +6,14 @@ import json
 import subprocess
 import sys
 import typing
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 from urllib.request import Request
 
-from usher_kit import DIRECTLY, until
+from usher_kit import DIRECTLY, reserve_ports, until
 
 from .stand_in import DAY, Json, Stripe, sign
 from .stand_in.api import ROUTES
@@ -21,7 +22,6 @@ from .test_stand_in import Account, receiver
 
 HERE = Path(__file__).parent
 TSC = HERE.parents[1] / "web-ui/node_modules/.bin/tsc"
-LOCALSTRIPE = "http://127.0.0.1:8420"
 # Names in the annotations that all parameter types inherit.
 INHERITED = {"Mapping": dict, "StripeContext": str}
 
@@ -109,31 +109,35 @@ def test_the_node_sdk_makes_calls_and_accepts_both_kinds_of_events(stripe: Strip
     }
 
 
-def local(method: str, path: str, form: Json | None = None) -> Any:
+def call_localstripe(port: int, method: str, path: str, form: Json | None = None) -> Any:
     data = urlencode(form).encode() if form else None
-    request = Request(LOCALSTRIPE + path, data, {"authorization": "Bearer sk_test_local"}, method=method)
+    request = Request(f"http://127.0.0.1:{port}{path}", data, {"authorization": "Bearer sk_test_local"}, method=method)
     with DIRECTLY.open(request, timeout=30) as answer:
         return json.loads(answer.read() or "null")
 
 
 @contextlib.contextmanager
-def localstripe() -> Iterator[None]:
+def localstripe() -> Iterator[Callable[..., Any]]:
+    """Yields a function that calls it."""
+    port = reserve_ports()[0]
+    local = partial(call_localstripe, port)
+
     def is_ready() -> bool:
         with contextlib.suppress(OSError):
             return bool(local("GET", "/v1/customers"))
         return False
 
-    with subprocess.Popen([sys.executable, "-m", "localstripe", "--port", "8420", "--from-scratch"]) as server:
+    with subprocess.Popen([sys.executable, "-m", "localstripe", "--port", str(port), "--from-scratch"]) as server:
         try:
             until(is_ready, "localstripe")
-            yield
+            yield local
         finally:
             server.kill()
 
 
 def test_localstripe_agrees_on_subscriptions_and_signatures(stripe: Stripe) -> None:
     account = Account(stripe)
-    with receiver() as (url, received), localstripe():
+    with receiver() as (url, received), localstripe() as local:
         local("POST", "/_config/webhooks/one", {"url": url, "secret": "whsec_local"})
         plan = local("POST", "/v1/plans", {"amount": 1000, "currency": "usd", "interval": "month", "name": "Pro"})
         card = {"card[number]": "4242" * 4, "card[exp_month]": 1, "card[exp_year]": 2090, "card[cvc]": "123"}

@@ -12,14 +12,24 @@ from ..stand_in import Stripe
 from .shop import Shop
 from .tab import DESKTOP, Tab
 
+# As in web-ui/tests/page.mjs, which gives the reasons.
+HEADLESS_SHELL = Path("/usr/bin/chromium-headless-shell")
+DISABLED_FEATURES = (
+    "WebUIOmniboxPopup",
+    "WebUIOmniboxAimPopup",
+    "SpareRendererForSitePerProcess",
+    "HttpsUpgrades",
+    "PaintHolding",
+)
+
 
 @pytest.fixture(scope="package")
 def browser() -> Iterator[Browser]:
-    chromium = Path(os.environ.get("CHROMIUM", "/usr/bin/chromium"))
+    chromium = Path(os.environ.get("CHROMIUM", HEADLESS_SHELL if HEADLESS_SHELL.exists() else "/usr/bin/chromium"))
     if not chromium.exists():
         pytest.skip("no Chromium here; CHROMIUM=path names another")
     expect.set_options(timeout=WITHIN * 1000)
-    flags = ["--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,HttpsUpgrades,PaintHolding"]
+    flags = [f"--disable-features={','.join(DISABLED_FEATURES)}"]
     with sync_playwright() as playwright, playwright.chromium.launch(executable_path=chromium, args=flags) as started:
         yield started
 
