@@ -36,6 +36,7 @@ pub mod wanted;
 pub mod worker;
 
 use licensing::time::Span;
+pub use sync::Billing;
 
 /// A number of days of 24 hours.
 pub const fn days(count: u32) -> Span {

@@ -5,13 +5,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::document::WRITES_MAX;
+use licensing::document::{Collection, WRITES_MAX};
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use tokio::task::coop::consume_budget;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep_until};
 use usher_node::documents::{self, CommitError, Document, Transaction, works_here};
 use usher_node::metrics::Metrics;
+use usher_node::wakeups::Wakeups;
 
 use crate::compare::{self, ENDED_COMPARED, needs_fetch};
 use crate::one_time::order::was_placed;
@@ -25,6 +26,7 @@ use crate::stripe::objects::CheckoutSession;
 use crate::sync::{Billing, BillingError};
 use crate::{history, notices};
 
+const WOKEN_BY: &[Collection] = &[Job::COLLECTION];
 const POLL_EVERY: Duration = Duration::from_millis(250);
 const HOUR: Duration = Duration::from_secs(3_600);
 
@@ -48,12 +50,22 @@ const EVENTS_OVERLAP_SECONDS: u64 = 600;
 /// Longer than a signature is valid, and than the time between two readings of events.
 const SEEN_KEPT: Span = Span::from_secs(2 * 3_600);
 
+/// Runs as long as the server.
 pub async fn run((billing, metrics): (Billing, Arc<Metrics>)) {
-    let worker = Worker { billing, metrics };
+    run_polling(billing, metrics, POLL_EVERY).await;
+}
+
+/// The same with another interval for polling.
+pub async fn run_polling(billing: Billing, metrics: Arc<Metrics>, every: Duration) {
+    let mut wakeups = Wakeups::new(&billing.cluster, WOKEN_BY, every);
+    let mut worker = Worker {
+        billing,
+        metrics,
+        pause_ends: Instant::now(),
+    };
     let mut next_round = None;
     loop {
-        sleep(POLL_EVERY).await;
-        if !works_here(&worker.billing.cluster) {
+        if !wakeups.leads_after_wait().await {
             next_round = None;
             worker.metrics.billing().set_pending(0);
         } else if let Err(error) = worker.work(&mut next_round).await {
@@ -65,6 +77,8 @@ pub async fn run((billing, metrics): (Billing, Arc<Metrics>)) {
 struct Worker {
     billing: Billing,
     metrics: Arc<Metrics>,
+    /// The end of the [`PAUSE`] after the last job.
+    pause_ends: Instant,
 }
 
 impl Worker {
@@ -72,7 +86,7 @@ impl Worker {
         self.billing.cluster.ledger(read)
     }
 
-    async fn work(&self, next_round: &mut Option<Instant>) -> Result<(), CommitError> {
+    async fn work(&mut self, next_round: &mut Option<Instant>) -> Result<(), CommitError> {
         if next_round.is_none_or(|due| due <= Instant::now()) {
             // A new leader may not have applied the settings yet. Without a quorum there is nothing to do.
             if self.billing.cluster.barrier().await.is_err() {
@@ -88,19 +102,22 @@ impl Worker {
         self.run_batch().await
     }
 
-    async fn run_batch(&self) -> Result<(), CommitError> {
+    async fn run_batch(&mut self) -> Result<(), CommitError> {
+        // Jobs that arrive during the pause join this batch.
+        sleep_until(self.pause_ends).await;
         // Every job of the batch was queued before any of the following fetches.
         let mut synced = BTreeSet::new();
         // Jobs from which nothing follows are deleted together. After a crash they run again, which is harmless.
         let mut finished = Transaction::default();
-        for (index, job) in self.ledger(|ledger| Job::due(ledger, BATCH_JOBS)).enumerate() {
-            if index > 0 && !matches!(&job.value.task, Task::Follow(id) if synced.contains(id)) {
-                sleep(PAUSE).await;
+        for job in self.ledger(|ledger| Job::due(ledger, BATCH_JOBS)) {
+            if !matches!(&job.value.task, Task::Follow(id) if synced.contains(id)) {
+                sleep_until(self.pause_ends).await;
             }
             if !works_here(&self.billing.cluster) {
                 break;
             }
             let mut next = self.attempt(&job.value, &mut synced).await;
+            self.pause_ends = Instant::now() + PAUSE;
             if next.is_empty() {
                 finished.delete(&job);
             } else {

@@ -4,7 +4,7 @@
 //!
 //! Reading order: [`config`]; [`keys`], [`keyed_hash`] and [`signer`] handle secrets, and [`sealing`] protects the key
 //! file; [`founding`] and [`joining`] create a node, and [`bootstrap`] does so without a command; [`documents`] and
-//! [`outbox`] keep the state of subjects in the ledger, and [`workers`] supervises their tasks.
+//! [`outbox`] keep the state of subjects in the ledger; [`workers`] supervises their tasks, and [`wakeups`] starts their rounds.
 
 pub mod backups;
 pub mod bootstrap;
@@ -31,5 +31,6 @@ pub mod signer;
 pub mod telemetry;
 pub mod tls;
 pub mod vendor_root;
+pub mod wakeups;
 pub mod workers;
 pub mod x509;

@@ -63,7 +63,8 @@ impl<T> Default for Schedule<T> {
 }
 
 impl<T: Scheduled> Schedule<T> {
-    const JOURNAL: Collection = T::JOURNAL.expect("an outbox has a journal");
+    /// It gets a document whenever the outbox changes.
+    pub const JOURNAL: Collection = T::JOURNAL.expect("an outbox has a journal");
 
     /// Updates the index from the ledger, and empties the journal.
     pub async fn refresh(&mut self, worker: &Worker) -> Result<(), CommitError> {

@@ -5,11 +5,13 @@
 
 use std::time::Duration;
 
+use licensing::document::Collection;
 use licensing::id::{DocumentId, Seq};
 use tokio::time::Instant;
-use usher_node::documents::{CommitError, Stored, Transaction};
+use usher_node::documents::{CommitError, Document, Stored, Transaction};
 use usher_node::http_client::shortened;
 use usher_node::outbox::{Schedule, Step, Worker, read, rows};
+use usher_node::wakeups::Wakeups;
 
 use super::connector::Connector;
 use super::health::Health;
@@ -18,7 +20,9 @@ use super::render::Letter;
 use super::settings::Settings;
 use super::smtp::{self, Composed, Ready};
 
-/// The pause between two looks at the outbox.
+const WOKEN_BY: &[Collection] = &[Schedule::<Message>::JOURNAL, Settings::COLLECTION];
+
+/// The longest pause between two looks at the outbox.
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// After this time the task looks at the outbox again, for more urgent mails.
@@ -29,9 +33,15 @@ const RECORD_TRIES: u32 = 20;
 
 /// Runs as long as the server.
 pub async fn run(worker: Worker) {
+    run_polling(worker, PAUSE).await;
+}
+
+/// The same with another interval for polling.
+pub async fn run_polling(worker: Worker, every: Duration) {
+    let mut wakeups = Wakeups::new(&worker.cluster, WOKEN_BY, every);
     let (mut schedule, mut connector) = (Schedule::default(), None);
     loop {
-        if !worker.leads_after(PAUSE).await {
+        if !wakeups.leads_after_wait().await {
             worker.metrics.outboxes().set_mails_pending(0);
             worker.metrics.outboxes().set_mail_failing(false);
         } else if let Err(error) = round(&worker, &mut schedule, &mut connector).await {

@@ -6,19 +6,24 @@ use std::time::Duration;
 
 use anyhow::Result;
 use futures::future::join_all;
+use licensing::document::Collection;
 use licensing::id::DocumentId;
 use licensing::ledger::Ledger;
 use tokio::task::{AbortHandle, JoinSet};
 use usher_node::documents::{Stored, Transaction};
 use usher_node::networks::Networks;
 use usher_node::outbox::{Schedule, Step, Worker, read};
+use usher_node::wakeups::Wakeups;
 
 use super::client::Clients;
 use super::delivery::{Attempt, Delivery, DeliveryState};
 use super::endpoint::Endpoint;
 use super::feed::Feed;
 
-/// The pause between two looks at the outbox.
+const WOKEN_BY: &[Collection] = &[Schedule::<Delivery>::JOURNAL];
+
+/// The longest pause between two looks at the outbox and the audit log. New audit records do not wake the task: seat
+/// calls write them, and they can be read only after the next checkpoint.
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// The maximum number of concurrent calls of one endpoint.
@@ -39,6 +44,12 @@ struct Sender {
 
 /// Runs as long as the server.
 pub async fn run((worker, allowed, proxy): (Worker, Networks, Option<String>)) {
+    run_polling(worker, allowed, proxy, PAUSE).await;
+}
+
+/// The same with another interval for polling.
+pub async fn run_polling(worker: Worker, allowed: Networks, proxy: Option<String>, every: Duration) {
+    let mut wakeups = Wakeups::new(&worker.cluster, WOKEN_BY, every);
     let mut sender = Sender {
         worker,
         clients: Arc::new(Clients::new(allowed, proxy)),
@@ -48,7 +59,7 @@ pub async fn run((worker, allowed, proxy): (Worker, Networks, Option<String>)) {
         running: BTreeMap::new(),
     };
     loop {
-        if !sender.worker.leads_after(PAUSE).await {
+        if !wakeups.leads_after_wait().await {
             sender.worker.metrics.outboxes().set_webhooks_pending(0);
         } else if let Err(error) = sender.round().await {
             tracing::warn!(%error, "could not update the webhook outbox");

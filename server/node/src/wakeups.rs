@@ -1,0 +1,72 @@
+//! Wakes a worker of the leader when its work is committed.
+//!
+//! The leader applies the commands of all nodes, so its ledger shows all work. Applying a command does nothing for this:
+//! the worker looks at the ledger, at a rate that does not depend on the number of commands.
+
+use std::time::Duration;
+
+use licensing::document::Collection;
+use licensing::id::Seq;
+use licensing::ledger::Ledger;
+use raft::Cluster;
+use tokio::time::{sleep, timeout};
+
+use crate::documents::works_here;
+
+/// The pause before each look at the ledger. Work that arrives together shares a round, and seat calls, which need the
+/// same lock, cannot cause more looks than this allows.
+const LOOK_AFTER: Duration = Duration::from_millis(50);
+
+/// How many documents of a collection are looked at. A worker with more than these is busy anyway.
+const DOCUMENTS_MAX: usize = 100;
+
+/// Decides when a worker begins its next round.
+pub struct Wakeups {
+    cluster: Cluster,
+    collections: &'static [Collection],
+    poll_every: Duration,
+    /// The last command before the latest round. Only later ones wake the worker, so work that it cannot do causes no loop.
+    seen: Seq,
+}
+
+impl Wakeups {
+    /// A document in one of the `collections` wakes the worker. Polling finds the rest: retries that have become due, and
+    /// the work of an earlier leader.
+    pub fn new(cluster: &Cluster, collections: &'static [Collection], poll_every: Duration) -> Self {
+        Self {
+            cluster: cluster.clone(),
+            collections,
+            poll_every,
+            seen: Seq::default(),
+        }
+    }
+
+    /// Waits for the next round, and returns whether this node should work then.
+    pub async fn leads_after_wait(&mut self) -> bool {
+        if works_here(&self.cluster) {
+            let _elapsed = timeout(self.poll_every, self.wait_for_document()).await;
+        } else {
+            sleep(self.poll_every).await;
+        }
+        self.seen = self.cluster.ledger(Ledger::seq);
+        works_here(&self.cluster)
+    }
+
+    async fn wait_for_document(&self) {
+        loop {
+            sleep(LOOK_AFTER).await;
+            let (seq, has_news) = self.cluster.ledger(|ledger| (ledger.seq(), self.has_news(ledger)));
+            if has_news {
+                return;
+            }
+            let _elapsed = self.cluster.wait_for_command(seq.next()).await;
+        }
+    }
+
+    fn has_news(&self, ledger: &Ledger) -> bool {
+        self.collections.iter().any(|collection| {
+            let mut first = ledger.documents(*collection, None).take(DOCUMENTS_MAX);
+            first.any(|document| document.revision > self.seen)
+        })
+    }
+}
