@@ -7,12 +7,16 @@
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod books;
+mod examples;
 mod fault;
 mod history;
 mod invariants;
 mod model;
 mod one_time;
+#[path = "../kit/ports.rs"]
+mod ports;
 mod vendor;
+mod waking;
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,4 +1,4 @@
-"""Decisions follow from amounts, and only from the lines of the license."""
+"""The amounts and lines of Stripe's objects reach the rules. tests/billing/examples has the cases of the rules."""
 
 import pytest
 
@@ -37,22 +37,6 @@ def test_an_add_on_does_not_move_the_end_and_its_refund_ends_nothing(vendor: Ven
     assert runs(sale) and not sale.seen()["alert"]
 
 
-def test_a_longer_add_on_gives_no_time(vendor: Vendor, stripe: Stripe) -> None:
-    sale = vendor.buy()
-    stripe.add_item(sale.subscription, stripe.add_price("Support", 500, "year"))
-    sale.at_stripe("DELETE")
-    assert sale.end() == sale.period_end()
-
-
-def test_a_refund_of_the_license_without_its_add_on_is_left_to_a_person(vendor: Vendor, stripe: Stripe) -> None:
-    sale = vendor.buy()
-    stripe.add_item(sale.subscription, stripe.add_price("Support", 500))
-    stripe.advance(32 * DAY)
-    refund(stripe, sale, amount=3 * 2900)
-    assert runs(sale)
-    assert sale.seen()["alert"] and "not the whole invoice" in sale.seen()["explanation"]
-
-
 def test_the_refund_of_a_second_payment_ends_nothing(vendor: Vendor, stripe: Stripe) -> None:
     sale = vendor.buy(price=vendor.yearly)
     first = stripe.last_charge(sale.subscription)
@@ -71,54 +55,28 @@ def test_a_lost_dispute_about_a_part_is_shown_and_ends_nothing(vendor: Vendor, s
     assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
 
 
-@pytest.mark.parametrize("how", ["refund", "credit", "invoiced credit", "credit note", "pause"])
+@pytest.mark.parametrize("how", ["credit", "credit note"])
 def test_an_early_end_with_money_back_ends_the_license(vendor: Vendor, stripe: Stripe, how: str) -> None:
     stripe.store.now -= 3 * DAY
     sale = vendor.buy(price=vendor.yearly)
     stripe.advance(2 * DAY)
-    if how == "pause":
-        sale.at_stripe("POST", "/pause")
-        assert sale.outcome() == ("paused", "LICENSE_SUSPENDED")
     if how == "credit note":
         stripe.store.all("invoice")[0]["post_payment_credit_notes_amount"] = 86523
-    is_prorated = how in ("credit", "invoiced credit")
-    sale.at_stripe("DELETE", "", {"prorate": is_prorated, "invoice_now": how == "invoiced credit"})
-    if how == "refund":
-        refund(stripe, sale, amount=86523)
+    sale.at_stripe("DELETE", "", {"prorate": how == "credit"})
     assert sale.outcome() == ("ended", "LICENSE_EXPIRED")
     assert sale.buyer.must("GET", f"/licenses/{sale.license}/billing")["can_buy"]
 
 
-def test_an_early_end_with_little_or_other_money_back_keeps_the_paid_time(vendor: Vendor, stripe: Stripe) -> None:
-    little, changed = sales = [vendor.buy(price=vendor.yearly) for _ in range(2)]
-    refund(stripe, little, amount=500)
-    changed.change(seats=30)
-    refund(stripe, changed)
-    for sale in sales:
-        sale.at_stripe("DELETE")
-        assert (sale.outcome(), sale.end()) == (("ended", "granted"), sale.period_end())
-    assert [sale.seen()["alert"] for sale in sales] == [True, False]
-
-
-def test_a_refund_as_goodwill_keeps_the_subscription_also_after_the_rule_changes(
-    vendor: Vendor, stripe: Stripe
-) -> None:
+def test_a_refund_as_goodwill_keeps_the_subscription(vendor: Vendor, stripe: Stripe) -> None:
     vendor.usher.must("PATCH", "/billing/settings", {"on_refund": "keep"})
-    kept, canceled, disputed = (vendor.buy() for _ in range(3))
-    for sale in (kept, canceled):
-        refund(stripe, sale)
-        assert runs(sale)
-    canceled.at_stripe("DELETE")
-    stripe.close_dispute(stripe.open_dispute(stripe.last_charge(disputed.subscription)), won=False)
-    assert (canceled.outcome(), disputed.outcome()) == (("ended", "LICENSE_EXPIRED"), ("refunded", "LICENSE_EXPIRED"))
-    vendor.usher.must("PATCH", "/billing/settings", {"on_refund": "end"})
-    assert runs(kept)
-
-
-@pytest.mark.parametrize("behaviour", ["void", "keep_as_draft"])
-def test_a_period_without_collection_is_licensed(vendor: Vendor, stripe: Stripe, behaviour: str) -> None:
     sale = vendor.buy()
-    sale.at_stripe("POST", "", {"pause_collection.behavior": behaviour})
+    refund(stripe, sale)
+    assert runs(sale)
+
+
+def test_a_period_without_collection_is_licensed(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy()
+    sale.at_stripe("POST", "", {"pause_collection.behavior": "void"})
     stripe.advance(65 * DAY)
     assert sale.end() == sale.period_end() + GRACE
     sale.at_stripe("POST", "", {"pause_collection": ""})
@@ -145,32 +103,3 @@ def test_a_renewal_that_stripe_cannot_finalize_shows_the_reason(vendor: Vendor, 
     assert not sale.seen()["alert"]
     stripe.advance(DAY)
     assert sale.seen()["alert"] and "location isn't recognized" in sale.seen()["explanation"]
-
-
-@pytest.mark.parametrize("days_since", [0, 40])
-def test_a_subscription_from_elsewhere_is_not_canceled_when_it_is_connected(
-    vendor: Vendor, stripe: Stripe, days_since: int
-) -> None:
-    id = vendor.subscribe_elsewhere(vendor.monthly, "Old")
-    stripe.close_dispute(stripe.open_dispute(stripe.last_charge(id)), won=False)
-    stripe.advance(days_since * DAY)
-    stripe.call("POST", f"/v1/subscriptions/{id}", {"metadata.usher_customer": vendor.customer()})
-    seen = vendor.subscriptions()[id]
-    assert (seen["status"], seen["license_id"], seen["alert"]) == ("active", None, True)
-
-
-def test_the_refund_of_what_the_balance_did_not_pay_ends_nothing(vendor: Vendor, stripe: Stripe) -> None:
-    sale = vendor.buy()
-    stripe.store.all("customer")[0]["balance"] = 500 - 3 * 2900
-    stripe.advance(32 * DAY)
-    refund(stripe, sale)
-    assert stripe.store.all("refund")[0]["amount"] == 500 and runs(sale)
-
-
-def test_a_pause_of_the_collection_does_not_waive_an_open_invoice(vendor: Vendor, stripe: Stripe) -> None:
-    sale = vendor.buy(price=vendor.yearly)
-    paid = sale.period_end()
-    stripe.set_card(sale.subscription, works=False)
-    stripe.advance(paid - stripe.store.now + DAY)
-    sale.at_stripe("POST", "", {"pause_collection.behavior": "void"})
-    assert sale.end() == paid + GRACE

@@ -1,4 +1,4 @@
-"""A license follows its subscription."""
+"""A license follows its subscription. tests/billing/examples has more cases of each rule, without a server."""
 
 from concurrent.futures import ThreadPoolExecutor
 from typing import Literal
@@ -34,92 +34,18 @@ def test_only_a_paid_renewal_extends_the_license(vendor: Vendor, stripe: Stripe)
     assert sale.end() == sale.period_end() + GRACE
 
 
-@pytest.mark.parametrize(("policy", "refusal"), [("end", "LICENSE_EXPIRED"), ("revoke", "LICENSE_REVOKED")])
-def test_a_full_refund_ends_license_and_subscription(usher: OneNode, stripe: Stripe, policy: str, refusal: str) -> None:
-    vendor = Vendor(usher, stripe, on_refund=policy)
+def test_a_full_refund_ends_license_and_subscription(usher: OneNode, vendor: Vendor, stripe: Stripe) -> None:
     admin = vendor.admin()
     other, sale = vendor.buy(admin), vendor.buy(admin)
     charge = stripe.last_charge(sale.subscription)
     stripe.call("POST", "/v1/refunds", {"charge": charge, "amount": 100})
     assert sale.outcome() == ("active", "granted")
     stripe.call("POST", "/v1/refunds", {"charge": charge})
-    assert sale.outcome() == ("refunded", refusal)
+    assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
     assert sale.at_stripe("GET")["status"] == "canceled"
     usher.must("PATCH", "/billing/settings", {"on_refund": "revoke"})
-    assert sale.outcome() == ("refunded", refusal)
+    assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
     assert other.outcome() == ("active", "granted")
-
-
-def test_refunding_an_earlier_period_or_added_seats_ends_nothing(vendor: Vendor, stripe: Stripe) -> None:
-    sale = vendor.buy()
-    first = stripe.last_charge(sale.subscription)
-    stripe.advance(sale.period_end() - stripe.store.now)
-    stripe.call("POST", "/v1/refunds", {"charge": first})
-    assert sale.outcome() == ("active", "granted"), "the renewal is still a draft"
-    stripe.advance(DAY)
-    sale.change(seats=5)
-    stripe.call("POST", "/v1/refunds", {"charge": stripe.last_charge(sale.subscription)})
-    sale.change(seats=90)
-    stripe.close_dispute(stripe.open_dispute(stripe.last_charge(sale.subscription)), won=False)
-    assert (sale.terms()["seats"]["limit"], sale.end()) == (5, sale.period_end() + GRACE)
-
-
-@pytest.mark.parametrize("how", ["refund", "dispute"])
-def test_periods_paid_with_the_credit_for_a_returned_payment_are_not_paid(
-    vendor: Vendor, stripe: Stripe, how: str
-) -> None:
-    monthly, yearly_again = sales = [vendor.buy(price=vendor.yearly) for _ in range(2)]
-    charges = [stripe.last_charge(sale.subscription) for sale in sales]
-    for sale in sales:
-        sale.change(price=vendor.monthly)
-    stripe.advance(40 * DAY)
-    vendor.settle()
-    yearly_again.change(price=vendor.yearly)
-    assert stripe.last_charge(yearly_again.subscription) not in charges, "the credit pays only most of it"
-    assert monthly.outcome() == ("active", "granted")
-    for sale, charge in zip(sales, charges, strict=True):
-        if how == "refund":
-            stripe.call("POST", "/v1/refunds", {"charge": charge})
-        else:
-            stripe.close_dispute(stripe.open_dispute(charge), won=False)
-        assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
-        assert sale.at_stripe("GET")["status"] == "canceled"
-
-
-def test_a_refund_ends_nothing_if_other_money_or_credit_paid_the_next_period(vendor: Vendor, stripe: Stripe) -> None:
-    upgraded, credited = sales = [vendor.buy() for _ in range(2)]
-    charges = [stripe.last_charge(sale.subscription) for sale in sales]
-    upgraded.change(price=vendor.yearly)
-    stripe.store.get("customer", credited.at_stripe("GET")["customer"])["balance"] = -10_000
-    stripe.advance(40 * DAY)
-    for sale, charge in zip(sales, charges, strict=True):
-        stripe.call("POST", "/v1/refunds", {"charge": charge})
-        assert (sale.outcome(), sale.end()) == (("active", "granted"), sale.period_end() + GRACE)
-
-
-@pytest.mark.parametrize("seats", [2, 4])
-def test_a_refund_ends_nothing_if_seats_changed_after_credit_had_paid(
-    vendor: Vendor, stripe: Stripe, seats: int
-) -> None:
-    sale = vendor.buy()
-    charge = stripe.last_charge(sale.subscription)
-    stripe.store.get("customer", sale.at_stripe("GET")["customer"])["balance"] = -6_000
-    stripe.advance(40 * DAY)
-    vendor.settle()
-    sale.change(seats=seats)
-    stripe.call("POST", "/v1/refunds", {"charge": charge})
-    assert (sale.outcome(), sale.at_stripe("GET")["status"]) == (("active", "granted"), "active")
-
-
-def test_a_lost_dispute_does_not_lift_the_suspension_for_an_open_one(usher: OneNode, stripe: Stripe) -> None:
-    sale = Vendor(usher, stripe, on_dispute="suspend").buy()
-    first = stripe.open_dispute(stripe.last_charge(sale.subscription))
-    stripe.advance(40 * DAY)
-    second = stripe.open_dispute(stripe.last_charge(sale.subscription))
-    stripe.close_dispute(first, won=False)
-    assert sale.outcome() == ("refunded", "LICENSE_SUSPENDED")
-    stripe.close_dispute(second, won=True)
-    assert sale.outcome() == ("refunded", "granted")
 
 
 @pytest.mark.parametrize(("policy", "answer"), [("end", "granted"), ("revoke", "LICENSE_REVOKED")])

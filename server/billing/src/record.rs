@@ -156,7 +156,7 @@ impl Record {
     }
 
     /// Why the vendor should look at it. `compared_at` is the end of the last comparison.
-    pub(crate) fn alert(&self, now: At, compared_at: Option<At>) -> Option<&str> {
+    pub fn alert(&self, now: At, compared_at: Option<At>) -> Option<&str> {
         let lost = match self.standing.state {
             State::Refunded => "A dispute was lost. The subscription ends, and only time that is still paid remains.",
             _ => "A dispute about a change, or about part of a payment, was lost. It does not end the subscription.",

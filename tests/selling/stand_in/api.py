@@ -150,7 +150,7 @@ ROUTES = [
         f"{CHANGE} payment_behavior cancel_at cancel_at_period_end metadata.* collection_method "
         "default_payment_method pause_collection pause_collection.behavior",
     ),
-    Route("subscription", "cancel", subscriptions.cancel, "prorate invoice_now"),
+    Route("subscription", "cancel", subscriptions.cancel, "prorate"),
     Route("subscription", "pause", subscriptions.pause, "bill_for.unused_time_from.type"),
     Route("subscription", "resume", subscriptions.resume),
     Route("subscription_item", "list", _list_items, "limit starting_after subscription"),

@@ -134,8 +134,7 @@ def _finalizes(store: Store, invoice: Json, subscription: Json) -> bool:
         store.emit("invoice.finalization_failed", invoice)
         return False
     behaviour = (subscription["pause_collection"] or {}).get("behavior")
-    if behaviour != "keep_as_draft":
-        finalize(store, invoice)
+    finalize(store, invoice)
     if behaviour == "void":
         void(store, invoice)
     return behaviour is None

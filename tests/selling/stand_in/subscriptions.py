@@ -83,6 +83,7 @@ def update(store: Store, subscription: Json, form: Form) -> Json:
         _change_item(store, subscription, form)
     subscription |= {name: form[name] for name in ("collection_method", "default_payment_method") if name in form}
     if "pause_collection" in form or "pause_collection.behavior" in form:
+        form.choice("pause_collection.behavior", "void")
         subscription["pause_collection"] = form.below("pause_collection") or None
     if "cancel_at_period_end" in form or "cancel_at" in form:
         if subscription["schedule"]:
@@ -114,8 +115,6 @@ def cancel(store: Store, subscription: Json, form: Form | None = None) -> Json:
     _require_running(subscription)
     if form and form.flag("prorate"):
         _credit_unused_time(store, subscription)
-    if form and form.flag("invoice_now"):
-        invoices.collect(store, _bill(store, subscription, [], "subscription_cycle"))
     set_status(store, subscription, "canceled")
     return subscription
 
