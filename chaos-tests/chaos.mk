@@ -70,4 +70,5 @@ chaos-tools:
 
 # `TARGET` is a fuzz target only when given on the command line; otherwise it is cargo's target folder.
 fuzz: ## Fuzz the parsers of outside input: MINUTES=n in total, JOBS=n in parallel, TARGET=name for one
+	@$(NEED) g++=c++
 	python3 chaos-tests/fuzz/run.py --minutes $(or $(MINUTES),10) --jobs $(JOBS) $(if $(filter command,$(firstword $(origin TARGET))),--target $(TARGET))

@@ -9,6 +9,9 @@ ONLY ?=
 CHOSEN = $(if $(ONLY),-k '$(ONLY)')
 # Only `make upgrade` builds the first release.
 SEALING_WITH_FIRST_RELEASE := tests/sealing/test_cluster.py::test_a_node_can_return_to_the_first_release_until_the_upgrade_is_finished
+# Unpacks Debian packages into a folder without installing them: $(call download_packages,FOLDER,PACKAGES).
+download_packages = ( [ "$$(id -u)" != 0 ] || apt-get update -qq; mkdir -p $(1) && cd $(1); apt-get download -qq $(2); \
+	for package in *.deb; do dpkg -x "$$package" . && rm "$$package"; done )
 
 $(KIT): tests/kit/pyproject.toml $(VENV)/.installed
 	@$(NEED) --optional iproute2=ip
@@ -17,14 +20,14 @@ $(KIT): tests/kit/pyproject.toml $(VENV)/.installed
 
 ##@ Suites
 
-kit: $(KIT) ## Test the test kit: its namespaces, its ports and its report of skipped tests
+kit: network-namespace $(KIT) ## Test the test kit: its namespaces, its ports and its report of skipped tests
 	$(PYTEST) tests/kit
 
 python-check: $(KIT)
 	cd sdk/python && ../../$(VENV)/bin/mypy
 	$(VENV)/bin/mypy
 
-coditect: build $(CODITECT_VENV)/.installed ## Check and test the example application with real nodes
+coditect: network-namespace build $(CODITECT_VENV)/.installed ## Check and test the example application with real nodes
 	cd examples/coditect && export PATH="$(CURDIR)/$(CODITECT_VENV)/bin:$$PATH" USHER=$(USHER) && \
 		mypy && $(ISOLATED) $(CODITECT_TESTS)
 
@@ -33,7 +36,7 @@ CONDA_llama := 'llama.cpp ==9222 cpu*'
 CONDA_ollama := 'ollama 0.24.* cpu*'
 TINY_MODEL := $(VENV)/tiny-model
 
-coditect-models: $(CODITECT_VENV)/.installed $(VENV)/kubernetes/llama.installed $(VENV)/kubernetes/ollama.installed $(TINY_MODEL)/.downloaded ## Test the example application with a real llama-server and Ollama, without a network
+coditect-models: network-namespace $(CODITECT_VENV)/.installed $(VENV)/kubernetes/llama.installed $(VENV)/kubernetes/ollama.installed $(TINY_MODEL)/.downloaded ## Test the example application with a real llama-server and Ollama, without a network
 	cd examples/coditect && export TINY_MODEL=$(abspath $(TINY_MODEL))/files \
 		LLAMA=$(abspath $(VENV))/kubernetes/llama/bin/llama-server OLLAMA=$(abspath $(VENV))/kubernetes/ollama/bin/ollama && \
 		$(ISOLATED) $(abspath $(CODITECT_VENV))/bin/pytest --quiet tests/real_models.py $(CHOSEN)
@@ -58,20 +61,20 @@ reference: build $(KIT) ## Write docs/openapi.json and the generated parts of do
 	cargo test --locked --quiet --workspace --test reference
 	$(PYTEST) tests/watch -k reference_of_metrics
 
-verifiers: build $(KIT) ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n
+verifiers: network-namespace build $(KIT) ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n
 	INPUTS=$(INPUTS) CHANGES=$(CHANGES) SEED=$(SEED) $(PYTEST) -rP tests/verifiers
 
 bench-audit: $(VENV)/.installed ## Measure the verification of an audit export: RECORDS=n
 	$(RELEASE)
 	PYTHONPATH=packaging/scripts $(PYTHON) -m tests.verifiers.speed $(TARGET)/release/usher $(or $(RECORDS),10000000)
 
-sites: build released $(KIT) ## Test a vendor and its sites in separate networks: grants, renewals, copies
+sites: network-namespace build released $(KIT) ## Test a vendor and its sites in separate networks: grants, renewals, copies
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites $(CHOSEN)
 
-pools: build $(KIT) ## Run jobs that share cores while the leader is killed, and released SDKs beside them
+pools: network-namespace build $(KIT) ## Run jobs that share cores while the leader is killed, and released SDKs beside them
 	$(PYTEST) tests/pools $(CHOSEN)
 
-moving: libreoffice build $(KIT) ## Import what a real LibreOffice saves in three locales, and workbooks at the limits
+moving: network-namespace libreoffice build $(KIT) ## Import what a real LibreOffice saves in three locales, and workbooks at the limits
 	$(PYTEST) tests/moving $(CHOSEN)
 
 libreoffice:
@@ -80,7 +83,7 @@ libreoffice:
 compat: build $(KIT) ## Check that this build keeps the surface and the data of every release
 	$(PYTEST) tests/compat $(CHOSEN)
 
-upgrade: build $(KIT) ## Upgrade a cluster from each release to this build under load, and back: QUICK=1 for one way
+upgrade: network-namespace build $(KIT) ## Upgrade a cluster from each release to this build under load, and back: QUICK=1 for one way
 	for release in $(RELEASES); do released=$$(bash tests/upgrade/build-release.sh $$release); \
 		RELEASED=$$released $(PYTEST) tests/upgrade -k $(if $(QUICK),one_way,back_and_forth); done
 	RELEASED=$(FIRST_RELEASE) $(PYTEST) $(SEALING_WITH_FIRST_RELEASE)
@@ -92,35 +95,31 @@ released:
 upgrade-quick: build released $(KIT)
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k one_way
 
-drill: build $(KIT) ## Delete the data of three nodes under load, and restore it from a scheduled backup
+drill: network-namespace build $(KIT) ## Delete the data of three nodes under load, and restore it from a scheduled backup
 	$(PYTEST) tests/backup/test_drill.py
 
-buckets: build $(KIT) $(VENV)/kubernetes/s3.installed ## Test backups to MinIO, and to S3 and Google Cloud Storage against moto, without a network
+buckets: network-namespace $(VENV)/kubernetes/s3.installed build $(KIT) ## Test backups to MinIO, and to S3 and Google Cloud Storage against moto, without a network
 	python3 -m venv $(VENV)/buckets
 	$(VENV)/buckets/bin/python $(PIP_INSTALL) --requirement tests/backup/requirements.txt --editable tests/kit
 	USHER=$(USHER) MINIO=$(abspath $(VENV))/kubernetes/s3/bin/minio \
 		$(ISOLATED) $(VENV)/buckets/bin/python -m pytest --quiet tests/backup/test_moto.py tests/backup/test_minio.py
 
-sealing: build $(KIT) ## Test sealed keys on real nodes with a stand-in for Cloud KMS, without a network
+sealing: network-namespace build $(KIT) ## Test sealed keys on real nodes with a stand-in for Cloud KMS, without a network
 	$(PYTEST) tests/sealing --deselect $(SEALING_WITH_FIRST_RELEASE) $(CHOSEN)
 
-watch: promtool build $(KIT) ## Test the alert rules, the logs, `usher doctor`, the support bundle and the runbook
+watch: network-namespace promtool build $(KIT) ## Test the alert rules, the logs, `usher doctor`, the support bundle and the runbook
 	$(PYTEST) tests/watch $(CHOSEN)
 
-prometheus: promtool build $(KIT) ## Fire alerts and query the dashboard in a real Prometheus: OUT=picture.svg
+prometheus: network-namespace promtool build $(KIT) ## Fire alerts and query the dashboard in a real Prometheus: OUT=picture.svg
 	OUT=$(or $(OUT),$(TARGET)/dashboard.svg) $(PYTEST) -rP tests/watch/prometheus.py
 
 # Unpacked, because an installed package would start a service. Debian 13 has promtool in a separate package.
 watch prometheus promtool: export PATH := $(PATH):$(CURDIR)/$(VENV)/prometheus/usr/bin
 promtool:
-	@if ! command -v promtool > /dev/null && command -v apt-get > /dev/null; then \
-		[ "$$(id -u)" != 0 ] || apt-get update -qq; \
-		mkdir -p $(VENV)/prometheus && cd $(VENV)/prometheus; \
-		apt-get download -qq prometheus $$(apt-cache pkgnames promtool | grep -x promtool); \
-		for package in *.deb; do dpkg -x "$$package" . && rm "$$package"; done; \
-	fi
+	@if ! command -v promtool > /dev/null; then \
+		$(call download_packages,$(VENV)/prometheus,prometheus $$(apt-cache pkgnames promtool | grep -x promtool)); fi
 
-schema: build $(SCHEMA_VENV)/.installed ## Test the API with requests from the OpenAPI document: SEED=n EXAMPLES=n MINUTES=n
+schema: network-namespace build $(SCHEMA_VENV)/.installed ## Test the API with requests from the OpenAPI document: SEED=n EXAMPLES=n MINUTES=n
 	USHER=$(USHER) SEED=$(SEED) EXAMPLES=$(EXAMPLES) MINUTES=$(MINUTES) $(ISOLATED) $(SCHEMA_VENV)/bin/python -m pytest --quiet tests/schema
 
 e2e: build $(KIT) ## Run the scenarios of `make demo` without a terminal

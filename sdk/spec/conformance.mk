@@ -5,6 +5,7 @@
 SDKS ?= python rust c cpp $(LANGUAGES)
 # The SDKs that wrap the Rust client. They run only the cases that are marked for them, unless ALL is set.
 WRAPPERS := c cpp dotnet java node
+ALL ?=
 # Cases wait for programs and servers, so more of them run at once than there are cores.
 WORKERS ?= 3
 # The command line of each SDK's driver. bindings.mk has the others.

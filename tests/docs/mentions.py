@@ -13,7 +13,7 @@ def is_known(root: Path, usher: Path, command: str) -> bool:
     program, *words = command.split()
     if program == "make":
         makefile, script = (root / "Makefile").read_text(), (root / "bench/measure.sh").read_text()
-        makefile += "".join(included.read_text() for included in [*root.glob("*/*.mk"), *root.glob("sdk/*/*.mk")])
+        makefile += "".join(included.read_text() for included in [*root.glob("*/*.mk"), *root.glob("*/*/*.mk")])
         settings = [word.partition("=")[0] for word in words if "=" in word]
         return re.search(rf"^{words[0]}:", makefile, re.MULTILINE) is not None and all(
             re.search(rf"^{name} *\??=", makefile + script, re.MULTILINE) for name in settings

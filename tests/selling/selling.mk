@@ -5,19 +5,15 @@ SELLING_JOBS ?= 4
 
 ##@ Suites
 
-selling: $(CONSOLE) build selling-tools chromium postfix ## Test buying, billing, mail and webhooks with a stand-in for Stripe, without a network
+selling: network-namespace chromium postfix selling-tools $(CONSOLE) build ## Test buying, billing, mail and webhooks with a stand-in for Stripe, without a network
 	$(WEB) $(PYTEST) --numprocesses $(SELLING_JOBS) --dist loadgroup ../tests/selling $(CHOSEN)
 
 # Unpacked, because an installed package would replace the machine's mail server. Only its libraries are installed.
 postfix:
-	@if [ ! -e $(VENV)/postfix/.unpacked ] && $(CAN_INSTALL); then \
-		apt-get update -qq; \
-		libraries=$$(apt-cache depends postfix | sed -n 's/^ *Depends: \(lib.*\)/\1/p'); \
-		$(APT_INSTALL) --no-upgrade openssl $$libraries > /dev/null; \
-		mkdir -p $(VENV)/postfix && cd $(VENV)/postfix; \
-		apt-get download -qq postfix sasl2-bin libsasl2-modules libsasl2-modules-db; \
-		for package in *.deb; do dpkg -x "$$package" . && rm "$$package"; done; \
-		touch .unpacked; \
+	@if [ ! -e $(VENV)/postfix/.unpacked ]; then \
+		$(call download_packages,$(VENV)/postfix,postfix sasl2-bin libsasl2-modules libsasl2-modules-db); \
+		$(NEED) openssl $$(apt-cache depends postfix | sed -n 's/^ *Depends: \(lib.*\)/\1/p'); \
+		touch $(VENV)/postfix/.unpacked; \
 	fi
 
 selling-check: selling-tools
