@@ -3,6 +3,8 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
+# Prerequisites are listed in the order in which they must be made. cargo and the tests use all cores anyway.
+.NOTPARALLEL:
 
 include scripts/release.mk
 
@@ -76,7 +78,11 @@ NEED := $(CURDIR)/scripts/need.sh
 create_venv = test -x $(1)/bin/pip || { python3 -c 'import ensurepip' 2> /dev/null || $(NEED) python3-venv; python3 -m venv $(1); }
 # The files at or below some paths. Git is not asked, because a source archive has none.
 files_in = $(shell find $(1) -name node_modules -prune -o -name dist -prune -o -type f -print)
-RUN_TIER = @python3 tests/runner/run.py tests/runner/tiers.toml $@ $(TARGET)
+define RUN_TIER
+$(if $(ONLY)$(FILTER)$(CLAIM),$(error ONLY, FILTER and CLAIM choose tests of one suite, as in: make python ONLY=offline))
+@scripts/requirements.sh 3.11
+@MAKEFLAGS= python3 tests/runner/run.py tests/runner/tiers.toml $@ $(TARGET)
+endef
 
 include tests/suites.mk
 
@@ -95,7 +101,8 @@ demo: demo-build ## Run the main licensing scenarios on three local nodes
 	@$(DEMO_VENV)/bin/python examples/demo/walk.py $(USHER)
 	@if [ -t 0 ] && [ -t 1 ]; then exec $(USHER) demo; fi
 
-demo-build: requirements ## Build target/demo/usher, a link to the debug build, and install the Python SDK in .venv/demo
+demo-build: ## Build target/demo/usher, a link to the debug build, and install the Python SDK in .venv/demo
+	@scripts/requirements.sh 3.9
 	@echo "[1/3] Installing the Python SDK"
 	@$(MAKE) --no-print-directory --silent $(DEMO_VENV)/.installed
 	@echo "[2/3] Building the console"
@@ -104,15 +111,13 @@ demo-build: requirements ## Build target/demo/usher, a link to the debug build, 
 	@$(DEBUG_BUILD) --bin usher
 	@mkdir -p $(TARGET)/demo && ln -sf ../debug/usher $(TARGET)/demo/usher
 
-requirements:
-	@scripts/requirements.sh
-
 $(DEMO_VENV)/.installed: sdk/python/pyproject.toml tests/kit/pyproject.toml
 	$(call create_venv,$(DEMO_VENV))
 	$(DEMO_VENV)/bin/python $(PIP_INSTALL) --editable sdk/python --editable tests/kit
 	touch $@
 
-build: requirements ## Build the server, target/debug/usher, and the simulation
+build: ## Build the server, target/debug/usher, and the simulation
+	@$(NEED) gcc=cc
 	$(DEBUG_BUILD) --bins --quiet
 
 clean: ## Remove all build output
@@ -121,16 +126,16 @@ clean: ## Remove all build output
 
 ##@ Tests
 
-test: requirements ## Run the lints and the main tests; needs no root
+test: ## Run the lints and the main tests; needs no root
 	$(RUN_TIER)
 
-test-failed: requirements ## Repeat the stages that have not passed
+test-failed: ## Repeat the stages that have not passed
 	$(RUN_TIER)
 
-test-more: requirements ## Run the other suites of CI: types, browser, selling, all SDKs, faults; installs their tools as root
+test-more: ## Run the other suites of CI: types, browser, selling, all SDKs, faults; installs their tools as root
 	$(RUN_TIER)
 
-test-all: requirements ## Run `test`, `test-more` and the tests that take hours; needs root
+test-all: ## Run `test`, `test-more` and the tests that take hours; needs root
 	$(RUN_TIER)
 
 test-quick: test
@@ -170,12 +175,15 @@ python-versions: build ## Run the SDK's tests on each supported Python that is i
 billing-histories: ## Check the invariants of billing in 10,000 random histories
 	HISTORIES=10000 cargo test --locked --workspace --test billing -- --nocapture
 
-coverage: nextest $(KIT) ## Measure the line coverage of each crate and of the SDK
+coverage: $(KIT) ## Measure the line coverage of each crate and of the SDK
 	bash tests/runner/coverage.sh
 
 ##@ Lints
 
-check: lint tidy python-check selling-check web-check clippy sdk-check c-check bindings-check ## Check formatting, lints and types; changes nothing
+check-tools:
+	@$(NEED) $(C_LIBRARY_PACKAGES) g++=c++ clang-format=clang-format clang-tidy=clang-tidy checkstyle=checkstyle
+
+check: check-tools lint tidy python-check selling-check web-check clippy sdk-check c-check bindings-check ## Check formatting, lints and types; changes nothing
 
 lint: tools ## Check formatting, links, and the lints that compile nothing
 	cargo fmt --all --check
@@ -195,16 +203,17 @@ tidy: ## Check the rules for wording and imports
 clippy: ## Run clippy on the server and its tests
 	cargo clippy --locked --workspace --all-targets --quiet -- -D warnings
 
-fix: tools bindings-fix ## Format the code and apply automatic fixes
+fix: tools ## Format the code and apply automatic fixes
 	cargo fmt --all
 	cargo fmt --manifest-path sdk/Cargo.toml --all
 	cargo fmt --manifest-path bench/peers/Cargo.toml --all
 	cargo fmt --manifest-path chaos-tests/fuzz/Cargo.toml
 	rustfmt --edition 2024 $(RECORDER)
-	cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 	$(VENV)/bin/ruff format $(PYTHON_SOURCES)
 	$(VENV)/bin/ruff check --fix $(PYTHON_SOURCES)
-	@if [ -d web-ui/node_modules ]; then $(WEB) npm run --silent fix; fi
+	$(WEB) npm run --silent fix
+	cargo clippy --locked --workspace --all-targets --fix --allow-dirty --allow-staged --allow-no-vcs
+	@$(MAKE) --no-print-directory bindings-fix || echo "All is formatted except the SDKs for .NET, Java and Node.js."
 
 ##@ Console
 

@@ -10,8 +10,9 @@ STORM = $(OWN_MOUNTS) $(CHAOS) --usher $(USHER) storm --label "$$(git describe -
 	$(if $(SEED),--seed $(SEED)) $(if $(RESULTS),--results $(abspath $(RESULTS)))
 
 SEEDS ?= 12
-# The seeds after these that find a planted bug, from the table that `make planted` writes.
-LATE_SEEDS = $(shell awk -F '|' '/ caught by . seeds /,/^$$/ { if ($$5 + 0 > $(SEEDS)) print $$5 }' chaos-tests/README.md | sort -nu)
+# The seeds that find the planted bugs, from the table that `make planted` writes. `make sim` adds those beyond SEEDS.
+PLANTED_SEEDS = $(or $(shell awk -F '|' '/ caught by . seeds /,/^$$/ { if ($$5 + 0) print $$5 }' chaos-tests/README.md | sort -nu), \
+	$(error chaos-tests/README.md has no table of planted bugs with the columns "caught by" and "seeds"))
 # Build profile of the simulation: `dev` compiles faster, `simulation` runs twice as fast.
 PROFILE ?= dev
 JOBS ?= $(shell nproc)
@@ -35,7 +36,7 @@ sim: build ## Run seeds of the deterministic simulation: SEEDS=n FROM=seed JOBS=
 	$(SIMULATE) twice $(FROM) 2
 	$(SIMULATE) many $(FROM) $(SEEDS) --jobs $(JOBS) \
 		$(if $(RESULTS),--results $(abspath $(RESULTS)) --label $(shell git describe --always --dirty))
-	$(if $(filter 1,$(FROM)),printf '%s\n' $(LATE_SEEDS) | xargs -r -P $(JOBS) -I SEED $(SIMULATE) many SEED 1)
+	$(if $(filter 1,$(FROM)),printf '%s\n' $(PLANTED_SEEDS) | awk '$$1 > $(SEEDS)' | xargs -r -P $(JOBS) -I SEED $(SIMULATE) many SEED 1)
 
 disasters: build ## Run seeds with a recovery, a cloned node or a reverted disk: SEEDS=n FROM=seed JOBS=n
 	$(SIMULATE) --disasters twice $(FROM) 1

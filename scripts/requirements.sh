@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Checks what `make demo` and `make test` need, and names all that is missing. As root, it installs the Debian packages.
+# Usage: requirements.sh OLDEST_PYTHON
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
@@ -19,8 +20,8 @@ cc -E -include stdio.h -x c /dev/null > /dev/null 2>&1 || packages+=(libc6-dev)
 python3 -c 'import ensurepip' 2> /dev/null || packages+=(python3-venv)
 scripts/need.sh "${packages[@]}" || status=$?
 
-if command -v python3 > /dev/null && ! python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))'; then
-    missing "Python 3.11 or later is needed, but python3 is $(python3 --version)."
+if command -v python3 > /dev/null && ! python3 -c "import sys; sys.exit(sys.version_info < (${1/./, }))"; then
+    missing "Python $1 or later is needed, but python3 is $(python3 --version)."
 fi
 
 if ! command -v cargo > /dev/null; then

@@ -10,8 +10,8 @@ CHOSEN = $(if $(ONLY),-k '$(ONLY)')
 # Only `make upgrade` builds the first release.
 SEALING_WITH_FIRST_RELEASE := tests/sealing/test_cluster.py::test_a_node_can_return_to_the_first_release_until_the_upgrade_is_finished
 # Unpacks Debian packages into a folder without installing them: $(call download_packages,FOLDER,PACKAGES).
-download_packages = ( [ "$$(id -u)" != 0 ] || apt-get update -qq; mkdir -p $(1) && cd $(1); apt-get download -qq $(2); \
-	for package in *.deb; do dpkg -x "$$package" . && rm "$$package"; done )
+download_packages = ( [ "$$(id -u)" != 0 ] || flock "$$(command -v apt-get)" apt-get update -qq; \
+	mkdir -p $(1) && cd $(1); apt-get download -qq $(2); for package in *.deb; do dpkg -x "$$package" . && rm "$$package"; done )
 
 $(KIT): tests/kit/pyproject.toml $(VENV)/.installed
 	@$(NEED) --optional iproute2=ip

@@ -14,6 +14,9 @@ DRIVER_rust ?= $(TARGET)/sdk/debug/examples/driver
 DRIVER_c ?= $(C_PROGRAMS)/driver-c
 DRIVER_cpp ?= $(C_PROGRAMS)/driver-cpp
 
-conformance: build $(KIT) $(if $(filter rust,$(SDKS)),sdk-build) $(if $(filter c cpp,$(SDKS)),c-build) $(patsubst %,%-build,$(filter dotnet java node,$(SDKS))) ## Run the cases that the SDKs share: SDKS="python rust" ONLY=pattern ALL=1
+conformance-tools:
+	@$(NEED) $(if $(filter c cpp,$(SDKS)),$(C_TEST_PACKAGES)) $(foreach sdk,$(SDKS),$(PACKAGES_$(sdk)))
+
+conformance: conformance-tools $(patsubst %,%-tools,$(filter dotnet java node,$(SDKS))) build $(KIT) $(if $(filter rust,$(SDKS)),sdk-build) $(if $(filter c cpp,$(SDKS)),c-build) $(patsubst %,%-build,$(filter dotnet java node,$(SDKS))) ## Run the cases that the SDKs share: SDKS="python rust" ONLY=pattern ALL=1
 	SDKS='$(SDKS)' WRAPPERS='$(if $(ALL),,$(WRAPPERS))' $(foreach sdk,$(SDKS),DRIVER_$(sdk)='$(DRIVER_$(sdk))') \
 		$(PYTEST) --numprocesses $(WORKERS) --dist worksteal sdk/spec/conformance $(CHOSEN)

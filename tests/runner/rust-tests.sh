@@ -7,4 +7,6 @@ at_once=$((2 * $(nproc)))
 if cargo nextest --version > /dev/null 2>&1; then
     exec cargo nextest run --locked --workspace --tests --no-fail-fast --test-threads $at_once -E "${1:-all()}"
 fi
-exec cargo test --locked --workspace --tests --no-fail-fast --quiet -- --test-threads $at_once
+# A test program that hangs is ended. It has named its slow tests by then.
+exec cargo test --locked --workspace --tests --no-fail-fast --quiet \
+    --config "target.'cfg(all())'.runner = 'timeout --foreground --verbose 20m'" -- --test-threads $at_once

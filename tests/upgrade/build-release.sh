@@ -13,6 +13,7 @@ if [ ! -x "$folder/usher" ]; then
     fi
     mkdir -p "$folder/source"
     git archive "$1" | tar --extract --directory "$folder/source"
+    cp rust-toolchain.toml "$folder/source"
     # Under another name, so that it does not replace today's binary, which tests may be using.
     mkdir -p "$folder/source/src/bin"
     mv "$folder/source/src/main.rs" "$folder/source/src/bin/usher-released.rs"

@@ -1,7 +1,7 @@
 //! Flips one bit in every sector of every file. The node must then find exactly what was written, or report an error
 //! that names the file and says what to do. A damaged snapshot is removed, because the state contains the same data.
 //!
-//! `FLIPS=5000 cargo nextest run -p storage --run-ignored only flips_for_long --no-capture` flips every bit of every
+//! `FLIPS=5000 cargo test --test claims flips_for_long -- --ignored --nocapture` flips every bit of every
 //! database's header, a bit of every sector, and this many more, and prints the results.
 
 use std::collections::BTreeMap;

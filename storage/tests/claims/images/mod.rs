@@ -2,7 +2,7 @@
 //! during recovery, and opened once more. No acknowledged data may be lost, no other data may appear, and every file
 //! must open.
 //!
-//! `CRASH_IMAGES=20000 cargo nextest run -p storage --run-ignored only crash_images_for_long --no-capture` runs longer,
+//! `CRASH_IMAGES=20000 cargo test --test claims crash_images_for_long -- --ignored --nocapture` runs longer,
 //! with as many new scripts as necessary, and prints the results.
 
 pub(crate) mod check;
