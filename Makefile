@@ -193,7 +193,7 @@ lint: tools ## Check formatting, links, and the lints that compile nothing
 	rustfmt --edition 2024 --check $(RECORDER)
 	$(VENV)/bin/ruff format --check $(PYTHON_SOURCES)
 	$(VENV)/bin/ruff check $(PYTHON_SOURCES)
-	$(WEB) npx biome check .
+	@$(MAKE) --no-print-directory web-lint
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --check
 	$(PYTHON) -m pytest --quiet tests/docs/test_links.py
 
@@ -217,7 +217,10 @@ fix: tools ## Format the code and apply automatic fixes
 
 ##@ Console
 
-web: console web-check web-test ## Build the console; run its lints, type checks and unit tests
+web: console web-lint web-check web-test ## Build the console; run its lints, type checks and unit tests
+
+web-lint: web-ui/node_modules/.installed
+	$(WEB) npx biome check .
 
 web-check: web-ui/node_modules/.installed
 	$(WEB) npm run --silent check
