@@ -201,7 +201,7 @@ tidy: ## Check the rules for wording and imports
 	cargo test --locked --quiet --package tidy
 
 clippy: ## Run clippy on the server and its tests
-	cargo clippy --locked --workspace --all-targets --quiet -- -D warnings
+	cargo clippy --locked --workspace --all-targets --keep-going --quiet -- -D warnings
 
 fix: tools ## Format the code and apply automatic fixes
 	cargo fmt --all

@@ -95,11 +95,11 @@ impl Listener for Gated {
 /// Copies bytes in both directions until one side is closed. It awaits `before_forwarding` for the bytes of the caller.
 async fn carry<F: Future<Output = ()>>(
     caller: BoxStream,
-    called: BoxStream,
+    receiver: BoxStream,
     before_forwarding: impl Fn() -> F,
 ) -> io::Result<()> {
     let (mut requests, mut to_caller) = tokio::io::split(caller);
-    let (mut answers, mut onward) = tokio::io::split(called);
+    let (mut answers, mut onward) = tokio::io::split(receiver);
     let forward = async {
         let mut bytes = vec![0; BUFFER_BYTES];
         loop {
