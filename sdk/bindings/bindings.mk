@@ -86,6 +86,7 @@ TESTS_java = javac -d $(@D) -cp $(JAVA_PATH):$(JUNIT) --release 11 -encoding UTF
 TESTS_node = tar --extract --strip-components 1 --directory $(@D) --file $(PACKED)/usher-client-$(SDK_VERSION).tgz && \
 	cp -r sdk/node/test sdk/node/sample $(@D)
 $(foreach language,dotnet java node,$(eval $(call binding,$(language))))
+.PHONY: dotnet-build java-build node-build
 
 sdk-bindings: bindings-tools $(KIT) build $(LANGUAGES:%=%-build) ## Test the SDKs for .NET, Java and Node.js, and their packages: LANGUAGES="java node" ONLY=pattern
 	$(WITH_NODE) LANGUAGES='$(LANGUAGES)' BINDINGS=$(BINDINGS) PACKAGES=$(PACKED) SDK_VERSION=$(SDK_VERSION) JUNIT=$(JUNIT) \
