@@ -34,6 +34,14 @@ def watch_input(done: queue.SimpleQueue[None]) -> None:
     done.put(None)
 
 
+def wait(done: queue.SimpleQueue[None]) -> None:
+    # Python runs a handler only between statements. A signal that arrives just before a wait, or at another thread,
+    # does not interrupt that wait.
+    while True:
+        with contextlib.suppress(queue.Empty):
+            return done.get(timeout=0.1)
+
+
 def main() -> int:
     # An Event would deadlock if a signal arrives while this thread holds its lock.
     done: queue.SimpleQueue[None] = queue.SimpleQueue()
@@ -44,7 +52,7 @@ def main() -> int:
         seat = usher_client.seat(on_state=lambda change: say("state", state=change.state.value))
         with seat:
             say("held", state=seat.state.value, session=seat.session, gpu=seat.entitlement("gpu"))
-            done.get()
+            wait(done)
         say("released")
         return 0
     except usher_client.UsherError as error:

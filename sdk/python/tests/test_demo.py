@@ -52,6 +52,26 @@ def test_an_application_ends_at_the_end_of_its_input(realtime: FakeUsher) -> Non
     assert calls(realtime) == ["acquire", "release"]
 
 
+def test_an_application_ends_after_a_signal_that_does_not_interrupt_its_wait(realtime: FakeUsher) -> None:
+    at_another_thread = """
+import signal, sys, threading, time
+def send():
+    while "held" not in said:
+        time.sleep(0.01)
+    time.sleep(0.2)
+    signal.pthread_kill(threading.get_ident(), signal.SIGTERM)
+said = []
+app.say = lambda event, **_: said.append(event)
+threading.Thread(target=send).start()
+app.main()
+"""
+    program = Program(
+        f"import sys; sys.path.insert(0, {str(DEMO)!r}); import app{at_another_thread}", realtime.environment
+    )
+    eventually(lambda: calls(realtime) == ["acquire", "release"])
+    assert program.end()[0] == 0
+
+
 def test_concurrent_output_of_an_application_stays_in_separate_lines(realtime: FakeUsher) -> None:
     many = f"""
 import sys; sys.path.insert(0, {str(DEMO)!r})
