@@ -4,6 +4,9 @@
 //! away, because a data directory somewhere has these bytes. `UPDATE_FROZEN=1 cargo test --workspace --test ledger frozen`
 //! adds lines for variants that have none yet.
 
+#[path = "../released/recorder/variants.rs"]
+mod variants;
+
 use std::collections::BTreeMap;
 use std::fmt::{Debug, Write};
 use std::fs;
@@ -12,6 +15,7 @@ use std::path::PathBuf;
 use licensing::row::{Row, Table};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use variants::variants;
 
 use crate::examples;
 use crate::examples::variant_name;
@@ -134,32 +138,12 @@ fn encoded<N: ToString, T: Serialize + DeserializeOwned + Debug + PartialEq>(exa
     examples.into_iter().map(encode).collect()
 }
 
-/// The first byte of an enum is its variant's number. The numbers of the examples run from 0 without a gap, and the next
-/// number is no variant: so none was forgotten here.
+/// The first byte of an enum is its variant's number.
 fn check_every_variant_is_there<N, T: Serialize + DeserializeOwned>(examples: &[(N, T)]) {
-    let numbers: Vec<u8> = examples
-        .iter()
-        .map(|(_, example)| postcard::to_stdvec(example).unwrap()[0])
-        .collect();
-    let count = u8::try_from(numbers.len()).unwrap();
-    assert_eq!(
-        numbers,
-        (0..count).collect::<Vec<_>>(),
-        "one example for each variant, in their order"
-    );
-    assert!(!is_variant::<T>(count), "variant {count} has no example");
-    assert!(
-        is_variant::<T>(count - 1),
-        "the question tells variants from other numbers"
-    );
-}
-
-/// Whether an enum has a variant of this number.
-fn is_variant<T: DeserializeOwned>(number: u8) -> bool {
-    let mut bytes = vec![0; 4_096];
-    bytes[0] = number;
-    // Zeros are a value of every type here, so what fails is the number.
-    postcard::take_from_bytes::<T>(&bytes).is_ok()
+    let number = |(_, example): &(N, T)| usize::from(postcard::to_stdvec(example).unwrap()[0]);
+    let names = variants::<T>();
+    let present: Vec<_> = examples.iter().map(|example| names[number(example)]).collect();
+    assert_eq!(present, names, "one example for each variant, in their order");
 }
 
 fn check_file(file: &str, examples: &Examples) {

@@ -205,7 +205,7 @@ fn plans(log: &mut Recording) {
         name: text(200),
         ..plan(2, "")
     };
-    valid.terms.entitlements = entitlements(256 - "usher".len() - 63);
+    valid.terms.entitlements = entitlements(4_096 - "usher".len() - 63);
     log.refuse_each(
         &valid,
         &[
@@ -213,7 +213,7 @@ fn plans(log: &mut Recording) {
             |asked| asked.name = text(201),
             |asked| asked.terms.seats = 10_000_001,
             |asked| asked.product = ProductId::from_bytes(id(99)),
-            |asked| asked.terms.entitlements = entitlements(256 - "usher".len() - 63 + 1),
+            |asked| asked.terms.entitlements = entitlements(4_096 - "usher".len() - 63 + 1),
             |asked| asked.id = PlanId::from_bytes(id(1)),
             |asked| asked.code = "pro".into(),
         ],
@@ -276,13 +276,13 @@ fn plan_terms(log: &mut Recording) {
             |asked| asked.grace = Span::from_ms(90 * 86_400_000 + 10),
             |asked| asked.heartbeat = Span::from_ms(499),
             |asked| asked.heartbeat = Span::from_ms(2_221_658_569),
-            |asked| asked.entitlements = numbered(65),
+            |asked| asked.entitlements = numbered(257),
             |asked| asked.entitlements = [("".into(), Entitlement::Granted)].into(),
             |asked| asked.entitlements = [(ascii(65), Entitlement::Granted)].into(),
             |asked| asked.entitlements = [("a b".into(), Entitlement::Granted)].into(),
             |asked| asked.entitlements = [("t".into(), Entitlement::Text(ascii(201)))].into(),
             |asked| asked.entitlements = [("t".into(), Entitlement::Text("\t".into()))].into(),
-            |asked| asked.entitlements = numbered(64),
+            |asked| asked.entitlements = entitlements(4_096),
         ],
         update,
     );
@@ -303,8 +303,8 @@ fn plan_terms(log: &mut Recording) {
 }
 
 /// So many entitlements, each as short as can be.
-fn numbered(count: u8) -> Entitlements {
-    let entitlement = |number: u8| (format!("{number}").into(), Entitlement::Number(1));
+fn numbered(count: u16) -> Entitlements {
+    let entitlement = |number: u16| (format!("{number}").into(), Entitlement::Number(1));
     (0..count).map(entitlement).collect()
 }
 
@@ -315,8 +315,8 @@ fn licenses(log: &mut Recording) {
         seats: Some(10_000_000),
         starts_at: Some(START),
         expires_at: Some(START.after(Span::from_ms(1))),
-        // Of 256 bytes the codes take 8 and the plan's own entitlements 2.
-        entitlements: entitlements(256 - 8 - 2),
+        // Of 4,096 bytes the codes take 8 and the plan's own entitlements 2.
+        entitlements: entitlements(4_096 - 8 - 2),
         ..license(2, 1)
     };
     log.refuse_each(
@@ -327,10 +327,10 @@ fn licenses(log: &mut Recording) {
             |asked| asked.starts_at = Some(YEAR_10000),
             |asked| asked.expires_at = Some(YEAR_10000),
             |asked| asked.expires_at = Some(START),
-            |asked| asked.entitlements = numbered(65),
+            |asked| asked.entitlements = numbered(257),
             |asked| asked.plan = PlanId::from_bytes(id(99)),
             |asked| asked.customer = CustomerId::from_bytes(id(99)),
-            |asked| asked.entitlements = entitlements(256 - 8 - 2 + 1),
+            |asked| asked.entitlements = entitlements(4_096 - 8 - 2 + 1),
             |asked| asked.id = LicenseId::from_bytes(id(1)),
             |asked| asked.key = SecretHash::from_bytes(id(1)),
         ],
@@ -384,13 +384,13 @@ fn license_changes(log: &mut Recording) {
         &valid,
         &[
             |asked| asked.seats = Some(Some(10_000_001)),
-            |asked| asked.entitlements = Some(numbered(65)),
+            |asked| asked.entitlements = Some(numbered(257)),
             |asked| asked.id = LicenseId::from_bytes(id(99)),
             |asked| asked.id = LicenseId::from_bytes(id(3)),
             |asked| asked.if_version = Some(2),
             |asked| asked.plan = Some(PlanId::from_bytes(id(99))),
             |asked| asked.plan = Some(PlanId::from_bytes(id(3))),
-            |asked| asked.entitlements = Some(entitlements(250)),
+            |asked| asked.entitlements = Some(entitlements(4_090)),
             |asked| asked.key = Some((SecretHash::from_bytes(id(70)), text(17))),
             |asked| asked.key = Some((SecretHash::from_bytes(id(1)), text(16))),
             |asked| asked.key = Some((SecretHash::from_bytes(id(2)), text(16))),

@@ -9,18 +9,21 @@ use proptest::test_runner::TestRunner;
 use crate::format::Log;
 use crate::log::{Recording, START, VERSION};
 use crate::random::cluster::raise;
-use crate::random::{self, Caller, proposal};
+use crate::random::{self, Caller, Run, activations, proposal, sharing};
 
-const RUNS: usize = 24;
-const EVENTS: usize = 160;
+const SHORT: usize = 160;
+const LONG: usize = 800;
 
 pub(crate) fn record() -> Vec<Log> {
-    let mut runner = TestRunner::deterministic();
-    (0..RUNS).map(|_| run(&mut runner)).collect()
+    let (runner, mut logs) = (&mut TestRunner::deterministic(), Vec::new());
+    logs.extend((0..16).map(|_| run(runner, random::run(SHORT..SHORT + 1))));
+    logs.extend((0..4).map(|_| run(runner, activations::run(LONG..LONG + 1))));
+    logs.extend((0..8).map(|_| run(runner, sharing::run(LONG..LONG + 1))));
+    logs
 }
 
-fn run(runner: &mut TestRunner) -> Log {
-    let tree = (random::run(EVENTS..EVENTS + 1), vec(0_u8..4, EVENTS)).new_tree(runner);
+fn run(runner: &mut TestRunner, runs: impl Strategy<Value = Run>) -> Log {
+    let tree = (runs, vec(0_u8..4, LONG)).new_tree(runner);
     let (run, batches) = tree.expect("the strategies reject nothing").current();
     let (mut log, mut caller) = (Recording::at_first_version("random"), Caller::new());
     let commands = run.start.into_iter().map(within_release);

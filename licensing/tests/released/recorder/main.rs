@@ -2,6 +2,7 @@
 
 #![allow(clippy::print_stdout, reason = "it says what it recorded")]
 
+mod activations;
 mod asking;
 mod catalogue;
 mod chance;
@@ -17,8 +18,11 @@ mod random;
 mod seats;
 mod second;
 mod sessions;
+mod sharing;
 mod summary;
+mod third;
 mod values;
+mod variants;
 
 fn main() {
     let path = std::env::args_os().nth(1).expect("usage: recorder FILE");
@@ -34,6 +38,9 @@ fn main() {
     logs.extend(sessions::record());
     logs.extend(second::record());
     logs.push(second::record_not_founded());
+    logs.extend(third::record());
+    logs.extend(activations::record());
+    logs.extend(sharing::record());
     logs.push(crowd::record());
     logs.extend(chance::record());
     logs.push(cluster::record_upgrade());

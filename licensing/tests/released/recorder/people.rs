@@ -4,7 +4,7 @@ use licensing::command::{
     AcceptInvitation, Actor, AllowUserToken, Command, CreatePerson, NewInvitation, SignIn, UpdatePerson, UserTokenStep,
 };
 use licensing::id::{CustomerId, LoginId, PersonId, SecretHash};
-use licensing::person::Role;
+use licensing::person::{NO_PASSWORD, Role};
 use licensing::time::{At, Span};
 
 use crate::catalogue::customer;
@@ -25,6 +25,7 @@ pub(crate) fn record() -> Log {
     many_logins(&mut log);
     user_tokens(&mut log);
     removals(&mut log);
+    no_password(&mut log);
     // Every login and link expires.
     log.skip(DAY);
     log.accept(Command::Tick);
@@ -263,6 +264,21 @@ fn passwords(log: &mut Recording) {
         set,
     );
     log.accept(set((person(2), 5, "$argon2id$two")));
+}
+
+/// A hash that stands for none removes the password.
+fn no_password(log: &mut Recording) {
+    let people: Vec<_> = log
+        .ledger
+        .people(None)
+        .map(|person| (person.id, person.version))
+        .collect();
+    log.run_batch(people.into_iter().map(|(person, if_version)| Command::SetPassword {
+        person,
+        if_version,
+        password: NO_PASSWORD.into(),
+        keep: None,
+    }));
 }
 
 fn second_factors(log: &mut Recording) {

@@ -26,7 +26,7 @@ pub(crate) fn record() -> Log {
     log.finish()
 }
 
-fn provider(number: u16) -> CreateIdentityProvider {
+pub(crate) fn provider(number: u16) -> CreateIdentityProvider {
     CreateIdentityProvider {
         id: ProviderId::from_bytes(id(number)),
         name: format!("Provider {number}").into(),

@@ -17,14 +17,14 @@ use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey};
 use licensing::time::{At, Span};
 
 use crate::asking::{LICENSE, acquire, address_key, assign, granted, set_terms, start};
-use crate::catalogue::{license, plan, product};
+use crate::catalogue::{customer, license, plan, product};
 use crate::cluster::{found, node};
 use crate::format::Log;
 use crate::log::{Recording, START};
 use crate::random::cluster::raise;
 use crate::values::{DAY, YEAR_10000, id, terms, text};
 
-const UNKNOWN: LicenseId = LicenseId::from_bytes([99; 16]);
+pub(crate) const UNKNOWN: LicenseId = LicenseId::from_bytes([99; 16]);
 
 pub(crate) fn record() -> Vec<Log> {
     vec![
@@ -63,7 +63,7 @@ fn set_extra((license, seats, until, if_version): (LicenseId, u32, At, Option<u3
     Command::SetExtraSeats { extra, if_version }
 }
 
-fn revoke(license: LicenseId) -> Command {
+pub(crate) fn revoke(license: LicenseId) -> Command {
     let reason = "sold".into();
     Command::RevokeLicense { license, reason }
 }
@@ -110,7 +110,7 @@ fn extra_seats() -> Log {
     log.finish()
 }
 
-fn new_key(key: u16, old: OldKey) -> ReplaceKey {
+pub(crate) fn new_key(key: u16, old: OldKey) -> ReplaceKey {
     ReplaceKey {
         license: LICENSE,
         if_version: None,
@@ -153,11 +153,11 @@ fn keys() -> Log {
     log.finish()
 }
 
-fn write(documents: WriteDocuments) -> Command {
+pub(crate) fn write(documents: WriteDocuments) -> Command {
     Command::WriteDocuments(Box::new(documents))
 }
 
-fn document(collection: &'static str, number: u16) -> DocumentWrite {
+pub(crate) fn document(collection: &'static str, number: u16) -> DocumentWrite {
     DocumentWrite {
         key: DocumentKey {
             collection: Collection::named(collection),
@@ -233,27 +233,36 @@ fn documents() -> Log {
     log.finish()
 }
 
-/// Only the API knows that these documents mark a license as granted to a site.
+/// These documents mark a license as granted to a site.
 fn marks() -> Log {
     let mut log = start("marks of sites", lending(1));
-    log.accept(Command::Acquire(acquire(1, 1)));
-    log.accept(write(WriteDocuments {
+    let mark = write(WriteDocuments {
         writes: vec![document("site_licenses", 1)],
         ..WriteDocuments::default()
-    }));
-    log.accept(Command::Acquire(acquire(2, 1)));
-    log.accept(borrow(loan(3, 2)));
+    });
+    let session = granted(&log.accept(Command::Acquire(acquire(1, 1))));
+    log.refuse(mark.clone());
+    log.accept(Command::Release { session });
+    log.accept(mark);
+    log.refuse(Command::Acquire(acquire(2, 1)));
+    log.refuse(borrow(loan(3, 2)));
+    log.accept(Command::CreateCustomer(customer(2)));
+    log.refuse(Command::MoveLicense {
+        license: LICENSE,
+        if_version: 1,
+        customer: customer(2).id,
+    });
     log.finish()
 }
 
-fn lending(days: i64) -> PlanTerms {
+pub(crate) fn lending(days: i64) -> PlanTerms {
     PlanTerms {
         entitlements: [(DAYS_ENTITLEMENT.into(), Entitlement::Number(days))].into(),
         ..terms()
     }
 }
 
-fn loan(request: u16, machine: u16) -> Borrow {
+pub(crate) fn loan(request: u16, machine: u16) -> Borrow {
     let ask = acquire(request, machine);
     Borrow {
         license: LICENSE,
@@ -266,7 +275,7 @@ fn loan(request: u16, machine: u16) -> Borrow {
     }
 }
 
-fn borrow(loan: Borrow) -> Command {
+pub(crate) fn borrow(loan: Borrow) -> Command {
     Command::Borrow(Box::new(loan))
 }
 
@@ -333,7 +342,7 @@ fn loans() -> Log {
     log.finish()
 }
 
-fn grant(serial: u16, terms: PlanTerms) -> InstallGrant {
+pub(crate) fn grant(serial: u16, terms: PlanTerms) -> InstallGrant {
     let granted = GrantedTerms {
         id: UNKNOWN,
         product: Named {
@@ -357,7 +366,7 @@ fn grant(serial: u16, terms: PlanTerms) -> InstallGrant {
     }
 }
 
-fn resized(id: LicenseId, seats: u32) -> UpdateLicense {
+pub(crate) fn resized(id: LicenseId, seats: u32) -> UpdateLicense {
     UpdateLicense {
         id,
         if_version: None,
@@ -469,7 +478,7 @@ fn beyond_the_grant(log: &mut Recording) {
     }
 }
 
-fn epoch(number: u16) -> BeginEpoch {
+pub(crate) fn epoch(number: u16) -> BeginEpoch {
     BeginEpoch {
         number,
         id: EpochId::from_bytes(id(number)),

@@ -9,6 +9,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::format::{Log, Results, refusals};
+use crate::variants::variants;
 
 pub(crate) fn print(logs: &[Log]) {
     let (mut accepted, mut refused) = (BTreeSet::new(), BTreeSet::new());
@@ -51,14 +52,8 @@ fn variant<T: Serialize>(value: &T) -> u8 {
 }
 
 fn check_all<T: DeserializeOwned>(what: &str, seen: &BTreeSet<u8>) {
-    // Zeros are a value of every type in these enums, so what fails to decode is the number.
-    let is_variant = |number: &u8| {
-        let mut bytes = vec![0; 4_096];
-        bytes[0] = *number;
-        postcard::take_from_bytes::<T>(&bytes).is_ok()
-    };
-    let variants: BTreeSet<u8> = (0..=127).take_while(is_variant).collect();
-    let missing: Vec<&u8> = variants.difference(seen).collect();
+    let all = (0..).zip(variants::<T>());
+    let missing: Vec<_> = all.filter(|(number, _)| !seen.contains(number)).collect();
     assert!(missing.is_empty(), "{what}: none of the variants {missing:?}");
-    println!("{what}: all {} kinds", variants.len());
+    println!("{what}: all {} kinds", seen.len());
 }

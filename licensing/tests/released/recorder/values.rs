@@ -37,13 +37,12 @@ pub(crate) fn email(chars: usize) -> Arc<str> {
     format!("{}@example.com", "a".repeat(chars - 12)).into()
 }
 
-/// Entitlements that take so many bytes in a token, of which one text alone could not take more than 208.
+/// Entitlements that take so many bytes in a token.
 pub(crate) fn entitlements(bytes: usize) -> Entitlements {
     let text = |chars| Entitlement::Text(ascii(chars));
-    match bytes.checked_sub(r#"{"t":"","u":""}"#.len() + 100) {
-        Some(rest) => [("t".into(), text(100)), ("u".into(), text(rest))].into(),
-        None => [("t".into(), text(bytes - r#"{"t":""}"#.len()))].into(),
-    }
+    let (rest, each) = (bytes - r#"{"t":""}"#.len(), r#","u00":"""#.len() + 100);
+    let full = (0..rest / each).map(|number| (format!("u{number:02}").into(), text(100)));
+    full.chain([("t".into(), text(rest % each))]).collect()
 }
 
 pub(crate) fn terms() -> PlanTerms {
