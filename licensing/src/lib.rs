@@ -8,54 +8,42 @@
 //! old result until the cluster version shows that every member supports the new one. It checks
 //! [`Ledger::has_reached`](ledger::Ledger::has_reached): `if self.has_reached(V3) { corrected } else { as_before }`.
 //!
-//! Reading order: [`command`] (commands), [`outcome`] (their results), [`catalogue`], [`assignment`], [`session`],
-//! [`temporary`], [`person`], [`identity`], [`retention`], [`document`], [`cluster`] and [`epoch`] (the stored types),
-//! [`seats`] (the seat limit), [`version`] (what mixed clusters may use),
-//! [`machine`] (marks), [`loan`] (borrowed seats), [`activation`] and [`hardware`] (seats without sessions), [`dates`],
-//! [`sharing`] (units, queue and rules), [`token_room`], [`site`] (grants), [`ledger`] (the state and how it
-//! changes), `apply` (the rules, one file per family of commands, `acquire` first), `state` (the tables with their
-//! indexes), [`row`] (the encoding of rows), [`audit`] and [`merkle`] (the audit log), [`invariant`] (the invariants).
-//! The scripts in `tests/scripts` show all of it in use.
+//! Each subject has one folder, with up to four parts: `types` (its rows and commands), `state` (its tables and their
+//! indexes), `rules` (its part of `impl Ledger`) and `laws` (the checkers of its invariants). A file imports only from
+//! its own step of this order, or from an earlier one:
+//!
+//! | step | files |
+//! |---|---|
+//! | 1 | `base`: ids, times, versions, hashes |
+//! | 2 | the `types` of each subject |
+//! | 3 | `schema`: the enums that all subjects share, such as [`Command`](command::Command) and [`Row`](row::Row) |
+//! | 4 | the `state` of each subject |
+//! | 5 | [`ledger`] |
+//! | 6 | the `rules` of each subject, which may call each other |
+//! | 7 | `dispatch`: from a proposal to its rule |
+//! | 8 | [`laws`], and those of each subject |
+//!
+//! Start with [`catalogue`] and [`seat`]. The scripts in `tests/scripts` show the rules in use.
+
+mod base;
+mod dispatch;
+pub mod laws;
+pub mod ledger;
+mod schema;
 
 pub mod activation;
-pub mod answer;
-mod apply;
-pub mod assignment;
-pub mod audit;
-pub mod branding;
 pub mod catalogue;
 pub mod cluster;
-pub mod command;
-pub mod consistency;
-pub mod dates;
-pub mod digest;
 pub mod document;
-pub mod epoch;
-pub mod hardware;
-pub mod id;
-pub mod identity;
-pub mod invariant;
-pub mod ledger;
+pub mod history;
 pub mod loan;
-pub mod machine;
-pub mod merkle;
-pub mod meta;
-pub mod outcome;
-pub mod person;
-pub mod retention;
-pub mod row;
-pub mod seats;
-pub mod session;
+pub mod people;
+pub mod seat;
 pub mod sharing;
 pub mod site;
-mod state;
-pub mod temporary;
-pub mod time;
-pub mod token_room;
-pub mod usage;
-pub mod version;
 
-use time::Span;
+pub use base::{actor, consistency, digest, id, merkle, time, version, write};
+pub use schema::{answer, audit, command, meta, outcome, row};
 
-/// How long results and ended sessions are stored, in session time.
-pub const REMEMBERED_FOR: Span = Span::from_secs(600);
+use base::{bulk, by_hash, encoding};
+use schema::{reject, validate};

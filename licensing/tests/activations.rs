@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use licensing::actor::Actor;
 use licensing::audit::{AuditEvent, AuditLeaf};
-use licensing::command::{Actor, Command, Entry, Proposal};
-use licensing::invariant::check_ledger;
-use licensing::ledger::{Ledger, Preview};
+use licensing::command::{Command, Entry, Proposal};
+use licensing::laws::check_ledger;
+use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::row::Row;
+use licensing::seat::Preview;
 use licensing::time::At;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;

@@ -1,13 +1,15 @@
 //! No entry is long because many things end at once, and nothing is kept for ever.
 
+use licensing::actor::Actor;
 use licensing::audit::{AuditEvent, AuditLeaf, LeafV1};
-use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{Acquire, Actor, Command, CreateLicense, Entry, Request};
+use licensing::catalogue::{CreateLicense, Entitlements, HolderPolicy, OfflineMode, PlanTerms};
+use licensing::command::{Command, Entry, Request};
 use licensing::id::{FingerprintHash, HolderKey, LicenseId, RequestId, SecretHash, SessionHash, SessionNo};
-use licensing::invariant::check_ledger;
+use licensing::laws::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::row::Table;
+use licensing::seat::Acquire;
 use licensing::time::{At, Span};
 
 use crate::random::{START, catalogue, license_id, proposal};

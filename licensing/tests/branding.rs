@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use licensing::command::{Command, Entry, Proposal, SetBranding};
+use licensing::catalogue::SetBranding;
+use licensing::command::{Command, Entry, Proposal};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::{At, SessionTime};

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use licensing::command::{Actor, Command, Entry, Proposal};
-use licensing::invariant::check_ledger;
+use licensing::actor::Actor;
+use licensing::command::{Command, Entry, Proposal};
+use licensing::laws::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::version::ClusterVersion;

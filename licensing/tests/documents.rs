@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use licensing::catalogue::LicenseStatus;
-use licensing::command::{
-    AuditNote, Command, DocumentWrite, Entry, LicenseAction, LicenseChange, Proposal, WriteDocuments,
+use licensing::command::{Command, Entry, Proposal};
+use licensing::document::{
+    AuditNote, BODY_BYTES_MAX, Collection, DocumentKey, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments,
 };
-use licensing::document::{BODY_BYTES_MAX, Collection, DocumentKey};
 use licensing::id::DocumentId;
-use licensing::invariant::{Before, Step, audit_complete};
+use licensing::laws::{Before, Step, audit_complete};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::version::ClusterVersion;

@@ -3,20 +3,22 @@
 use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};
-use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    Acquire, AcquireByUser, Command, CreateCustomer, CreateIdentityProvider, CreateLicense, CreatePerson, CreatePlan,
-    CreateProduct, Entry, NewInvitation, Proposal, SignInByProvider, UpdateIdentityProvider, UpdatePerson,
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlements, HolderPolicy, OfflineMode, PlanTerms,
 };
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{
     CustomerId, FingerprintHash, HolderKey, LicenseId, LoginId, PersonId, PlanId, ProductId, ProviderId, SecretHash,
     SessionHash, SubjectHash,
 };
-use licensing::identity::{PROVIDERS_MAX, ProviderKind, ProviderTerms, User};
-use licensing::invariant::{Before, Step, check_ledger, check_step};
+use licensing::laws::{Before, Step, check_ledger, check_step};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome, Rejection};
-use licensing::person::Role;
+use licensing::people::{
+    CreateIdentityProvider, CreatePerson, NewInvitation, PROVIDERS_MAX, ProviderKind, ProviderTerms, Role,
+    SignInByProvider, UpdateIdentityProvider, UpdatePerson, User,
+};
+use licensing::seat::{Acquire, AcquireByUser};
 use licensing::time::{At, Span};
 
 const START: At = At::from_ms(1_795_341_600_000);

@@ -4,10 +4,10 @@ use licensing::id::{
     ApiTokenId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, PlanId, ProductId, RequestId,
     SecretHash, SessionNo,
 };
-use licensing::ledger::{Ledger, LoadError};
+use licensing::ledger::Ledger;
 use licensing::merkle::Frontier;
-use licensing::row::{Row, RowError, RowKey, Table};
-use licensing::session::Session;
+use licensing::row::{LoadError, Row, RowError, RowKey, Table};
+use licensing::seat::Session;
 use licensing::time::Hour;
 use proptest::prelude::*;
 

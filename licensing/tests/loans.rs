@@ -3,10 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use licensing::actor::Actor;
 use licensing::catalogue::{HolderPolicy, PlanTerms};
-use licensing::command::{Actor, Command, Proposal};
+use licensing::command::{Command, Proposal};
 use licensing::id::{FingerprintHash, HolderKey, SessionHash, SessionNo};
-use licensing::invariant::check_ledger;
+use licensing::laws::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::loan::Borrow;
 use licensing::outcome::{Allowance, Outcome};

@@ -1,9 +1,11 @@
 //! What the edge finds, and by what.
 
-use licensing::command::{Command, Entry, Proposal, UpdateLicense};
+use licensing::catalogue::UpdateLicense;
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{HolderKey, LicenseId, ProductId, SecretHash, SessionHash, SessionNo};
-use licensing::ledger::{Ledger, SessionState};
+use licensing::ledger::Ledger;
 use licensing::row::Row;
+use licensing::seat::SessionState;
 use licensing::time::Span;
 
 use crate::examples;

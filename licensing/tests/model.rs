@@ -3,14 +3,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use licensing::actor::Actor;
 use licensing::catalogue::{LicenseStatus, PlanTerms};
-use licensing::command::{Actor, Entry, Proposal};
+use licensing::command::{Entry, Proposal};
+use licensing::history::UsageHour;
 use licensing::id::SecretHash;
-use licensing::invariant::check_ledger;
-use licensing::ledger::{Ledger, Preview};
+use licensing::laws::check_ledger;
+use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
+use licensing::seat::Preview;
 use licensing::time::At;
-use licensing::usage::UsageHour;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;

@@ -3,16 +3,16 @@
 
 use std::sync::Arc;
 
+use licensing::actor::Actor;
 use licensing::audit::{AuditEvent, AuditLeaf, LeafV1};
+use licensing::catalogue::CreateCustomer;
 use licensing::cluster::Scope;
-use licensing::command::{
-    AcceptInvitation, Actor, Command, CreateCustomer, CreatePerson, Entry, NewInvitation, SignIn, UpdatePerson,
-};
+use licensing::command::{Command, Entry};
 use licensing::id::{ApiTokenId, CustomerId, LoginId, PersonId, SecretHash};
-use licensing::invariant::{Before, Step, check_ledger, check_step};
+use licensing::laws::{Before, Step, check_ledger, check_step};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome, Rejection};
-use licensing::person::Role;
+use licensing::people::{AcceptInvitation, CreatePerson, NewInvitation, Role, SignIn, UpdatePerson};
 use licensing::time::{At, Span};
 use proptest::prelude::*;
 

@@ -1,11 +1,15 @@
 //! An identity provider for one customer.
 
-use licensing::command::{Command, CreateIdentityProvider, Proposal, SetProvider, UpdateIdentityProvider, Write};
+use licensing::command::{Command, Proposal};
 use licensing::id::{CustomerId, ProviderId};
-use licensing::identity::{PROVIDERS_PER_CUSTOMER_MAX, ProviderKind, ProviderTerms};
-use licensing::invariant::check_ledger;
+use licensing::laws::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
+use licensing::people::{
+    CreateIdentityProvider, PROVIDERS_PER_CUSTOMER_MAX, ProviderKind, ProviderTerms, SetProvider,
+    UpdateIdentityProvider,
+};
+use licensing::write::Write;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 

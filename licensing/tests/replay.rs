@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use licensing::actor::Actor;
 use licensing::audit::{AuditLeaf, AuditRecord};
-use licensing::command::{Actor, Command, Entry};
-use licensing::invariant::check_ledger;
+use licensing::command::{Command, Entry};
+use licensing::history::UsageHour;
+use licensing::laws::check_ledger;
 use licensing::ledger::{Changes, Ledger};
 use licensing::merkle::Frontier;
 use licensing::outcome::Applied;
 use licensing::row::{Row, RowKey, Table};
-use licensing::usage::UsageHour;
 use proptest::prelude::*;
 
 use crate::random::{Caller, Run, START, config, proposal, run};

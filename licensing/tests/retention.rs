@@ -1,11 +1,11 @@
 //! For how long history is kept: what is dropped when, against a model that reckons it from all that was said.
 
 use licensing::audit::{AuditEvent, AuditLeaf};
-use licensing::command::{Command, Entry, Proposal, SetRetention};
-use licensing::invariant::{Before, Step, check_ledger, check_step};
+use licensing::command::{Command, Entry, Proposal};
+use licensing::history::{History, KeptFrom, SetRetention};
+use licensing::laws::{Before, Step, check_ledger, check_step};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
-use licensing::retention::{History, KeptFrom};
 use licensing::time::At;
 use proptest::prelude::*;
 

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use licensing::actor::Actor;
 use licensing::audit::{AuditEvent, AuditLeaf};
-use licensing::command::{Actor, Command, Entry, Proposal};
-use licensing::invariant::check_ledger;
-use licensing::ledger::{Ledger, Preview};
+use licensing::command::{Command, Entry, Proposal};
+use licensing::laws::check_ledger;
+use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
-use licensing::sharing::queue::Turn;
-use licensing::sharing::{Counter, Level, Tenure};
+use licensing::seat::Preview;
+use licensing::sharing::{Counter, Level, Tenure, Turn};
 use licensing::time::At;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;

@@ -1,10 +1,10 @@
 //! No sequence of commands takes a site beyond its grant.
 
 use licensing::catalogue::{Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
-use licensing::command::{Command, DocumentWrite, Proposal, WriteDocuments};
-use licensing::document::DocumentKey;
+use licensing::command::{Command, Proposal};
+use licensing::document::{DocumentKey, DocumentWrite, WriteDocuments};
 use licensing::id::DocumentId;
-use licensing::invariant::check_ledger;
+use licensing::laws::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome, Rejection};
 use licensing::site::{AT_SITE, InstallGrant};

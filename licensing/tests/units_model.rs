@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use licensing::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{Acquire, Acquirer, Command, Detail, Entry, Proposal};
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{FingerprintHash, HolderKey, SessionHash, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
-use licensing::sharing::Counter;
-use licensing::sharing::rules::Rules;
+use licensing::seat::{Acquire, Acquirer, Detail};
+use licensing::sharing::{Counter, Rules};
 use licensing::time::{At, Span};
 use proptest::prelude::*;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use licensing::ledger::Changes;
 use licensing::row::Row;
-use licensing::session::{EndedSession, Session};
+use licensing::seat::{EndedSession, Session};
 use tokio::sync::broadcast;
 
 /// How many checkpoints a subscriber may be behind.

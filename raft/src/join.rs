@@ -5,7 +5,8 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Command, NewNode, Proposal};
+use licensing::cluster::NewNode;
+use licensing::command::{Command, Proposal};
 use licensing::id::{ClusterId, JoinTokenId, NodeId, SecretHash, decode_base32, encode_base32};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;

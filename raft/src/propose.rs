@@ -8,7 +8,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Actor, Command, Proposal};
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::id::{NodeId, Seq, SessionNo};
 use licensing::outcome::{Allowance, Applied, Outcome, Rejection};
 use licensing::time::At;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
+use licensing::cluster::{BeginEpoch, Epoch, EpochCause, FirstNode};
 use licensing::command::{Command, Entry, Proposal};
-use licensing::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode};
 use licensing::id::{ClusterId, EpochId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
@@ -216,7 +216,7 @@ fn first_entry(ledger: &Ledger, new: NewEpoch) -> Entry {
 
 #[cfg(test)]
 mod tests {
-    use licensing::command::NewNode;
+    use licensing::cluster::NewNode;
     use licensing::id::{NodeId, SecretHash};
     use storage::faulty::{FaultyDisk, PowerLoss};
     use storage::{StoreId, notes};

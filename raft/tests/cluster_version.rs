@@ -5,7 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Command, NewNode, Proposal};
+use licensing::cluster::NewNode;
+use licensing::command::{Command, Proposal};
 use licensing::id::ClusterId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;

@@ -8,16 +8,18 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    Acquire, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, NewNode, Proposal,
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, HolderPolicy, OfflineMode, PlanTerms,
 };
+use licensing::cluster::NewNode;
+use licensing::command::{Command, Proposal};
 use licensing::id::{
     ClusterId, CustomerId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, NodeId, PlanId, ProductId, SecretHash,
     SessionHash,
 };
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
+use licensing::seat::Acquire;
 use licensing::time::Span;
 use raft::seams::{Entropy, Seams, SystemEntropy};
 use raft::{Authority, Cluster, Identity, JoinToken, Joiner, Node, NodeConfig, Tuning, join, join_secret_hash};

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use anyhow::{Result, ensure};
-use licensing::cluster::Node;
-use licensing::epoch::{Epoch, EpochCause, FirstNode};
+use licensing::cluster::{Epoch, EpochCause, FirstNode, Node};
 use licensing::id::EpochId;
 use licensing::time::At;
 use raft::seams::Seams;

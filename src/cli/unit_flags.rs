@@ -1,7 +1,7 @@
 //! The flags for the units of a plan, and the counts that commands take and show.
 
 use clap::Args;
-use licensing::sharing::units::is_name;
+use licensing::sharing::is_name;
 use serde_json::{Map, Value, json};
 
 use super::Answered;

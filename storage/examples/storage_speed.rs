@@ -11,12 +11,14 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    Acquire, Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal,
+use licensing::actor::Actor;
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, HolderPolicy, OfflineMode, PlanTerms,
 };
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash};
 use licensing::ledger::Ledger;
+use licensing::seat::Acquire;
 use licensing::time::{At, Span};
 use storage::checkpoint::{Checkpoint, StateFile};
 use storage::disk::Disk;

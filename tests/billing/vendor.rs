@@ -1,12 +1,16 @@
 //! A real ledger with two plans on sale and one customer.
 
-use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{Acquire, Command, CreateCustomer, CreatePlan, CreateProduct, Entry, NewNode, Proposal};
+use licensing::catalogue::{
+    CreateCustomer, CreatePlan, CreateProduct, Entitlements, HolderPolicy, OfflineMode, PlanTerms,
+};
+use licensing::cluster::NewNode;
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{
     ClusterId, CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash,
 };
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
+use licensing::seat::Acquire;
 use licensing::time::{At, Span};
 use licensing::version::ClusterVersion;
 use usher_billing::days;

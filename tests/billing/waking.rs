@@ -5,8 +5,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Command, DocumentWrite, NewNode, Proposal, WriteDocuments};
-use licensing::document::{Collection, DocumentKey};
+use licensing::cluster::NewNode;
+use licensing::command::{Command, Proposal};
+use licensing::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
 use licensing::id::{ClusterId, JoinTokenId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;

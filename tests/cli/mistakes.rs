@@ -4,7 +4,8 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use licensing::command::{Command, CreateCustomer, Entry, Proposal};
+use licensing::catalogue::CreateCustomer;
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::CustomerId;
 use storage::Directory;
 use storage::checkpoint::{Checkpoint, StateFile};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use licensing::REMEMBERED_FOR;
+use licensing::time::REMEMBERED_FOR;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, MovableClock, Options, TestServer, text};

@@ -6,7 +6,8 @@ use std::pin::pin;
 
 use futures::FutureExt;
 use futures::future::join_all;
-use licensing::command::{Command, CreateCustomer, Proposal, UpdateCustomer};
+use licensing::catalogue::{CreateCustomer, UpdateCustomer};
+use licensing::command::{Command, Proposal};
 use licensing::id::CustomerId;
 use licensing::ledger::{Change, Ledger};
 use licensing::row::RowKey;

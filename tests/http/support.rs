@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use licensing::command::{Command, NewNode, Proposal};
+use licensing::cluster::NewNode;
+use licensing::command::{Command, Proposal};
 use licensing::ledger::Ledger;
 use licensing::row::Row;
 use licensing::time::Span;

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use licensing::command::{Command, CreatePerson, NewInvitation, Proposal};
+use licensing::command::{Command, Proposal};
 use licensing::id::SecretHash;
+use licensing::people::{CreatePerson, NewInvitation};
 use licensing::time::Span;
 use raft::seams::Clock;
 use serde_json::{Value, json};

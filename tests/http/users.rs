@@ -3,10 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Command, Proposal, SignInByProvider};
+use licensing::command::{Command, Proposal};
 use licensing::id::{CustomerId, LoginId, PersonId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
+use licensing::people::SignInByProvider;
 use licensing::time::At;
 use raft::seams::Clock;
 use serde_json::{Value, json};

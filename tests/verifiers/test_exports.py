@@ -163,7 +163,7 @@ def test_both_verifiers_find_every_change(rust: Rust, chance: Random) -> None:
 
 
 def test_the_script_knows_every_kind_of_record() -> None:
-    source = (REPOSITORY / "licensing/src/audit/mod.rs").read_text().partition("pub enum AuditEvent {")[2]
+    source = (REPOSITORY / "licensing/src/schema/audit/mod.rs").read_text().partition("pub enum AuditEvent {")[2]
     variants = re.findall(r"^    ([A-Z]\w+)", source.partition("\n}")[0], re.MULTILINE)
     assert [variant.lower() for variant in variants] == [event.replace("_", "") for event in EVENTS]
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
-use licensing::command::NewNode;
+use licensing::cluster::NewNode;
 use licensing::id::SecretHash;
 use licensing::version::ClusterVersion;
 use raft::seams::Seams;

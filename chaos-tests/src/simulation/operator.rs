@@ -9,7 +9,8 @@ use std::time::Duration;
 
 use anyhow::{Result, anyhow};
 use hyper::Method;
-use licensing::command::{Command, NewNode, Proposal};
+use licensing::cluster::NewNode;
+use licensing::command::{Command, Proposal};
 use licensing::id::{JoinTokenId, NodeId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome, Rejection};

@@ -17,21 +17,21 @@ mod queue;
 use std::sync::Arc;
 use std::time::Instant;
 
-use licensing::activation::ActivationTerms;
-use licensing::catalogue::{Entitlement, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    Acquire, Acquirer, Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Detail, Entry,
-    ForPermit, Proposal, SetPlan, Write,
+use licensing::activation::{ActivationTerms, ForPermit, Hardware, Part, SetPlan};
+use licensing::actor::Actor;
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlement, HolderPolicy, OfflineMode, PlanTerms,
 };
-use licensing::hardware::{Hardware, Part};
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{
     CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash, SessionNo,
 };
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
-use licensing::session::ClientInfo;
+use licensing::seat::{Acquire, Acquirer, ClientInfo, Detail};
 use licensing::time::{At, Span};
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 
 const SEATS: u64 = 100;
 const START: u64 = 1_760_000_000_000;

@@ -4,15 +4,15 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use licensing::command::{Acquirer, Command, CreatePlan, Detail, SetPlanUnits, Write};
+use licensing::catalogue::CreatePlan;
+use licensing::command::Command;
 use licensing::id::{LicenseId, PlanId};
 use licensing::outcome::Outcome;
-use licensing::sharing::Counter;
-use licensing::sharing::facts::{Facts, Subject};
-use licensing::sharing::rules::{Effect, Rule, Rules};
-use licensing::sharing::units::{Counting, Unit, UnitTerms};
+use licensing::seat::{Acquirer, Detail};
+use licensing::sharing::{Counter, Counting, Effect, Facts, Rule, Rules, SetPlanUnits, Subject, Unit, UnitTerms};
 use licensing::time::Span;
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 
 use super::{SEATS, World, scattered};
 

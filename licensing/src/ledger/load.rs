@@ -2,9 +2,8 @@
 
 use crate::id::LicenseId;
 use crate::ledger::{Ledger, RecentChanges};
-use crate::row::{Row, RowKey};
+use crate::row::{LoadError, Row, RowKey};
 use crate::sharing::Tenure;
-use crate::state::LoadError;
 use crate::time::Hour;
 
 impl Ledger {

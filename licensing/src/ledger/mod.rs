@@ -4,40 +4,42 @@
 //! changes it. [`Ledger::take_changes`] returns changed rows for writing to disk, and [`Ledger::from_rows`] loads them.
 //! Audit leaves and closed usage hours are only written, not loaded.
 
-mod activations;
-mod documents;
-mod footprint;
+mod answers;
 mod load;
-mod loans;
-mod lookup;
-mod people;
+mod read;
 mod recent;
-mod sharing;
+mod records;
 
-pub use crate::apply::preview::Preview;
-pub use crate::seats::Seats;
-pub use crate::state::{LoadError, SessionState};
 pub use recent::{Change, ChangePosition, RecentChanges};
-pub use sharing::RuleTest;
 
+use crate::activation::state::Activations;
 use crate::audit::AuditRecord;
-use crate::branding::Branding;
+use crate::catalogue::Branding;
+use crate::catalogue::state::tables::Catalogue;
+use crate::cluster::Epoch;
+use crate::cluster::state::Members;
 use crate::command::{Entry, Proposal};
 use crate::digest::{Digest, Sum};
 use crate::document::Document;
-use crate::epoch::Epoch;
+use crate::encoding::encode;
+use crate::history::state::Hours;
+use crate::history::{KeptFrom, Retention, UsageHour};
+use crate::ledger::answers::Answers;
 use crate::meta::Meta;
 use crate::outcome::Applied;
-use crate::retention::{KeptFrom, Retention};
+use crate::people::state::identities::Identities;
+use crate::people::state::persons::People;
+use crate::row::rows::Rows;
 use crate::row::tables::tables;
-use crate::row::{self, Row, RowKey, Table};
+use crate::row::{Row, RowKey, Table};
+use crate::seat::state::assignments::Assignments;
+use crate::seat::state::ghosts::Ghosts;
+use crate::seat::state::machines::Machines;
+use crate::seat::state::sessions::Sessions;
+use crate::seat::state::texts::Texts;
+use crate::sharing::state::tables::Sharing;
 use crate::site::Site;
-use crate::state::{
-    Activations, Answers, Assignments, Catalogue, Ghosts, Hours, Identities, Machines, Members, People, Rows, Sessions,
-    Sharing, Texts,
-};
 use crate::time::{At, SESSION_TIME_STEP_MAX, SessionTime};
-use crate::usage::UsageHour;
 
 /// The replicated state: every row, the indexes, and the recent changes.
 #[derive(Debug, Default)]
@@ -187,7 +189,7 @@ macro_rules! all_tables {
             /// The digest of all rows: equal exactly if the rows are equal. The cost does not depend on the size of the
             /// ledger.
             pub fn digest(&self) -> Digest {
-                let mut sum = Sum::of(&[&[Table::Meta.number()], &row::encode(&self.meta)]);
+                let mut sum = Sum::of(&[&[Table::Meta.number()], &encode(&self.meta)]);
                 $(sum += self.$($field).+.sum();)+
                 sum.digest()
             }

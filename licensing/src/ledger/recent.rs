@@ -35,14 +35,14 @@ pub struct RecentChanges {
 }
 
 impl RecentChanges {
-    pub(super) const fn loaded_at(loaded_at: Seq) -> Self {
+    pub(crate) const fn loaded_at(loaded_at: Seq) -> Self {
         Self {
             kept: VecDeque::new(),
             end: ChangePosition { loaded_at, count: 0 },
         }
     }
 
-    pub(super) fn extend(&mut self, changes: impl IntoIterator<Item = Change>) {
+    pub(crate) fn extend(&mut self, changes: impl IntoIterator<Item = Change>) {
         for change in changes {
             if self.kept.len() == KEPT_MAX {
                 self.kept.pop_front();

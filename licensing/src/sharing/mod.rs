@@ -1,173 +1,57 @@
-//! How the users of a floating license share it: counted [`units`], the [`queue`], and the administrator's [`rules`].
+//! How the users of a floating license share it: counted units, the queue, and the administrator's rules.
 //!
-//! A request on such a license becomes a [`Demand`]: what it costs of each counter, and under which rules. A ticket
-//! stores the demand while it waits, and a [`Holding`] while its session runs. All counts follow from these rows.
+//! Read the rules in this order: `demand` (what a request costs), `room` (whether it fits), `admit` (grant, ticket or
+//! refusal), `holding` (its start and end), `tickets` and `serve` (the queue), then the commands of operators: `units`,
+//! `rulebook` and `site`.
 
-pub mod facts;
-pub mod queue;
-pub mod rules;
-pub mod units;
-
-use std::collections::BTreeMap;
-use std::fmt;
-use std::sync::Arc;
-
-use serde::{Deserialize, Serialize};
-
-use crate::id::{HolderKey, LicenseId, SessionNo};
-use crate::time::At;
-use rules::RuleKey;
-use units::Counting;
-
-// The list of tables names each row by one module.
-pub(crate) use queue::Ticket;
-pub(crate) use rules::LicenseRules;
-pub(crate) use units::{LicenseUnits, PlanUnits};
-
-/// Counts by the name of a unit or of a counted feature.
-pub type Counts = BTreeMap<Arc<str>, u32>;
-
-/// What is counted: a license's seats, or one of its units.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Counter {
-    Seats,
-    Unit(Arc<str>),
+mod types {
+    pub(super) mod commands;
+    pub(super) mod demand;
+    pub(super) mod facts;
+    pub(super) mod queue;
+    pub(super) mod rules;
+    pub(super) mod units;
 }
 
-impl Counter {
-    /// The name of [`Self::Seats`], which no unit can have.
-    pub const SEATS: &str = "seats";
-
-    pub fn named(name: &str) -> Self {
-        match name {
-            Self::SEATS => Self::Seats,
-            unit => Self::Unit(unit.into()),
-        }
-    }
-
-    pub fn name(&self) -> &str {
-        match self {
-            Self::Seats => Self::SEATS,
-            Self::Unit(name) => name,
-        }
-    }
+pub(crate) mod state {
+    pub(crate) mod holdings;
+    pub(crate) mod queues;
+    pub(crate) mod rulebooks;
+    pub(crate) mod tables;
+    pub(crate) mod tallies;
 }
 
-impl fmt::Display for Counter {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
+pub(crate) mod rules {
+    pub(crate) mod admit;
+    pub(crate) mod demand;
+    pub(crate) mod holding;
+    pub(crate) mod read;
+    pub(crate) mod room;
+    pub(crate) mod rulebook;
+    pub(crate) mod serve;
+    pub(crate) mod site;
+    pub(crate) mod tickets;
+    pub(crate) mod units;
 }
 
-/// What a request costs of one counter, and the rules that count it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Charge {
-    pub counter: Counter,
-    pub count: u32,
-    /// How it combines with the holder's other sessions. For seats, only the largest counts.
-    pub counting: Counting,
-    /// The reservation that it may use.
-    pub reserve: Option<RuleKey>,
-    /// The maximum that it shares with all others who meet the rule.
-    pub maximum: Option<RuleKey>,
-    /// The maximum for each, with the user, host or project that it is counted for. That is empty if it is unknown.
-    pub each: Option<(RuleKey, Arc<str>)>,
+pub(crate) mod laws {
+    pub(crate) mod all;
+    pub(crate) mod count;
+    pub(crate) mod denial;
+    pub(crate) mod holdings;
+    pub(crate) mod queue;
 }
 
-/// Whom a request is attributed to, in lists and for chargeback.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Requester {
-    pub user: Option<Arc<str>>,
-    pub system_user: Option<Arc<str>>,
-    pub host: Option<Arc<str>>,
-    pub project: Option<Arc<str>>,
-    /// The first group of the license's rules that it belongs to.
-    pub group: Option<Arc<str>>,
-}
-
-/// A request with its cost. It is fixed at the grant.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Demand {
-    /// The units and counted features that it named; empty for the plan's default use.
-    pub named: Counts,
-    /// One for each counter, in their order.
-    pub charges: Vec<Charge>,
-    /// Higher ones are served first.
-    pub priority: i8,
-    pub requester: Requester,
-}
-
-impl Demand {
-    pub fn charge(&self, counter: &Counter) -> Option<&Charge> {
-        self.charges.iter().find(|charge| charge.counter == *counter)
-    }
-
-    /// The charges without that of the seat.
-    pub fn unit_charges(&self) -> impl Iterator<Item = &Charge> {
-        self.charges.iter().filter(|charge| charge.counter != Counter::Seats)
-    }
-
-    /// The cost by unit.
-    pub fn units(&self) -> Counts {
-        let units = self.unit_charges();
-        units
-            .map(|charge| (charge.counter.name().into(), charge.count))
-            .collect()
-    }
-
-    /// Whether a unit adds up over the holder's sessions.
-    pub fn adds_up(&self) -> bool {
-        self.charges.iter().any(|charge| charge.counting == Counting::Sum)
-    }
-}
-
-/// How long a holding lasts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Tenure {
-    /// As long as its session.
-    Session,
-    /// As long as its session, which is borrowed.
-    Loan,
-    /// Its session has expired, but its client may run until this time. It keeps the units, not the seat.
-    Ghost { until: At },
-}
-
-/// What a session holds of a shared license.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Holding {
-    pub session: SessionNo,
-    pub license: LicenseId,
-    pub holder: HolderKey,
-    pub demand: Demand,
-    pub tenure: Tenure,
-    /// When it was granted.
-    pub since: At,
-}
-
-/// A counter of a license at one moment. `in_use`, `reserved`, `set_aside` and `free` add up to `amount`, unless that
-/// was reduced or reserved after it was given out.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Level {
-    pub amount: u32,
-    /// Held by sessions, loans and ghosts.
-    pub in_use: u32,
-    /// The unused part of reservations.
-    pub reserved: u32,
-    /// Set aside or saved for tickets.
-    pub set_aside: u32,
-    /// What a request without a reservation can get now.
-    pub free: u32,
-}
-
-/// A unit of a grant, for the audit log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UnitUse {
-    pub unit: Arc<str>,
-    /// What the session costs.
-    pub count: u32,
-    pub counting: Counting,
-    /// The license's use after the grant, with ghosts.
-    pub in_use: u32,
-    /// The license's amount at that time.
-    pub amount: u32,
-}
+pub use rules::read::RuleTest;
+pub use types::commands::{ChangeUnits, SetPlanUnits, UnitChange};
+pub use types::demand::{Charge, Counter, Counts, Demand, Holding, Level, Requester, Tenure, UnitUse};
+pub use types::facts::{Facts, Match, Network, Subject};
+pub use types::queue::{Departure, Obstacle, Place, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN, Ticket, Turn};
+pub use types::rules::{
+    Effect, GROUPS_MAX, Group, LicenseRules, Met, PRIORITY_MAX, Per, RULES_MAX, Rule, RuleKey, Rules, Ruling,
+    SUBJECTS_MAX, TEXT_BYTES_MAX,
+};
+pub use types::units::{
+    ADDITIONS_MAX, Addition, COUNT_MAX, Counting, FEATURES_MAX, Feature, LicenseUnits, NAME_CHARS_MAX, PlanUnits,
+    UNITS_MAX, Unit, UnitTerms, is_name,
+};

@@ -3,19 +3,18 @@
 use std::sync::Arc;
 
 use licensing::activation::{
-    Activation, ActivationTerms, Deactivation, Mover, Permit, PlanExtras, Recreated, Turnover,
+    Activation, ActivationTerms, CheckPermit, Deactivation, EndActivation, ForPermit, Hardware, Mover, Part, Permit,
+    PlanExtras, Presented, Recreated, SetPlan, Turnover,
 };
 use licensing::audit::AuditEvent;
-use licensing::command::{
-    CheckPermit, Command, CreateLicense, EndActivation, ForPermit, Presented, SetPlan, UpdateLicense, Write,
-};
-use licensing::dates::{Dates, LicenseDates, SetLicense, Term};
-use licensing::hardware::{Hardware, Part};
+use licensing::catalogue::{CreateLicense, Dates, LicenseDates, SetLicense, Term, UpdateLicense};
+use licensing::command::Command;
 use licensing::id::{ActivationNo, HolderKey, Seq};
 use licensing::outcome::{Outcome, Rejection};
 use licensing::row::Row;
 use licensing::site::{GrantedExtras, InstallGrantWith};
 use licensing::time::Span;
+use licensing::write::Write;
 
 use super::{
     AT, CUSTOMER, LATER, LICENSE, NOW, PLAN, catalogue_commands, client, entitlements, license_commands, site, text,

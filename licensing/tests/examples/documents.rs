@@ -1,7 +1,9 @@
 //! Examples of documents and of the command that writes them.
 
-use licensing::command::{AuditNote, Command, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments};
-use licensing::document::{Collection, Document, DocumentKey};
+use licensing::command::Command;
+use licensing::document::{
+    AuditNote, Collection, Document, DocumentKey, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments,
+};
 use licensing::id::{DocumentId, Seq};
 use licensing::row::Row;
 

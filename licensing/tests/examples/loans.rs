@@ -1,6 +1,7 @@
 //! Examples of borrowing.
 
-use licensing::command::{Actor, Command};
+use licensing::actor::Actor;
+use licensing::command::Command;
 use licensing::loan::{Borrow, Loan};
 use licensing::row::Row;
 

@@ -1,9 +1,9 @@
 //! Examples of machine marks.
 
-use licensing::command::{AcquireByAddress, Acquirer, Command, Detail};
+use licensing::command::Command;
 use licensing::id::HolderKey;
-use licensing::machine::{Mark, SessionMachine};
 use licensing::row::Row;
+use licensing::seat::{AcquireByAddress, Acquirer, Detail, Mark, SessionMachine};
 
 use super::activations::FOR_PERMIT;
 use super::{ADDRESS, AT, HOLDER, INSTANCE, LICENSE, SESSION, acquire, by_user, sharing};

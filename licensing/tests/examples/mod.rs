@@ -9,36 +9,34 @@ mod site;
 
 use std::sync::Arc;
 
+use licensing::actor::Actor;
 use licensing::answer::Answer;
-use licensing::assignment::Assignment;
 use licensing::audit::{AuditEvent, AuditLeaf, LeafV1};
-use licensing::branding::Branding;
 use licensing::catalogue::{
-    Customer, Entitlement, Entitlements, HolderPolicy, License, LicenseStatus, OfflineMode, Plan, PlanTerms, Product,
+    Branding, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Customer, Entitlement, Entitlements,
+    ExtraSeats, HolderPolicy, License, LicenseStatus, OfflineMode, OldKey, Plan, PlanTerms, PreviousKey, Product,
+    ReplaceKey, SetBranding, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
 };
-use licensing::cluster::{ApiToken, JoinToken, Node, Scope};
-use licensing::command::{
-    AcceptInvitation, Acquire, AcquireByAddress, AcquireByUser, Actor, AllowUserToken, Command, CreateCustomer,
-    CreateIdentityProvider, CreateLicense, CreatePerson, CreatePlan, CreateProduct, Entry, NewInvitation, NewNode,
-    Proposal, Request, SetBranding, SetRetention, SignIn, SignInByProvider, UpdateCustomer, UpdateIdentityProvider,
-    UpdateLicense, UpdatePerson, UpdatePlan, UpdateProduct, UserTokenStep,
-};
-use licensing::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode};
+use licensing::cluster::{ApiToken, BeginEpoch, Epoch, EpochCause, FirstNode, JoinToken, NewNode, Node, Scope};
+use licensing::command::{Command, Entry, Proposal, Request};
+use licensing::history::{History, KeptFrom, Refusal, Retention, SetRetention, UsageHour};
 use licensing::id::{
     ApiTokenId, ClusterId, CustomerId, EpochId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId,
     PersonId, PlanId, ProductId, ProviderId, RequestId, SecretHash, Seq, SessionHash, SessionNo, SubjectHash,
 };
-use licensing::identity::{Identity, IdentityProvider, ProviderKind, ProviderTerms, SessionUser, User};
 use licensing::merkle::Frontier;
 use licensing::meta::Meta;
 use licensing::outcome::{Allowance, Applied, Kind, Outcome, Rejection};
-use licensing::person::{Invitation, Login, Person, Role, TokenUse, Totp};
-use licensing::retention::{History, KeptFrom, Retention};
+use licensing::people::{
+    AcceptInvitation, AllowUserToken, CreateIdentityProvider, CreatePerson, Identity, IdentityProvider, Invitation,
+    Login, NewInvitation, Person, ProviderKind, ProviderTerms, Role, SessionUser, SignIn, SignInByProvider, TokenUse,
+    Totp, UpdateIdentityProvider, UpdatePerson, User, UserTokenStep,
+};
 use licensing::row::Row;
-use licensing::session::{ClientInfo, EndCause, EndedSession, Ghost, Session};
-use licensing::temporary::{ExtraSeats, OldKey, PreviousKey, ReplaceKey};
+use licensing::seat::{
+    Acquire, AcquireByAddress, AcquireByUser, Assignment, ClientInfo, EndCause, EndedSession, Ghost, Session,
+};
 use licensing::time::{At, Hour, SessionTime, Span};
-use licensing::usage::{Refusal, UsageHour};
 use licensing::version::ClusterVersion;
 
 const AT: At = At::from_ms(1_795_341_600_000);
@@ -933,7 +931,7 @@ pub(crate) fn rows() -> Vec<Row> {
         continues_from: AT,
         began_at: LATER,
         node: NODE,
-        settles_at: NOW.after(licensing::epoch::UNSETTLED_FOR),
+        settles_at: NOW.after(licensing::cluster::UNSETTLED_FOR),
     }));
     rows.push(Row::ExtraSeats(EXTRA_SEATS));
     rows.push(Row::PreviousKey(PreviousKey {

@@ -3,21 +3,22 @@
 use std::sync::Arc;
 
 use licensing::audit::AuditEvent;
-use licensing::command::{
-    BorrowWith, ChangeUnits, Command, Detail, SetPlanUnits, SetProvider, UnitChange, UpdateIdentityProvider,
-    UpdatePlan, Write,
-};
+use licensing::catalogue::UpdatePlan;
+use licensing::command::Command;
 use licensing::id::{AdditionNo, Seq, TicketNo};
-use licensing::identity::ProviderScope;
+use licensing::loan::BorrowWith;
 use licensing::outcome::{Outcome, Rejection};
+use licensing::people::{ProviderScope, SetProvider, UpdateIdentityProvider};
 use licensing::row::Row;
-use licensing::sharing::facts::{Facts, Network, Subject};
-use licensing::sharing::queue::{Departure, Place, Ticket, Turn};
-use licensing::sharing::rules::{Effect, Group, LicenseRules, Per, Rule, Rules};
-use licensing::sharing::units::{Addition, Counting, Feature, LicenseUnits, PlanUnits, Unit, UnitTerms};
-use licensing::sharing::{Charge, Counter, Counts, Demand, Holding, Requester, Tenure, UnitUse};
+use licensing::seat::Detail;
+use licensing::sharing::{
+    Addition, ChangeUnits, Charge, Counter, Counting, Counts, Demand, Departure, Effect, Facts, Feature, Group,
+    Holding, LicenseRules, LicenseUnits, Network, Per, Place, PlanUnits, Requester, Rule, Rules, SetPlanUnits, Subject,
+    Tenure, Ticket, Turn, Unit, UnitChange, UnitTerms, UnitUse,
+};
 use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
 use licensing::time::{SessionTime, Span};
+use licensing::write::Write;
 
 use super::{AT, CUSTOMER, HASH, HOLDER, LATER, LICENSE, NOW, PLAN, PROVIDER, SESSION, loans, site, text};
 

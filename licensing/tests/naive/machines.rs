@@ -1,8 +1,8 @@
 //! Which holder a request belongs to, if machines have marks.
 
-use licensing::command::{Acquire, Command, Detail};
+use licensing::command::Command;
 use licensing::id::{HolderKey, LicenseId};
-use licensing::machine::Mark;
+use licensing::seat::{Acquire, Detail, Mark};
 
 use super::{Model, ModelSession};
 

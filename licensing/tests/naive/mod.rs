@@ -8,14 +8,13 @@ pub(crate) mod units;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use licensing::REMEMBERED_FOR;
 use licensing::catalogue::{Entitlements, HolderPolicy, LicenseStatus, OfflineMode, PlanTerms};
-use licensing::command::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Command, Proposal, Request};
+use licensing::command::{Command, Proposal, Request};
+use licensing::history::{Refusal, UsageHour};
 use licensing::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, SecretHash, SessionHash, SessionNo};
 use licensing::outcome::{Allowance, Kind, Outcome, Rejection};
-use licensing::session::EndCause;
-use licensing::time::{At, Hour, SessionTime, Span};
-use licensing::usage::{Refusal, UsageHour};
+use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, EndCause};
+use licensing::time::{At, Hour, REMEMBERED_FOR, SessionTime, Span};
 
 #[derive(Clone)]
 pub(crate) struct ModelLicense {

@@ -1,10 +1,10 @@
 //! Extra seats and key changes in the model.
 
+use licensing::catalogue::{KEY_REPLACED, OldKey};
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::outcome::{Outcome, Rejection};
-use licensing::session::EndCause;
-use licensing::temporary::{KEY_REPLACED, OldKey};
+use licensing::seat::EndCause;
 
 use super::{Model, ModelLicense};
 

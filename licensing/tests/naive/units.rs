@@ -3,10 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use licensing::id::SessionNo;
-use licensing::sharing::Counts;
-use licensing::sharing::facts::{Facts, Subject};
-use licensing::sharing::rules::{Effect, Per, Rule, Rules};
-use licensing::sharing::units::{Counting, UnitTerms};
+use licensing::sharing::{Counting, Counts, Effect, Facts, Per, Rule, Rules, Subject, UnitTerms};
 use licensing::time::At;
 
 /// A session or its ghost.

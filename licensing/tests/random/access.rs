@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use licensing::cluster::Scope;
-use licensing::command::{
-    AcceptInvitation, AllowUserToken, Command, CreateIdentityProvider, CreatePerson, NewInvitation, SetProvider,
-    SignIn, SignInByProvider, UpdateIdentityProvider, UpdatePerson, UserTokenStep, Write,
-};
+use licensing::command::Command;
 use licensing::id::{ApiTokenId, CustomerId, LoginId, PersonId, ProviderId, SecretHash, SubjectHash};
-use licensing::identity::{ProviderKind, ProviderTerms};
-use licensing::person::{NO_PASSWORD, Role};
+use licensing::people::{
+    AcceptInvitation, AllowUserToken, CreateIdentityProvider, CreatePerson, NO_PASSWORD, NewInvitation, ProviderKind,
+    ProviderTerms, Role, SetProvider, SignIn, SignInByProvider, UpdateIdentityProvider, UpdatePerson, UserTokenStep,
+};
+use licensing::write::Write;
 
 use super::dice::{Dice, Maker};
 

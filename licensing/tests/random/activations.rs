@@ -2,21 +2,21 @@
 
 use std::ops::Range;
 
-use licensing::activation::{Activation, ActivationTerms, Mover};
-use licensing::catalogue::{HolderPolicy, PlanTerms};
-use licensing::command::{
-    Acquire, Acquirer, CheckPermit, Command, CreatePlan, Detail, EndActivation, ForPermit, LicenseChange, Presented,
-    SetPlan, UpdatePlan, Write, WriteDocuments,
+use licensing::activation::{
+    Activation, ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented, SetPlan,
 };
-use licensing::dates::{Dates, SetLicense, Term};
-use licensing::epoch::{BeginEpoch, EpochCause, FirstNode};
-use licensing::hardware::{Hardware, Part};
+use licensing::catalogue::{CreatePlan, Dates, HolderPolicy, PlanTerms, SetLicense, Term, UpdatePlan};
+use licensing::cluster::{BeginEpoch, EpochCause, FirstNode};
+use licensing::command::Command;
+use licensing::document::{LicenseChange, WriteDocuments};
 use licensing::id::{
     ActivationNo, EpochId, FingerprintHash, HolderKey, LicenseId, NodeId, ProductId, Seq, SessionHash,
 };
 use licensing::ledger::Ledger;
+use licensing::seat::{Acquire, Acquirer, Detail};
 use licensing::site::{GrantedExtras, InstallGrantWith};
 use licensing::time::{At, Span};
+use licensing::write::Write;
 use proptest::prelude::*;
 
 use super::dice::{Dice, Maker, Rolls};

@@ -2,15 +2,14 @@
 
 use std::sync::Arc;
 
-use licensing::command::{
-    Acquire, AcquireByAddress, AcquireByUser, Acquirer, Actor, Command, Detail, Proposal, Request, UpdateLicense,
-    UpdatePlan,
-};
+use licensing::actor::Actor;
+use licensing::catalogue::{UpdateLicense, UpdatePlan};
+use licensing::command::{Command, Proposal, Request};
 use licensing::id::{FingerprintHash, HolderKey, RequestId, SessionHash, SessionNo};
-use licensing::identity::User;
 use licensing::ledger::Ledger;
-use licensing::machine::Mark;
 use licensing::outcome::{Applied, Outcome};
+use licensing::people::User;
+use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, Mark};
 use licensing::time::{At, Span};
 
 use super::dice::Dice;

@@ -1,7 +1,9 @@
 //! Commands about the cluster and its settings.
 
-use licensing::command::{Command, NewNode, SetBranding, SetRetention};
-use licensing::epoch::{BeginEpoch, EpochCause, FirstNode};
+use licensing::catalogue::SetBranding;
+use licensing::cluster::{BeginEpoch, EpochCause, FirstNode, NewNode};
+use licensing::command::Command;
+use licensing::history::SetRetention;
 use licensing::id::{ClusterId, EpochId, JoinTokenId, NodeId, SecretHash};
 use licensing::time::At;
 

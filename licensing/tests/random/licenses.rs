@@ -1,15 +1,16 @@
 //! Operators' commands about the catalogue, loans, documents and grants.
 
-use licensing::catalogue::{Entitlement, Entitlements, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    AuditNote, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, DocumentWrite, LicenseAction,
-    LicenseChange, UpdateCustomer, UpdateLicense, UpdateProduct, WriteDocuments,
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlement, Entitlements, ExtraSeats, HolderPolicy,
+    OfflineMode, OldKey, PlanTerms, ReplaceKey, UpdateCustomer, UpdateLicense, UpdateProduct,
 };
-use licensing::document::{Collection, DocumentKey};
+use licensing::command::Command;
+use licensing::document::{
+    AuditNote, Collection, DocumentKey, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments,
+};
 use licensing::id::{CustomerId, DocumentId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SessionHash};
 use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
 use licensing::site::{GrantedTerms, InstallGrant, Named};
-use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey};
 use licensing::time::{At, Span};
 
 use super::dice::{Dice, Maker};

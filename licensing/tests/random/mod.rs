@@ -19,10 +19,13 @@ use std::sync::Arc;
 
 use dice::Maker;
 pub(crate) use dice::{Dice, Rolls};
-use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal};
+use licensing::actor::Actor;
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlements, HolderPolicy, OfflineMode, PlanTerms,
+};
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
-use licensing::invariant::{Before, Step, check_step};
+use licensing::laws::{Before, Step, check_step};
 use licensing::ledger::Ledger;
 use licensing::outcome::Applied;
 use licensing::time::{At, Span};

@@ -3,19 +3,19 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use licensing::catalogue::{HolderPolicy, PlanTerms};
-use licensing::command::{
-    Acquire, BorrowWith, ChangeUnits, Command, Detail, SetPlanUnits, UnitChange, UpdatePlan, Write,
-};
+use licensing::catalogue::{HolderPolicy, PlanTerms, UpdatePlan};
+use licensing::command::Command;
 use licensing::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo, TicketNo};
 use licensing::ledger::Ledger;
-use licensing::sharing::facts::{Facts, Network, Subject};
-use licensing::sharing::queue::{Ticket, Turn};
-use licensing::sharing::rules::{Effect, Group, Per, Rule, Rules};
-use licensing::sharing::units::{Counting, Feature, Unit, UnitTerms};
-use licensing::sharing::{Counter, Counts};
+use licensing::loan::BorrowWith;
+use licensing::seat::{Acquire, Detail};
+use licensing::sharing::{
+    ChangeUnits, Counter, Counting, Counts, Effect, Facts, Feature, Group, Network, Per, Rule, Rules, SetPlanUnits,
+    Subject, Ticket, Turn, Unit, UnitChange, UnitTerms,
+};
 use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
 use licensing::time::Span;
+use licensing::write::Write;
 use proptest::prelude::*;
 
 use super::caller::{by, marked};

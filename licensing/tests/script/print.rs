@@ -3,13 +3,13 @@
 use std::fmt::Write;
 
 use licensing::activation::Permit;
+use licensing::actor::Actor;
 use licensing::audit::{AuditEvent, AuditLeaf};
 use licensing::catalogue::{Entitlement, Entitlements};
-use licensing::command::Actor;
+use licensing::history::UsageHour;
 use licensing::outcome::{Allowance, Rejection};
-use licensing::session::EndCause;
+use licensing::seat::EndCause;
 use licensing::time::{At, Span};
-use licensing::usage::UsageHour;
 
 /// A length in its largest fitting units.
 pub(crate) fn length(span: Span) -> String {

@@ -8,7 +8,8 @@ mod removal;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
-use licensing::command::{Command, NewNode, Proposal};
+use licensing::cluster::NewNode;
+use licensing::command::{Command, Proposal};
 use licensing::outcome::Outcome;
 use licensing::version::ClusterVersion;
 use openraft::impls::BasicNode;

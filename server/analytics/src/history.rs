@@ -4,12 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use licensing::administration;
 use licensing::audit::{AuditEvent, LeafV1};
-use licensing::catalogue::PlanTerms;
-use licensing::command::{Command, UpdateLicense};
+use licensing::catalogue::{PlanTerms, SeatLimit, UpdateLicense};
+use licensing::command::Command;
+use licensing::history::Refusal;
 use licensing::id::{HolderKey, LicenseId, PlanId, SessionNo};
-use licensing::seats::SeatLimit;
 use licensing::time::At;
-use licensing::usage::Refusal;
 
 /// A period of time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

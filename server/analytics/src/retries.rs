@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use licensing::history::Refusal;
 use licensing::id::HolderKey;
 use licensing::time::{At, Span};
-use licensing::usage::Refusal;
 
 use crate::history::{History, What};
 

@@ -10,17 +10,19 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
 
-use licensing::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    Acquire, Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal, UpdateLicense,
+use licensing::actor::Actor;
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, HolderPolicy, OfflineMode, PlanTerms, UpdateLicense,
 };
+use licensing::command::{Command, Entry, Proposal};
+use licensing::history::Refusal;
 use licensing::id::{
     CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash, SessionNo,
 };
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
+use licensing::seat::Acquire;
 use licensing::time::{At, Span};
-use licensing::usage::Refusal;
 
 use crate::history::{History, What};
 use crate::retries::is_retry;

@@ -1,8 +1,7 @@
 //! Free and trial licenses, which need no Stripe. A customer gets one per product, and so does a confirmed address.
 
-use licensing::catalogue::Plan;
-use licensing::command::{CreateLicense, LicenseChange};
-use licensing::document::Collection;
+use licensing::catalogue::{CreateLicense, Plan};
+use licensing::document::{Collection, LicenseChange};
 use licensing::id::{CustomerId, DocumentId, LicenseId};
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};

@@ -1,8 +1,7 @@
 //! The ids and keys of sold licenses. They are derived, so every node and every repetition gets the same ones, also
 //! after a restore, and a key can be shown again without being stored.
 
-use licensing::catalogue::Entitlements;
-use licensing::command::CreateLicense;
+use licensing::catalogue::{CreateLicense, Entitlements};
 use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
 use pasted::LicenseKey;

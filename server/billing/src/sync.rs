@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use licensing::command::{Command, CreateCustomer, Proposal};
+use licensing::catalogue::CreateCustomer;
+use licensing::command::{Command, Proposal};
 use licensing::id::CustomerId;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};

@@ -1,11 +1,11 @@
 //! The terms that payments give a license, and the changes that bring the license to them.
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::command::{CreateLicense, LicenseAction, LicenseChange, UpdateLicense, Write};
-use licensing::dates::{Dates, SetLicense};
+use licensing::catalogue::{CreateLicense, Dates, License, LicenseStatus, SetLicense, UpdateLicense};
+use licensing::document::{LicenseAction, LicenseChange};
 use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
+use licensing::write::Write;
 use usher_node::keyed_hash::LookupKey;
 
 use crate::key;

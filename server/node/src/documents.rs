@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use licensing::command::{AuditNote, Command, DocumentWrite, LicenseChange, Proposal, Request, WriteDocuments};
-use licensing::document::{self, Collection, DocumentKey};
+use licensing::command::{Command, Proposal, Request};
+use licensing::document::{self, AuditNote, Collection, DocumentKey, DocumentWrite, LicenseChange, WriteDocuments};
 use licensing::id::{DocumentId, RequestId, Seq};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};

@@ -4,11 +4,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context, Result, bail};
-use licensing::cluster::Scope;
-use licensing::command::{Actor, Command, NewInvitation, NewNode, Proposal};
+use licensing::actor::Actor;
+use licensing::cluster::{NewNode, Scope};
+use licensing::command::{Command, Proposal};
 use licensing::id::{ApiTokenId, ClusterId, encode_base32};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
+use licensing::people::NewInvitation;
 use licensing::time::Span;
 use raft::seams::{Entropy, Seams};
 use raft::{Cluster, Identity, Node, NodeConfig, Tuning};

@@ -4,13 +4,13 @@
 //! used to check guesses.
 
 use hmac::{Hmac, KeyInit, Mac};
+use licensing::activation::Part;
 use licensing::command::Request;
-use licensing::hardware::Part;
 use licensing::id::{
     FingerprintHash, HolderKey, LicenseId, ProviderId, RequestId, SecretHash, SessionHash, SubjectHash, decode_base32,
     encode_base32, prefixed_base32,
 };
-use licensing::machine::Mark;
+use licensing::seat::Mark;
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 

@@ -3,8 +3,9 @@
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use licensing::activation::Mover;
-use licensing::command::{Actor, Command, EndActivation, Proposal};
+use licensing::activation::{EndActivation, Mover};
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::id::{ActivationNo, LicenseId, SecretHash, Seq, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};

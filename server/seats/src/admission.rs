@@ -1,12 +1,13 @@
 //! Decides whether an acquire is proposed. Each proposed acquire is charged to one of its license's two budgets first, so
 //! a client that disconnects pays too.
 
-use licensing::command::{Command, Detail, Proposal};
+use licensing::command::{Command, Proposal};
+use licensing::history::Refusal;
 use licensing::id::{HolderKey, LicenseId, SessionNo};
-use licensing::ledger::{Ledger, Preview};
+use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
+use licensing::seat::{Detail, Preview};
 use licensing::time::Span;
-use licensing::usage::Refusal;
 use raft::ProposeError;
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;

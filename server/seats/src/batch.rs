@@ -3,8 +3,9 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::id::{Seq, SessionNo};
-use licensing::ledger::{Ledger, SessionState};
+use licensing::ledger::Ledger;
 use licensing::outcome::{Allowance, Rejection};
+use licensing::seat::SessionState;
 use licensing::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use licensing::command::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Actor, Detail, Proposal};
+use licensing::actor::Actor;
+use licensing::command::Proposal;
 use licensing::id::{LicenseId, SessionNo};
-use licensing::session::ClientInfo;
+use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail};
 use licensing::sharing::Counts;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use licensing::id::SessionHash;
-use licensing::session::ClientInfo;
+use licensing::seat::ClientInfo;
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 use usher_api::http::problem::ApiError;

@@ -25,11 +25,11 @@ mod wants;
 
 use std::sync::Arc;
 
-use licensing::catalogue::OfflineMode;
-use licensing::dates::Dates;
+use licensing::catalogue::{Dates, OfflineMode};
 use licensing::id::{Seq, SessionNo};
-use licensing::ledger::{Ledger, SessionState};
+use licensing::ledger::Ledger;
 use licensing::outcome::Allowance;
+use licensing::seat::SessionState;
 use licensing::sharing::Counts;
 use licensing::time::{At, Span};
 use serde::Serialize;

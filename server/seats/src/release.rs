@@ -2,7 +2,8 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::{Actor, Command, Proposal};
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use serde::Serialize;

@@ -4,9 +4,8 @@
 use std::fmt::Display;
 
 use licensing::id::LicenseId;
-use licensing::identity::{IdentityProvider, User};
 use licensing::ledger::Ledger;
-use licensing::person::{EMAIL_CHARS_MAX, Person};
+use licensing::people::{EMAIL_CHARS_MAX, IdentityProvider, Person, User};
 use licensing::time::Span;
 use trust::{UserTokenError, is_artefact};
 use usher_api::Api;

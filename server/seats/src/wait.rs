@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::{Extension, Json as Answer};
-use licensing::command::{Actor, Command, Proposal};
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::id::SessionHash;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
-use licensing::sharing::queue::{Place, Turn};
+use licensing::sharing::{Place, Turn};
 use licensing::time::Span;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep_until};

@@ -4,11 +4,10 @@ use std::net::IpAddr;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
-use licensing::command::Detail;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::sharing::Counts;
-use licensing::sharing::facts::Facts;
+use licensing::seat::Detail;
+use licensing::sharing::{Counts, Facts};
 use usher_licenses::sharing::facts;
 use usher_node::listener::Peer;
 

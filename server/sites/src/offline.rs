@@ -4,7 +4,7 @@ use anyhow::{Context, Result, bail, ensure};
 use licensing::catalogue::{Entitlements, OfflineMode};
 use licensing::id::{LicenseId, PlanId, ProductId};
 use licensing::ledger::Ledger;
-use licensing::sharing::units::UnitTerms;
+use licensing::sharing::UnitTerms;
 use licensing::site::{GrantedExtras, GrantedTerms, Named};
 use licensing::time::At;
 use serde::Deserialize;

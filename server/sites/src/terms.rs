@@ -4,7 +4,7 @@ use licensing::activation::ActivationTerms;
 use licensing::catalogue::{Entitlement, HolderPolicy, License, OfflineMode, PlanTerms};
 use licensing::id::{PlanId, ProductId};
 use licensing::ledger::Ledger;
-use licensing::sharing::units::UnitTerms;
+use licensing::sharing::UnitTerms;
 use licensing::site::{GrantedExtras, GrantedTerms, Named};
 use licensing::time::{At, Span};
 use trust::{EntitlementValue, GrantedActivation, GrantedLicense, Holder, NameError};

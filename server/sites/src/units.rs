@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use licensing::catalogue::License;
 use licensing::ledger::Ledger;
-use licensing::sharing::units::{Counting, Feature, Unit, UnitTerms};
+use licensing::sharing::{Counting, Feature, Unit, UnitTerms};
 use trust::{GrantedFeature, GrantedUnit, GrantedUnits};
 
 /// The units of a vendor's license, with its own amounts. Additions are not part of them: a site could not end them.

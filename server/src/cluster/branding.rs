@@ -1,7 +1,8 @@
 //! The vendor's branding. It can be read without authentication, because the sign-in page shows it.
 
 use axum::extract::State;
-use licensing::command::{Command, SetBranding};
+use licensing::catalogue::SetBranding;
+use licensing::command::Command;
 use licensing::ledger::Ledger;
 use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};

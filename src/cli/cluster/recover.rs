@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use anyhow::{anyhow, ensure};
 use clap::Args;
-use licensing::epoch::EpochCause;
+use licensing::cluster::EpochCause;
 use licensing::time::At;
 use raft::seams::Seams;
 use serde_json::json;

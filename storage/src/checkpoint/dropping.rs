@@ -4,10 +4,9 @@
 //! A session is deleted as a whole: the record of its start is deleted once its end is old enough. Every remaining end
 //! therefore has its start, and nothing of a live session is deleted, however old it is.
 
-use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};
-use licensing::epoch::ClockCorrections;
+use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, ClockCorrections};
+use licensing::history::KeptFrom;
 use licensing::id::{Seq, SessionNo};
-use licensing::retention::KeptFrom;
 use licensing::time::{At, Hour};
 use redb::{ReadableTable, WriteTransaction};
 use serde::{Deserialize, Serialize};

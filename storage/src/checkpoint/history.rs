@@ -4,11 +4,10 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use licensing::audit::{AuditRecord, Topic};
-use licensing::epoch::ClockCorrections;
+use licensing::audit::{AuditRecord, ClockCorrections, Topic};
+use licensing::history::UsageHour;
 use licensing::id::{LicenseId, Seq};
 use licensing::time::{At, Hour};
-use licensing::usage::UsageHour;
 
 use super::audit::Kept;
 use super::audit_index::Order;

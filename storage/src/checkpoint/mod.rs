@@ -344,7 +344,7 @@ fn cluster_version(changes: &Changes) -> Option<ClusterVersion> {
 
 #[cfg(test)]
 mod tests {
-    use licensing::epoch::{Epoch, EpochCause};
+    use licensing::cluster::{Epoch, EpochCause};
     use licensing::id::{EpochId, NodeId};
     use licensing::meta::Meta;
     use licensing::row::RowKey;

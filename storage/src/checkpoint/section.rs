@@ -2,8 +2,8 @@
 
 use std::fmt;
 
+use licensing::history::UsageHour;
 use licensing::row::{Row, RowError, RowKey, Table};
-use licensing::usage::UsageHour;
 use licensing::version::ClusterVersion;
 use redb::TableDefinition;
 

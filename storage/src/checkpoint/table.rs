@@ -6,10 +6,10 @@
 
 use std::collections::BTreeSet;
 
+use licensing::history::UsageHour;
 use licensing::ledger::Changes;
 use licensing::row::Row;
 use licensing::time::{At, Hour};
-use licensing::usage::UsageHour;
 use redb::{Database, ReadableDatabase, TableHandle, WriteTransaction};
 
 use super::audit_segment::{self, Segment};

@@ -3,10 +3,10 @@
 
 use std::ops::{Bound, Range};
 
+use licensing::history::UsageHour;
 use licensing::id::LicenseId;
 use licensing::row::{Row, RowKey, Table as Rows};
 use licensing::time::Hour;
-use licensing::usage::UsageHour;
 use redb::{ReadableTable, Table, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,7 @@
 
 use std::ops::Bound;
 
-use licensing::epoch::ClockCorrections;
+use licensing::audit::ClockCorrections;
 use licensing::meta::Meta;
 use licensing::row::{Row, Table};
 use redb::{ReadOnlyTable, ReadTransaction, ReadableTableMetadata, TableDefinition, TableError};

@@ -1,6 +1,6 @@
 //! A node gets the audit records that snapshots skipped, and then reads and deletes history like any other.
 
-use licensing::retention::KeptFrom;
+use licensing::history::KeptFrom;
 use storage::checkpoint::{Segment, StateFile};
 
 use crate::business::{Business, history_of};

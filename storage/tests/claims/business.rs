@@ -3,34 +3,33 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::activation::{ActivationTerms, Mover};
+use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, Hardware, Mover, Part, Presented, SetPlan};
+use licensing::actor::Actor;
 use licensing::audit::AuditRecord;
-use licensing::catalogue::{Entitlement, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::cluster::Scope;
-use licensing::command::{
-    AcceptInvitation, Acquire, AcquireByAddress, AcquireByUser, Acquirer, Actor, ChangeUnits, CheckPermit, Command,
-    CreateCustomer, CreateIdentityProvider, CreateLicense, CreatePerson, CreatePlan, CreateProduct, Detail,
-    EndActivation, Entry, NewInvitation, NewNode, Presented, Proposal, Request, SetBranding, SetPlan, SetPlanUnits,
-    SetProvider, SetRetention, SignIn, SignInByProvider, UnitChange, Write,
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Dates, Entitlement, HolderPolicy, OfflineMode, PlanTerms,
+    SetBranding, SetLicense,
 };
-use licensing::dates::{Dates, SetLicense};
+use licensing::cluster::{BeginEpoch, EpochCause, FirstNode, NewNode, Scope};
+use licensing::command::{Command, Entry, Proposal, Request};
 use licensing::digest::Digest;
-use licensing::epoch::{BeginEpoch, EpochCause, FirstNode};
-use licensing::hardware::{Hardware, Part};
+use licensing::history::{SetRetention, UsageHour};
 use licensing::id::{
     ActivationNo, ApiTokenId, ClusterId, CustomerId, EpochId, FingerprintHash, HolderKey, JoinTokenId, LicenseId,
     LoginId, PersonId, PlanId, ProductId, ProviderId, RequestId, SecretHash, SessionHash, SessionNo, SubjectHash,
 };
-use licensing::identity::{ProviderKind, ProviderTerms, User};
 use licensing::ledger::Ledger;
 use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
-use licensing::machine::Mark;
-use licensing::person::Role;
+use licensing::people::{
+    AcceptInvitation, CreateIdentityProvider, CreatePerson, NewInvitation, ProviderKind, ProviderTerms, Role,
+    SetProvider, SignIn, SignInByProvider, User,
+};
 use licensing::row::Row;
-use licensing::sharing::units::{Counting, Unit, UnitTerms};
+use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, Mark};
+use licensing::sharing::{ChangeUnits, Counting, SetPlanUnits, Unit, UnitChange, UnitTerms};
 use licensing::time::{At, Hour, Span};
-use licensing::usage::UsageHour;
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 use storage::checkpoint::{Checkpoint, Loaded, StateFile};
 
 use crate::chance::Chance;

@@ -5,14 +5,14 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 
 use licensing::audit::{AuditLeaf, AuditRecord, Topic};
-use licensing::command::{Command, DocumentWrite, WriteDocuments};
+use licensing::catalogue::{ExtraSeats, OldKey, ReplaceKey};
+use licensing::command::Command;
 use licensing::digest::Digest;
-use licensing::document::{Collection, DocumentKey};
+use licensing::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
 use licensing::id::{DocumentId, PlanId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::row::Table;
 use licensing::site::InstallGrant;
-use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey};
 use licensing::time::{Hour, Span};
 use proptest::prelude::*;
 use storage::Error;

@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use licensing::audit::{AuditRecord, Topic};
 use licensing::digest::Digest;
+use licensing::history::UsageHour;
 use licensing::time::Hour;
-use licensing::usage::UsageHour;
 use storage::Error;
 use storage::checkpoint::{Order, StateFile};
 use storage::disk::Disk;

@@ -5,10 +5,12 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use licensing::command::{Acquire, Actor, Command, Entry, Proposal};
+use licensing::actor::Actor;
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{ClusterId, FingerprintHash, HolderKey, LicenseId, NodeId, SessionHash, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::row::Row;
+use licensing::seat::Acquire;
 use licensing::time::{At, Span};
 use raft::fuzzing::{Message, Stored};
 use raft::seams::Entropy;

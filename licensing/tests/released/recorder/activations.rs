@@ -1,17 +1,15 @@
 //! Plans with activations, their permits and moves, and trials.
 
-use licensing::activation::{ActivationTerms, Mover};
-use licensing::catalogue::HolderPolicy;
-use licensing::command::{
-    Acquirer, CheckPermit, Command, Detail, EndActivation, ForPermit, LicenseChange, Presented, SetPlan, UpdateLicense,
-    UpdatePlan, Write, WriteDocuments,
-};
-use licensing::hardware::{Hardware, Part};
+use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented, SetPlan};
+use licensing::catalogue::{HolderPolicy, OldKey, UpdateLicense, UpdatePlan};
+use licensing::command::Command;
+use licensing::document::{LicenseChange, WriteDocuments};
 use licensing::id::{ActivationNo, HolderKey, LicenseId, Seq};
 use licensing::outcome::Outcome;
-use licensing::sharing::rules::Effect;
-use licensing::temporary::OldKey;
+use licensing::seat::{Acquirer, Detail};
+use licensing::sharing::Effect;
 use licensing::time::{At, Span};
+use licensing::write::Write;
 
 use crate::asking::{LICENSE, acquire, granted, start};
 use crate::catalogue::{customer, license, plan, product};

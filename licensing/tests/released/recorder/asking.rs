@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::PlanTerms;
-use licensing::command::{
-    Acquire, AcquireByAddress, AcquireByUser, Actor, Command, CreatePlan, CreateProduct, UpdatePlan,
-};
+use licensing::actor::Actor;
+use licensing::catalogue::{CreatePlan, CreateProduct, PlanTerms, UpdatePlan};
+use licensing::command::Command;
 use licensing::id::{FingerprintHash, HolderKey, LicenseId, PlanId, SessionHash, SessionNo};
-use licensing::identity::User;
 use licensing::outcome::Outcome;
+use licensing::people::User;
+use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser};
 
 use crate::catalogue::{customer, license, plan, product};
 use crate::log::Recording;

@@ -2,11 +2,8 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::{Entitlement, Entitlements};
-use licensing::command::{
-    Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, UpdateCustomer, UpdateLicense, UpdatePlan,
-    UpdateProduct,
-};
+use licensing::catalogue::{CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlement, Entitlements, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct};
+use licensing::command::Command;
 use licensing::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use licensing::time::Span;
 

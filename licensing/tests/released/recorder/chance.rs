@@ -1,6 +1,7 @@
 //! Random runs by the generators of the crate's own tests, always the same ones.
 
-use licensing::command::{Actor, Command, Entry, Proposal};
+use licensing::actor::Actor;
+use licensing::command::{Command, Entry, Proposal};
 use licensing::time::Span;
 use proptest::collection::vec;
 use proptest::strategy::{Strategy, ValueTree};

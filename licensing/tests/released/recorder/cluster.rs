@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use licensing::cluster::Scope;
-use licensing::command::{Actor, Command, NewNode, SetBranding};
+use licensing::actor::Actor;
+use licensing::catalogue::SetBranding;
+use licensing::cluster::{NewNode, Scope};
+use licensing::command::Command;
 use licensing::id::{ApiTokenId, ClusterId, CustomerId, JoinTokenId, NodeId, SecretHash};
 use licensing::outcome::Outcome;
-use licensing::person::Role;
+use licensing::people::Role;
 use licensing::time::{At, Span};
 
 use crate::catalogue::customer;

@@ -1,8 +1,9 @@
 //! More at once than an entry or a refusal looks at: a thousand seats, ghosts, answers, hours, links.
 
 use licensing::catalogue::{OfflineMode, PlanTerms};
-use licensing::command::{Command, Entry, NewInvitation, Proposal};
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{LicenseId, SecretHash, SessionNo};
+use licensing::people::NewInvitation;
 use licensing::time::Span;
 
 use crate::asking::{acquire, set_terms, start};

@@ -1,6 +1,7 @@
 //! For how long history is kept, and ticks that drop what is older.
 
-use licensing::command::{Command, SetRetention};
+use licensing::command::Command;
+use licensing::history::SetRetention;
 use licensing::time::Span;
 
 use crate::format::Log;

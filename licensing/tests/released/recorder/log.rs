@@ -1,6 +1,7 @@
 //! Writes a log while it applies it.
 
-use licensing::command::{Actor, Command, Entry, Proposal, Request};
+use licensing::actor::Actor;
+use licensing::command::{Command, Entry, Proposal, Request};
 use licensing::id::RequestId;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Applied, Outcome, Rejection};

@@ -1,10 +1,9 @@
 //! People: added, changed, invited, signed in and out.
 
-use licensing::command::{
-    AcceptInvitation, Actor, AllowUserToken, Command, CreatePerson, NewInvitation, SignIn, UpdatePerson, UserTokenStep,
-};
+use licensing::actor::Actor;
+use licensing::command::Command;
 use licensing::id::{CustomerId, LoginId, PersonId, SecretHash};
-use licensing::person::{NO_PASSWORD, Role};
+use licensing::people::{AcceptInvitation, AllowUserToken, CreatePerson, NO_PASSWORD, NewInvitation, Role, SignIn, UpdatePerson, UserTokenStep};
 use licensing::time::{At, Span};
 
 use crate::catalogue::customer;

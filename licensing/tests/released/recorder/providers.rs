@@ -1,8 +1,8 @@
 //! Identity providers, and people who sign in by them.
 
-use licensing::command::{Command, CreateIdentityProvider, SignInByProvider, UpdateIdentityProvider, UpdatePerson};
+use licensing::command::Command;
 use licensing::id::{CustomerId, LoginId, PersonId, ProviderId, SecretHash, SubjectHash};
-use licensing::identity::{ProviderKind, ProviderTerms};
+use licensing::people::{CreateIdentityProvider, ProviderKind, ProviderTerms, SignInByProvider, UpdateIdentityProvider, UpdatePerson};
 use licensing::time::Span;
 
 use crate::catalogue::customer;

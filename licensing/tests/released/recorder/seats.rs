@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{Acquire, AcquireByAddress, Actor, Command, CreateLicense, Proposal};
+use licensing::actor::Actor;
+use licensing::catalogue::{CreateLicense, HolderPolicy, OfflineMode, PlanTerms};
+use licensing::command::{Command, Proposal};
 use licensing::id::{LicenseId, LoginId, SessionNo};
-use licensing::identity::User;
-use licensing::session::ClientInfo;
+use licensing::people::User;
+use licensing::seat::{Acquire, AcquireByAddress, ClientInfo};
 use licensing::time::Span;
 
 use crate::asking::{

@@ -2,18 +2,14 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::{Entitlement, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    Acquire, AuditNote, Command, CreateLicense, DocumentWrite, LicenseAction, LicenseChange, UpdateLicense, UpdatePlan,
-    WriteDocuments,
-};
-use licensing::document::{BODY_BYTES_MAX, Collection, DocumentKey};
-use licensing::epoch::{BeginEpoch, EpochCause, FirstNode};
+use licensing::catalogue::{CreateLicense, Entitlement, ExtraSeats, HolderPolicy, OfflineMode, OldKey, PlanTerms, ReplaceKey, UpdateLicense, UpdatePlan};
+use licensing::cluster::{BeginEpoch, EpochCause, FirstNode};
+use licensing::command::Command;
+use licensing::document::{AuditNote, BODY_BYTES_MAX, Collection, DocumentKey, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments};
 use licensing::id::{DocumentId, EpochId, LicenseId, NodeId, PlanId, ProductId, SecretHash, Seq, SessionNo};
 use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
-use licensing::session::ClientInfo;
+use licensing::seat::{Acquire, ClientInfo};
 use licensing::site::{GrantedTerms, InstallGrant, Named};
-use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey};
 use licensing::time::{At, Span};
 
 use crate::asking::{LICENSE, acquire, address_key, assign, granted, set_terms, start};

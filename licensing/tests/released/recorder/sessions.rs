@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::{Entitlement, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{Acquire, Command, Entry, Proposal, UpdateLicense};
+use licensing::catalogue::{Entitlement, HolderPolicy, OfflineMode, PlanTerms, UpdateLicense};
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{HolderKey, SessionNo};
 use licensing::outcome::Outcome;
+use licensing::seat::Acquire;
 use licensing::time::{At, SessionTime, Span};
 
 use crate::asking::{LICENSE, acquire, assign, by_address, by_user, granted, set_terms, start, unassign};

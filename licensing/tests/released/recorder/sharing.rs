@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use licensing::activation::ActivationTerms;
 use licensing::catalogue::PlanTerms;
-use licensing::command::{Acquirer, BorrowWith, ChangeUnits, Command, Detail, SetPlanUnits, UnitChange, Write};
+use licensing::command::Command;
 use licensing::id::{AdditionNo, TicketNo};
+use licensing::loan::BorrowWith;
 use licensing::outcome::Outcome;
-use licensing::sharing::facts::{Facts, Network, Subject};
-use licensing::sharing::rules::{Effect, Group, Per, Rule, Rules};
-use licensing::sharing::units::{Counting, Feature, Unit, UnitTerms};
-use licensing::sharing::{Counter, Counts};
+use licensing::seat::{Acquirer, Detail};
+use licensing::sharing::{ChangeUnits, Counter, Counting, Counts, Effect, Facts, Feature, Group, Network, Per, Rule, Rules, SetPlanUnits, Subject, Unit, UnitChange, UnitTerms};
 use licensing::site::InstallGrantWithUnits;
 use licensing::time::Span;
+use licensing::write::Write;
 
 use crate::activations::unchanged;
 use crate::asking::{LICENSE, acquire, granted, start};

@@ -1,17 +1,16 @@
 //! The commands of cluster version 3 for licenses, sites and identity providers.
 
 use licensing::activation::ActivationTerms;
-use licensing::catalogue::PlanTerms;
-use licensing::command::{
-    Acquirer, Command, CreateIdentityProvider, CreateLicense, Detail, LicenseChange, SetProvider,
-    UpdateIdentityProvider, UpdateLicense, Write, WriteDocuments,
-};
-use licensing::dates::{Dates, SetLicense, Term};
+use licensing::catalogue::{CreateLicense, Dates, PlanTerms, SetLicense, Term, UpdateLicense};
+use licensing::command::Command;
+use licensing::document::{LicenseChange, WriteDocuments};
 use licensing::id::{CustomerId, LicenseId};
-use licensing::identity::ProviderKind;
-use licensing::sharing::rules::Effect;
+use licensing::people::{CreateIdentityProvider, ProviderKind, SetProvider, UpdateIdentityProvider};
+use licensing::seat::{Acquirer, Detail};
+use licensing::sharing::Effect;
 use licensing::site::{GrantedExtras, InstallGrantWith};
 use licensing::time::{At, Span};
+use licensing::write::Write;
 
 use crate::activations::{new_plan, set_plan, trial};
 use crate::asking::{LICENSE, acquire, granted, start};

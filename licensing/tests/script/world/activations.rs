@@ -2,17 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use licensing::activation::{ActivationTerms, Mover};
-use licensing::command::{
-    Acquire, Acquirer, Actor, CheckPermit, Command, Detail, EndActivation, ForPermit, Presented, SetPlan, Write,
+use licensing::activation::{
+    ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented, SetPlan,
 };
-use licensing::dates::{Dates, SetLicense, Term};
-use licensing::hardware::{Hardware, Part};
+use licensing::actor::Actor;
+use licensing::catalogue::{Dates, SetLicense, Term};
+use licensing::command::Command;
 use licensing::id::{FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SessionHash};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::row::Row;
+use licensing::seat::{Acquire, Acquirer, Detail};
 use licensing::site::{GrantedExtras, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits, Named};
+use licensing::write::Write;
 
 use super::{World, bytes, change_terms, default_terms, hash, named};
 use crate::script::words::{Words, date, span};

@@ -6,28 +6,28 @@ mod sharing;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use licensing::actor::Actor;
 use licensing::audit::AuditLeaf;
-use licensing::catalogue::{Entitlement, Entitlements, HolderPolicy, OfflineMode, PlanTerms};
-use licensing::cluster::Scope;
-use licensing::command::{
-    Acquire, AcquireByAddress, AcquireByUser, Acquirer, Actor, Command, CreateCustomer, CreateLicense, CreatePlan,
-    CreateProduct, Detail, Entry, NewNode, Proposal, Request, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlement, Entitlements, ExtraSeats, HolderPolicy,
+    OfflineMode, OldKey, PlanTerms, ReplaceKey, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
 };
-use licensing::epoch::{BeginEpoch, EpochCause, FirstNode};
+use licensing::cluster::{BeginEpoch, EpochCause, FirstNode, NewNode, Scope};
+use licensing::command::{Command, Entry, Proposal, Request};
+use licensing::history::UsageHour;
 use licensing::id::{
     ApiTokenId, ClusterId, CustomerId, EpochId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, NodeId, PlanId,
     ProductId, RequestId, SecretHash, SessionHash, SessionNo,
 };
-use licensing::identity::User;
-use licensing::invariant::{Before, Step, check_ledger, check_step};
-use licensing::ledger::{Ledger, SessionState};
+use licensing::laws::{Before, Step, check_ledger, check_step};
+use licensing::ledger::Ledger;
 use licensing::loan::Borrow;
-use licensing::machine::Mark;
 use licensing::outcome::{Allowance, Applied, Outcome, Rejection};
-use licensing::session::{ClientInfo, EndCause};
-use licensing::temporary::{ExtraSeats, OldKey, ReplaceKey};
+use licensing::people::User;
+use licensing::seat::{
+    Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail, EndCause, Mark, SessionState,
+};
 use licensing::time::{At, Span};
-use licensing::usage::UsageHour;
 use sha2::{Digest as _, Sha256};
 
 use super::print;
@@ -351,7 +351,7 @@ impl World {
     fn seats(&self, words: &Words) -> Vec<String> {
         let license = words.maybe_plain(1).unwrap_or(&self.license);
         let seats = self.ledger.seats(LicenseId::from_bytes(bytes(license))).unwrap();
-        let licensing::ledger::Seats {
+        let licensing::seat::Seats {
             limit,
             overage,
             in_use,

@@ -3,14 +3,17 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::command::{Actor, BorrowWith, ChangeUnits, Command, Detail, Proposal, SetPlanUnits, UnitChange, Write};
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::id::TicketNo;
+use licensing::loan::BorrowWith;
 use licensing::outcome::Outcome;
-use licensing::sharing::facts::{Facts, Subject};
-use licensing::sharing::queue::Turn;
-use licensing::sharing::rules::{Effect, Per, Rule};
-use licensing::sharing::units::{Counting, Feature, Unit, UnitTerms};
-use licensing::sharing::{Counter, Counts, Level};
+use licensing::seat::Detail;
+use licensing::sharing::{
+    ChangeUnits, Counter, Counting, Counts, Effect, Facts, Feature, Level, Per, Rule, SetPlanUnits, Subject, Turn,
+    Unit, UnitChange, UnitTerms,
+};
+use licensing::write::Write;
 
 use super::World;
 use crate::script::words::{Words, date, span};

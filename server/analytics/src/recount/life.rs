@@ -2,17 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use licensing::actor::Actor;
 use licensing::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
-use licensing::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
-use licensing::command::{
-    Acquire, Actor, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal, UpdateLicense,
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, ExtraSeats, HolderPolicy, OfflineMode, PlanTerms,
+    UpdateLicense,
 };
+use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{
     CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash, SessionNo,
 };
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
-use licensing::temporary::ExtraSeats;
+use licensing::seat::Acquire;
 use licensing::time::{At, Hour, Span};
 use licensing::version::ClusterVersion;
 use proptest::prelude::*;

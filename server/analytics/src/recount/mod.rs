@@ -10,10 +10,10 @@ mod shared;
 use std::collections::{BTreeMap, BTreeSet};
 
 use licensing::audit::{AuditEvent, LeafV1};
+use licensing::history::Refusal;
 use licensing::id::{HolderKey, SessionNo};
 use licensing::outcome::Rejection;
 use licensing::time::{At, Hour, Span};
-use licensing::usage::Refusal;
 use proptest::prelude::*;
 
 use crate::duration::{AtLeast, durations};
@@ -239,7 +239,7 @@ fn the_random_days_cover_all_cases() {
                 matches!(
                     &leaf.event,
                     AuditEvent::Ended {
-                        cause: licensing::session::EndCause::Expired,
+                        cause: licensing::seat::EndCause::Expired,
                         ..
                     }
                 )

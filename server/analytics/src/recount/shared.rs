@@ -4,14 +4,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use licensing::audit::Topic;
-use licensing::command::{Acquirer, ChangeUnits, Command, Detail, SetPlanUnits, UnitChange, UpdatePlan, Write};
+use licensing::catalogue::UpdatePlan;
+use licensing::command::Command;
 use licensing::id::{PlanId, TicketNo};
 use licensing::outcome::Outcome;
-use licensing::sharing::facts::Facts;
-use licensing::sharing::units::{Counting, Unit, UnitTerms};
-use licensing::sharing::{Counter, Holding};
+use licensing::seat::{Acquirer, Detail};
+use licensing::sharing::{ChangeUnits, Counter, Counting, Facts, Holding, SetPlanUnits, Unit, UnitChange, UnitTerms};
 use licensing::time::{At, SessionTime, Span};
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 use proptest::prelude::*;
 
 use super::life::{LICENSE, Life, START};

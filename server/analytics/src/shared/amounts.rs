@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, LeafV1};
-use licensing::command::{Command, UnitChange};
+use licensing::command::Command;
 use licensing::id::{AdditionNo, PlanId};
-use licensing::sharing::Counts;
-use licensing::sharing::units::Addition;
+use licensing::sharing::{Addition, Counts, UnitChange};
 use licensing::time::At;
 
 /// For each unit, its amounts by the time from which they apply.

@@ -20,9 +20,7 @@ use std::sync::Arc;
 use licensing::audit::{AuditEvent, LeafV1};
 use licensing::id::{HolderKey, SessionNo};
 use licensing::outcome::Rejection;
-use licensing::sharing::queue::{Departure, Ticket};
-use licensing::sharing::units::Counting;
-use licensing::sharing::{Counter, Counts, Requester, UnitUse};
+use licensing::sharing::{Counter, Counting, Counts, Departure, Requester, Ticket, UnitUse};
 use licensing::time::{At, Span};
 
 use amounts::Amounts;

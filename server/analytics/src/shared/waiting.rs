@@ -1,6 +1,6 @@
 //! How long requests waited in the queue. A wait counts on the day on which it ended.
 
-use licensing::sharing::queue::Departure;
+use licensing::sharing::Departure;
 use licensing::time::Span;
 
 use super::days::days;

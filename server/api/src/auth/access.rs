@@ -6,7 +6,7 @@
 //! [`Caller::customer`]: super::caller::Caller::customer
 
 use licensing::cluster::Scope;
-use licensing::person::Role;
+use licensing::people::Role;
 
 /// The lowest vendor role that may make a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

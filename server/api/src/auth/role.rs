@@ -1,7 +1,7 @@
 //! Roles in requests and responses.
 
 use licensing::id::CustomerId;
-use licensing::person::Role;
+use licensing::people::Role;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

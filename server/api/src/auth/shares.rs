@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use licensing::history::Refusal;
 use licensing::id::{CustomerId, HolderKey, LicenseId, PersonId};
 use licensing::ledger::Ledger;
 use licensing::time::Span;
-use licensing::usage::Refusal;
 use raft::ProposeError;
 use usher_node::limits::budget::Budgets;
 use usher_node::limits::room::Room;

@@ -6,8 +6,7 @@ use std::fmt;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-use licensing::sharing::Counts;
-use licensing::sharing::units::{COUNT_MAX, FEATURES_MAX, UNITS_MAX, is_name};
+use licensing::sharing::{COUNT_MAX, Counts, FEATURES_MAX, UNITS_MAX, is_name};
 use serde::de::{Error, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use licensing::assignment::UNASSIGNED;
 use licensing::outcome::{Kind, Rejection};
+use licensing::seat::UNASSIGNED;
 use licensing::time::Span;
 use raft::ProposeError;
 use usher_node::documents::CommitError;

@@ -5,7 +5,7 @@ use licensing::document::Collection;
 use licensing::id::{DocumentId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::person::Role;
+use licensing::people::Role;
 use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use axum::extract::State;
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::command::{Command, CreateCustomer};
+use licensing::catalogue::{CreateCustomer, License, LicenseStatus};
+use licensing::command::Command;
 use licensing::id;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;

@@ -6,7 +6,7 @@ use axum::extract::State;
 use licensing::catalogue::Entitlement;
 use licensing::id::{self, LicenseId};
 use licensing::ledger::Ledger;
-use licensing::session::Session;
+use licensing::seat::Session;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Json, MaybeJson};

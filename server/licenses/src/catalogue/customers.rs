@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::Customer as Row;
-use licensing::command::{Command, CreateCustomer, UpdateCustomer};
+use licensing::catalogue::{CreateCustomer, Customer as Row, UpdateCustomer};
+use licensing::command::Command;
 use licensing::id::CustomerId;
 use licensing::ledger::{Change, Ledger};
 use licensing::outcome::Kind;

@@ -1,9 +1,8 @@
 //! Changes to the entitlements of a plan or a license.
 
-use licensing::catalogue::{Entitlement, Entitlements};
+use licensing::catalogue::{Entitlement, Entitlements, TokenRoom};
 use licensing::ledger::Ledger;
 use licensing::loan::DAYS_ENTITLEMENT;
-use licensing::token_room::TokenRoom;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::text::EntitlementName;

@@ -4,9 +4,8 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
 
-use licensing::catalogue::{Entitlement, Entitlements};
+use licensing::catalogue::{Entitlement, Entitlements, TokenRoom};
 use licensing::loan::DAYS_ENTITLEMENT;
-use licensing::token_room::TokenRoom;
 use serde::de::{Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use usher_api::http::problem::ApiError;

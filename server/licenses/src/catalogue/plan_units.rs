@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::sharing::units::{self, UnitTerms};
+use licensing::sharing::{self, UnitTerms};
 use serde::{Deserialize, Deserializer, Serialize};
 use usher_api::http::counts::{CountsBody, by_name};
 use usher_api::http::extract::Object;
@@ -20,11 +20,11 @@ pub enum Counting {
     Largest,
 }
 
-impl From<units::Counting> for Counting {
-    fn from(counting: units::Counting) -> Self {
+impl From<sharing::Counting> for Counting {
+    fn from(counting: sharing::Counting) -> Self {
         match counting {
-            units::Counting::Sum => Self::Sum,
-            units::Counting::Largest => Self::Largest,
+            sharing::Counting::Sum => Self::Sum,
+            sharing::Counting::Largest => Self::Largest,
         }
     }
 }
@@ -60,7 +60,7 @@ pub struct CountedFeature {
 
 /// The counted features of a plan by name.
 pub fn counted_features(terms: &UnitTerms) -> BTreeMap<String, CountedFeature> {
-    let shown = |(name, feature): (&Arc<str>, &units::Feature)| {
+    let shown = |(name, feature): (&Arc<str>, &sharing::Feature)| {
         (
             name.to_string(),
             CountedFeature {
@@ -88,7 +88,7 @@ pub struct PlanUnits {
 
 impl PlanUnits {
     pub fn of(terms: &UnitTerms) -> Self {
-        let shown = |(name, unit): (&Arc<str>, &units::Unit)| {
+        let shown = |(name, unit): (&Arc<str>, &sharing::Unit)| {
             (
                 name.to_string(),
                 PlanUnit {
@@ -133,14 +133,14 @@ pub struct UnitsChange<'a> {
 impl UnitsChange<'_> {
     /// The units after the change. Without units, features and a default use do not stay.
     pub fn apply(&self, before: &UnitTerms) -> UnitTerms {
-        let unit = |unit: &PlanUnit| units::Unit {
+        let unit = |unit: &PlanUnit| sharing::Unit {
             amount: unit.amount,
             counting: match unit.counting {
-                Counting::Sum => units::Counting::Sum,
-                Counting::Largest => units::Counting::Largest,
+                Counting::Sum => sharing::Counting::Sum,
+                Counting::Largest => sharing::Counting::Largest,
             },
         };
-        let feature = |it: &NewCountedFeature| units::Feature {
+        let feature = |it: &NewCountedFeature| sharing::Feature {
             unit: it.unit.clone().into(),
             cost: it.cost,
         };

@@ -2,16 +2,16 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::activation::ActivationTerms;
-use licensing::catalogue::{Entitlements, OfflineMode, Plan as Row};
-use licensing::command::{Command, CreatePlan, SetPlan, SetPlanUnits, UpdatePlan, Write};
+use licensing::activation::{ActivationTerms, SetPlan};
+use licensing::catalogue::{CreatePlan, Entitlements, OfflineMode, Plan as Row, TokenRoom, UpdatePlan};
+use licensing::command::Command;
 use licensing::id::{PlanId, ProductId};
 use licensing::ledger::Ledger;
 use licensing::loan::{DAYS_MAX, days_max};
 use licensing::outcome::Kind;
-use licensing::sharing::units::UnitTerms;
-use licensing::token_room::TokenRoom;
+use licensing::sharing::{SetPlanUnits, UnitTerms};
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

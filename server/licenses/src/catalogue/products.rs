@@ -2,7 +2,8 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::{Command, CreateProduct, UpdateProduct};
+use licensing::catalogue::{CreateProduct, UpdateProduct};
+use licensing::command::Command;
 use licensing::id::ProductId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;

@@ -4,12 +4,12 @@
 
 use std::collections::VecDeque;
 
-use licensing::catalogue::LicenseStatus;
-use licensing::command::{Command, CreateCustomer, Write};
+use licensing::catalogue::{CreateCustomer, LicenseStatus, SeatLimit};
+use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::seats::SeatLimit;
 use licensing::time::Span;
+use licensing::write::Write;
 use usher_api::http::id::Id;
 use usher_api::http::time::Timestamp;
 

@@ -1,13 +1,14 @@
 //! Compares rows with the stored customers and licenses, and makes the commands that apply the differences.
 
-use licensing::catalogue::{self, Entitlements, LicenseStatus};
-use licensing::command::{Command, UpdateCustomer, UpdateLicense, Write};
-use licensing::dates::{Dates, SetLicense};
+use licensing::catalogue::{
+    self, Dates, Entitlements, LicenseStatus, SetLicense, TokenRoom, UpdateCustomer, UpdateLicense,
+};
+use licensing::command::Command;
 use licensing::id::{PlanId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
-use licensing::token_room::TokenRoom;
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Edit;

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use licensing::command::{Command, CreateLicense, Write};
-use licensing::dates::{Dates, SetLicense, Term};
+use licensing::catalogue::{CreateLicense, Dates, SetLicense, Term};
+use licensing::command::Command;
 use licensing::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::site::POOLS_MAX;
 use licensing::time::At;
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 

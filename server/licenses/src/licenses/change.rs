@@ -1,13 +1,13 @@
 //! Changes to licenses.
 
 use axum::extract::State;
-use licensing::command::{Command, UpdateLicense, Write};
-use licensing::dates::{Dates, SetLicense};
+use licensing::catalogue::{Dates, SetLicense, TokenRoom, UpdateLicense};
+use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Rejection};
 use licensing::time::Span;
-use licensing::token_room::TokenRoom;
+use licensing::write::Write;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

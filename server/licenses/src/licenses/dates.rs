@@ -1,11 +1,11 @@
 //! The term, the late period and the end of updates of a license, in requests and responses.
 
-use licensing::catalogue::License;
-use licensing::command::{Command, CreateLicense, Write};
-use licensing::dates::{Dates, SetLicense, Term};
+use licensing::catalogue::{CreateLicense, Dates, License, SetLicense, Term};
+use licensing::command::Command;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;

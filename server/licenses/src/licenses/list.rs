@@ -3,8 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderName};
-use licensing::catalogue::{Entitlements, License as Row};
-use licensing::command::CreateLicense;
+use licensing::catalogue::{CreateLicense, Entitlements, License as Row};
 use licensing::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::time::At;

@@ -2,11 +2,11 @@
 //! license.
 
 use axum::extract::State;
-use licensing::command::{Command, UpdateLicense};
+use licensing::catalogue::{OldKey, ReplaceKey, UpdateLicense};
+use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome, Rejection};
-use licensing::temporary::{OldKey, ReplaceKey};
 use pasted::LicenseKey;
 use serde::Deserialize;
 use usher_api::Api;

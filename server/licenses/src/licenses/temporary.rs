@@ -1,8 +1,8 @@
 //! What a license has only until a date: extra seats, and its previous key.
 
 use axum::extract::State;
+use licensing::catalogue;
 use licensing::command::Command;
-use licensing::temporary;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -50,7 +50,7 @@ pub(crate) async fn set_extra_seats(
         until,
     } = request.value;
     let until = until.at(&api.time_zone());
-    let extra = temporary::ExtraSeats { license, seats, until };
+    let extra = catalogue::ExtraSeats { license, seats, until };
     let command = Command::SetExtraSeats { extra, if_version };
     caller.change(&api, &request.bytes, command).await?;
     shown(&api, license)

@@ -2,8 +2,9 @@
 
 use licensing::catalogue::{Customer, LicenseStatus, Plan, Product};
 use licensing::id::LicenseId;
-use licensing::ledger::{Ledger, Seats};
+use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
+use licensing::seat::Seats;
 use licensing::sharing::Counter;
 use pasted::{LicenseKey, name};
 use serde::Serialize;
@@ -95,7 +96,7 @@ pub struct ExtraSeats {
 }
 
 impl ExtraSeats {
-    pub fn of(extra: &licensing::temporary::ExtraSeats) -> Self {
+    pub fn of(extra: &licensing::catalogue::ExtraSeats) -> Self {
         Self {
             seats: extra.seats,
             until: Timestamp(extra.until),

@@ -13,7 +13,7 @@ use axum::http::HeaderName;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use futures::stream;
-use licensing::ledger::SessionState;
+use licensing::seat::SessionState;
 use raft::{SessionChanges, SessionUpdate};
 use serde::{Deserialize, Deserializer, Serialize};
 use tokio::sync::{broadcast, watch};

@@ -3,10 +3,10 @@
 use axum::extract::State;
 use licensing::command::Command;
 use licensing::id::{LicenseId, SessionName};
-use licensing::identity::User;
-use licensing::ledger::{Ledger, SessionState};
+use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
-use licensing::session::{ClientInfo, EndCause, EndedSession, Session as LiveSession};
+use licensing::people::User;
+use licensing::seat::{ClientInfo, EndCause, EndedSession, Session as LiveSession, SessionState};
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, OwnCall};

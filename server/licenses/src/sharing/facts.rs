@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use licensing::sharing::rules::Rules;
+use licensing::sharing::Rules;
 
 /// The longest fact that the ledger accepts.
 const CHARS_MAX: usize = 255;

@@ -6,7 +6,7 @@ use axum::extract::State;
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::sharing::rules::Rules;
+use licensing::sharing::Rules;
 use licensing::time::Span;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

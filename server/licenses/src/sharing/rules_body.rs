@@ -4,9 +4,7 @@ use std::net::{IpAddr, Ipv6Addr};
 use std::sync::Arc;
 
 use ipnet::IpNet;
-use licensing::sharing::Counter;
-use licensing::sharing::facts::{Network, Subject};
-use licensing::sharing::rules::{self, Effect};
+use licensing::sharing::{self, Counter, Effect, Network, Subject};
 use serde::{Deserialize, Serialize};
 use usher_api::http::extract::{Object, maybe_object};
 use usher_api::http::problem::ApiError;
@@ -134,20 +132,20 @@ pub(super) struct RuleGroup {
 }
 
 impl RuleGroup {
-    pub(super) fn of(group: &rules::Group) -> Self {
+    pub(super) fn of(group: &sharing::Group) -> Self {
         Self {
             name: group.name.to_string(),
             members: group.members.as_deref().map(RuleMatch::of),
         }
     }
 
-    pub(super) fn read_all(groups: &[Object<Self>]) -> Result<Vec<rules::Group>, ApiError> {
+    pub(super) fn read_all(groups: &[Object<Self>]) -> Result<Vec<sharing::Group>, ApiError> {
         let read = |(place, Object(group)): (usize, &Object<Self>)| {
             let members = group
                 .members
                 .as_ref()
                 .map(|it| it.subjects(&format!("groups[{place}].members")));
-            Ok(rules::Group {
+            Ok(sharing::Group {
                 name: value(&group.name).map_err(|why| ApiError::field(format!("groups[{place}].name"), why))?,
                 members: members.transpose()?,
             })
@@ -216,7 +214,7 @@ pub(super) struct Rule {
 }
 
 impl Rule {
-    pub(super) fn of(rule: &rules::Rule) -> Self {
+    pub(super) fn of(rule: &sharing::Rule) -> Self {
         let bare = |effect| Self {
             effect,
             unit: Some(rule.counter.to_string()),
@@ -233,10 +231,10 @@ impl Rule {
             Effect::Maximum(_) => bare(RuleEffect::Maximum),
             Effect::MaximumEach(_, per) => Self {
                 per: Some(match per {
-                    rules::Per::User => RulePer::User,
-                    rules::Per::SystemUser => RulePer::SystemUser,
-                    rules::Per::Host => RulePer::Host,
-                    rules::Per::Project => RulePer::Project,
+                    sharing::Per::User => RulePer::User,
+                    sharing::Per::SystemUser => RulePer::SystemUser,
+                    sharing::Per::Host => RulePer::Host,
+                    sharing::Per::Project => RulePer::Project,
                 }),
                 ..bare(RuleEffect::MaximumEach)
             },
@@ -251,10 +249,10 @@ impl Rule {
         }
     }
 
-    pub(super) fn read_all(rules: &[Object<Self>]) -> Result<Vec<rules::Rule>, ApiError> {
+    pub(super) fn read_all(rules: &[Object<Self>]) -> Result<Vec<sharing::Rule>, ApiError> {
         let read = |(place, Object(rule)): (usize, &Object<Self>)| {
             let field = format!("rules[{place}]");
-            Ok(rules::Rule {
+            Ok(sharing::Rule {
                 effect: rule.effect(&field)?,
                 counter: rule
                     .unit
@@ -282,10 +280,10 @@ impl Rule {
             RuleEffect::MaximumEach => Effect::MaximumEach(
                 count()?,
                 match self.per.ok_or_else(|| missing("per"))? {
-                    RulePer::User => rules::Per::User,
-                    RulePer::SystemUser => rules::Per::SystemUser,
-                    RulePer::Host => rules::Per::Host,
-                    RulePer::Project => rules::Per::Project,
+                    RulePer::User => sharing::Per::User,
+                    RulePer::SystemUser => sharing::Per::SystemUser,
+                    RulePer::Host => sharing::Per::Host,
+                    RulePer::Project => sharing::Per::Project,
                 },
             ),
             RuleEffect::Priority => Effect::Priority(self.priority.ok_or_else(|| missing("priority"))?),

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::State;
-use licensing::command::{ChangeUnits, Command, UnitChange};
+use licensing::command::Command;
 use licensing::id::{AdditionNo, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::sharing::units::UnitTerms;
-use licensing::sharing::{Counter, Level};
+use licensing::sharing::{ChangeUnits, Counter, Level, UnitChange, UnitTerms};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

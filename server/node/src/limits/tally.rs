@@ -9,10 +9,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use licensing::document::Collection;
+use licensing::history::Refusal;
 use licensing::id::{CustomerId, DocumentId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::time::{At, Hour};
-use licensing::usage::Refusal;
 use licensing::version::ClusterVersion;
 use raft::{Cluster, ProposeError};
 use serde::{Deserialize, Serialize};

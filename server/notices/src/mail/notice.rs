@@ -2,7 +2,7 @@
 
 use licensing::id::{CustomerId, LicenseId};
 use licensing::ledger::Ledger;
-use licensing::person::Role;
+use licensing::people::Role;
 use licensing::time::At;
 use usher_node::documents::Transaction;
 use usher_node::encrypted::Encrypted;

@@ -1,7 +1,7 @@
 //! Makes the subject, the text and the HTML of a mail.
 
 use jiff::tz::TimeZone;
-use licensing::branding::Branding;
+use licensing::catalogue::Branding;
 use licensing::ledger::Ledger;
 use licensing::time::At;
 use usher_api::time_zone::{self, day};

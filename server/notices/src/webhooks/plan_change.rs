@@ -1,11 +1,10 @@
 //! Finds the licenses whose seats, units or entitlements changed with their plan.
 
 use licensing::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
-use licensing::catalogue::{License, LicenseStatus, PlanTerms};
-use licensing::command::{Command, CreatePlan, UpdatePlan};
+use licensing::catalogue::{CreatePlan, License, LicenseStatus, PlanTerms, SeatLimit, UpdatePlan};
+use licensing::command::Command;
 use licensing::id::{LicenseId, PlanId};
 use licensing::ledger::Ledger;
-use licensing::seats::SeatLimit;
 use licensing::sharing::Counts;
 use storage::checkpoint::Order;
 use usher_node::outbox::Worker;

@@ -7,7 +7,7 @@ use licensing::command::Command;
 use licensing::id::{ApiTokenId, CustomerId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::person::Role;
+use licensing::people::Role;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

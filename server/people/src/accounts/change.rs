@@ -2,9 +2,9 @@
 //! link, and a move to another customer or to or from the staff [resets the access](super::reset).
 
 use axum::extract::State;
-use licensing::command::{Command, UpdatePerson};
+use licensing::command::Command;
 use licensing::outcome::{Kind, Rejection};
-use licensing::person::{Person as Row, Role};
+use licensing::people::{Person as Row, Role, UpdatePerson};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

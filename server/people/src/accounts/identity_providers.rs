@@ -5,12 +5,15 @@ use std::sync::Arc;
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::{Command, CreateIdentityProvider, SetProvider, UpdateIdentityProvider, Write};
+use licensing::command::Command;
 use licensing::id::ProviderId;
-use licensing::identity::{IdentityProvider as Row, ProviderKind, ProviderTerms};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
+use licensing::people::{
+    CreateIdentityProvider, IdentityProvider as Row, ProviderKind, ProviderTerms, SetProvider, UpdateIdentityProvider,
+};
 use licensing::version::ClusterVersion;
+use licensing::write::Write;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -1,10 +1,11 @@
 //! Adds people, and creates the links with which they choose a password.
 
 use axum::extract::State;
-use licensing::command::{Command, CreatePerson, NewInvitation};
+use licensing::command::Command;
 use licensing::id::PersonId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
+use licensing::people::{CreatePerson, NewInvitation};
 use licensing::time::Span;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

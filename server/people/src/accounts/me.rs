@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::{Command, UpdatePerson};
+use licensing::command::Command;
 use licensing::id::{ApiTokenId, PersonId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind as RowKind;
-use licensing::person::Person;
+use licensing::people::{Person, UpdatePerson};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, OwnCall, Who};

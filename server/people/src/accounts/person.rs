@@ -6,7 +6,7 @@ use licensing::command::Command;
 use licensing::id::{CustomerId, PersonId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::person::{Person as Row, Role};
+use licensing::people::{Person as Row, Role};
 use pasted::name;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

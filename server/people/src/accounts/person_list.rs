@@ -4,7 +4,7 @@ use axum::Json as Answer;
 use axum::extract::State;
 use licensing::id::{CustomerId, PersonId};
 use licensing::ledger::{Change, Ledger};
-use licensing::person::Person as Row;
+use licensing::people::Person as Row;
 use licensing::row::RowKey;
 use licensing::time::At;
 use serde::Deserialize;

@@ -3,7 +3,7 @@
 use licensing::id::PersonId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::person::Person as Row;
+use licensing::people::Person as Row;
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::role::RoleName;

@@ -4,12 +4,12 @@
 //! the console shows a warning, and starts a second sign-in whose `return_to` is the buyer's choice.
 
 use axum::http::HeaderMap;
-use licensing::command::{Actor, Proposal};
+use licensing::actor::Actor;
+use licensing::command::Proposal;
 use licensing::id::{CustomerId, PersonId, SubjectHash};
-use licensing::identity::IdentityProvider;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
-use licensing::person::Person;
+use licensing::people::{IdentityProvider, Person};
 use raft::ProposeError;
 use usher_api::Api;
 use usher_node::documents::CommitError;

@@ -6,12 +6,13 @@
 
 use std::collections::BTreeSet;
 
+use licensing::actor::Actor;
 use licensing::cluster::{ApiToken, Scope};
-use licensing::command::{Actor, Command, UpdatePerson};
+use licensing::command::Command;
 use licensing::id::{ApiTokenId, PersonId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
-use licensing::person::{NO_PASSWORD, Person};
+use licensing::people::{NO_PASSWORD, Person, UpdatePerson};
 use licensing::version::ClusterVersion;
 use usher_api::auth::caller::has_ended;
 use usher_api::auth::steps::Steps;

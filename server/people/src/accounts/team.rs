@@ -1,10 +1,9 @@
 //! The limits of a team: its size, its last admin or owner, and what callers learn about addresses in other teams.
 
-use licensing::catalogue::LicenseStatus;
+use licensing::catalogue::{LicenseStatus, SeatLimit};
 use licensing::id::{CustomerId, PersonId};
 use licensing::ledger::Ledger;
-use licensing::person::{Person, Role};
-use licensing::seats::SeatLimit;
+use licensing::people::{Person, Role};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;

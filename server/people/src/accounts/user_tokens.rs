@@ -8,11 +8,12 @@
 use axum::extract::State;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use licensing::command::{Actor, AllowUserToken, Command, Proposal, UserTokenStep};
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::id::PersonId;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
-use licensing::person::Person;
+use licensing::people::{AllowUserToken, Person, UserTokenStep};
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};

@@ -1,6 +1,6 @@
 //! The issuers of identity providers.
 
-use licensing::identity::{IdentityProvider, ProviderKind};
+use licensing::people::{IdentityProvider, ProviderKind};
 
 /// Google's issuer.
 pub(crate) const GOOGLE: &str = "https://accounts.google.com";

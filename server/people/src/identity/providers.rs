@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use licensing::id::ProviderId;
-use licensing::identity::{IdentityProvider, ProviderKind};
+use licensing::people::{IdentityProvider, ProviderKind};
 use raft::seams::Clock;
 use serde::Deserialize;
 use usher_node::email;

@@ -4,7 +4,7 @@
 use licensing::document::Collection;
 use licensing::id::{DocumentId, PersonId};
 use licensing::ledger::Ledger;
-use licensing::person::Person;
+use licensing::people::Person;
 use licensing::time::At;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction};

@@ -3,11 +3,12 @@
 
 use std::sync::Arc;
 
-use licensing::command::{Command, CreateCustomer, CreatePerson, NewInvitation};
+use licensing::catalogue::CreateCustomer;
+use licensing::command::Command;
 use licensing::id::SecretHash;
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
-use licensing::person::{Person, Role};
+use licensing::people::{CreatePerson, NewInvitation, Person, Role};
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::keyed_hash::LookupKey;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use licensing::document::Collection;
 use licensing::id::{CustomerId, DocumentId, PersonId};
 use licensing::ledger::Ledger;
-use licensing::person::Person;
+use licensing::people::Person;
 use licensing::time::{At, Hour, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction};

@@ -1,10 +1,10 @@
 //! Which customers have signed up themselves. Their admins can be anyone, so their teams prove nothing about an address.
 
-use licensing::command::{Command, UpdatePerson};
+use licensing::command::Command;
 use licensing::document::Collection;
 use licensing::id::{CustomerId, DocumentId, encode_base32};
 use licensing::ledger::Ledger;
-use licensing::person::Person;
+use licensing::people::{Person, UpdatePerson};
 use licensing::time::At;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Transaction};

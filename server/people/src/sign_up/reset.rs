@@ -3,7 +3,7 @@
 //! Such a link does not confirm the address: its owner must still be able to leave a stranger's team.
 
 use licensing::ledger::Ledger;
-use licensing::person::Person;
+use licensing::people::Person;
 use licensing::time::{At, Span};
 use usher_node::documents::Transaction;
 use usher_notices::mail::Kind;
@@ -51,9 +51,10 @@ fn sent_at(link: &Link) -> At {
 
 #[cfg(test)]
 mod tests {
-    use licensing::command::{Command, CreateCustomer, CreatePerson, Entry, NewInvitation, Proposal};
+    use licensing::catalogue::CreateCustomer;
+    use licensing::command::{Command, Entry, Proposal};
     use licensing::id::{CustomerId, PersonId, SecretHash};
-    use licensing::person::Role;
+    use licensing::people::{CreatePerson, NewInvitation, Role};
 
     use super::*;
 

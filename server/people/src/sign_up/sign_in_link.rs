@@ -5,7 +5,7 @@ use std::sync::Arc;
 use licensing::document::Collection;
 use licensing::id::PersonId;
 use licensing::ledger::Ledger;
-use licensing::person::Person;
+use licensing::people::Person;
 use licensing::time::{At, Span};
 use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};

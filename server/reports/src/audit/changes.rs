@@ -7,9 +7,10 @@ use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, Topic};
 use licensing::catalogue::Entitlements;
-use licensing::command::{Command, UnitChange, Write};
-use licensing::sharing::units::{Counting, UnitTerms};
+use licensing::command::Command;
+use licensing::sharing::{Counting, UnitChange, UnitTerms};
 use licensing::time::At;
+use licensing::write::Write;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use storage::checkpoint::{Order, StateFile};

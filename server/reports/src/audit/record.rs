@@ -6,10 +6,12 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafError, LeafV1, Topic};
-use licensing::command::{AllowUserToken, Command, SetRetention, UserTokenStep};
+use licensing::catalogue::OldKey;
+use licensing::command::Command;
+use licensing::history::SetRetention;
 use licensing::id::{ActivationNo, LicenseId};
+use licensing::people::{AllowUserToken, UserTokenStep};
 use licensing::sharing::Counts;
-use licensing::temporary::OldKey;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::actor_text;
 use usher_api::http::time::Timestamp;

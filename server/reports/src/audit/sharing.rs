@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::command::UnitChange;
-use licensing::sharing::queue::Departure;
-use licensing::sharing::{Counts, Requester};
+use licensing::sharing::{Counts, Departure, Requester, UnitChange};
 use licensing::time::Span;
 use serde::Serialize;
 use usher_api::http::time::Timestamp;

@@ -141,7 +141,7 @@ fn ledger_facts(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) 
 }
 
 pub(super) fn live(ledger: &Ledger, license: LicenseId) -> Vec<Held> {
-    let held = |session: &licensing::session::Session| Held {
+    let held = |session: &licensing::seat::Session| Held {
         no: session.no,
         holder: session.holder,
         since: Some(session.granted_at),

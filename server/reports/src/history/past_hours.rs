@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use licensing::history::{Refusal, UsageHour};
 use licensing::id::{LicenseId, ProductId};
 use licensing::ledger::Ledger;
 use licensing::time::Hour;
-use licensing::usage::{Refusal, UsageHour};
 use tokio::sync::watch;
 
 use crate::state::ReportsApi;

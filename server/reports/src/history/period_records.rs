@@ -87,11 +87,11 @@ impl Earlier {
 mod tests {
     use std::sync::Arc;
 
-    use licensing::command::{
-        Acquire, Command, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entry, Proposal,
-    };
+    use licensing::catalogue::{CreateCustomer, CreateLicense, CreatePlan, CreateProduct};
+    use licensing::command::{Command, Entry, Proposal};
     use licensing::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash};
     use licensing::ledger::Ledger;
+    use licensing::seat::Acquire;
     use licensing::time::At;
     use storage::MemoryDisk;
     use storage::checkpoint::Checkpoint;

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use axum::Json as Answer;
 use axum::extract::State;
+use licensing::history::UsageHour as Row;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Hour, Span};
-use licensing::usage::UsageHour as Row;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Query};

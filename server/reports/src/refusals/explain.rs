@@ -6,9 +6,9 @@
 use axum::extract::State;
 use licensing::audit::Topic;
 use licensing::catalogue::HolderPolicy;
+use licensing::history::Refusal as Reason;
 use licensing::ledger::Ledger;
 use licensing::time::Span;
-use licensing::usage::Refusal as Reason;
 use serde::{Deserialize, Serialize};
 use storage::checkpoint::{Order, StateFile};
 use usher_api::Api;
@@ -196,7 +196,7 @@ async fn find(file: &StateFile, facts: &LinkFacts) -> Result<Option<Refused>, Ap
         .map_err(ApiError::internal)?;
     let topics = [Topic::RefusalsOf(facts.license)];
     let earlier = walk::read(file, &topics, 0..behind, Order::NewestFirst).await?;
-    let remembered = |refused: &Refused| facts.at.since(refused.at).ms() <= 2 * licensing::REMEMBERED_FOR.ms();
+    let remembered = |refused: &Refused| facts.at.since(refused.at).ms() <= 2 * licensing::time::REMEMBERED_FOR.ms();
     Ok(earlier.into_iter().take_while(remembered).find(is_it))
 }
 

@@ -3,9 +3,9 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::audit::Topic;
+use licensing::history::Refusal as Reason;
 use licensing::id::CustomerId;
 use licensing::ledger::Ledger;
-use licensing::usage::Refusal as Reason;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

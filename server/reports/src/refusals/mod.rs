@@ -15,11 +15,11 @@ use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};
 use licensing::catalogue::HolderPolicy;
+use licensing::history::Refusal as Reason;
 use licensing::id::{HolderKey, LicenseId, decode_base32, encode_base32};
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
 use licensing::time::At;
-use licensing::usage::Refusal as Reason;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::id::{self, Documented, Id};

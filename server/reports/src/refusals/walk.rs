@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use licensing::audit::Topic;
+use licensing::history::Refusal as Reason;
 use licensing::time::At;
-use licensing::usage::Refusal as Reason;
 use storage::checkpoint::{Order, StateFile};
 use usher_analytics::retries::{RETRY_WITHIN, is_retry};
 use usher_api::http::page::contains;

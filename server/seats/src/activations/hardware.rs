@@ -1,8 +1,7 @@
 //! The parts of a machine as its client reports them. They are the same for all vendors, so they are never stored or
 //! logged.
 
-use licensing::command::ForPermit;
-use licensing::hardware::{Hardware, Part};
+use licensing::activation::{ForPermit, Hardware, Part};
 use licensing::id::{ActivationNo, LicenseId};
 use usher_api::Api;
 

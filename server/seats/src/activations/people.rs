@@ -3,12 +3,12 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::activation::Mover;
-use licensing::command::{Acquire, Acquirer, Command, Detail, EndActivation};
-use licensing::hardware::Part;
+use licensing::activation::{EndActivation, Mover, Part};
+use licensing::command::Command;
 use licensing::id::{ActivationNo, LicenseId, SessionHash};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
+use licensing::seat::{Acquire, Acquirer, Detail};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use licensing::activation::Permit as Permitted;
-use licensing::command::Presented;
+use licensing::activation::{Permit as Permitted, Presented};
 use licensing::id::{ActivationNo, LicenseId, Seq};
 use licensing::time::At;
 use serde::Serialize;

@@ -4,12 +4,12 @@ use std::net::Ipv6Addr;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::{BorrowWith, Command};
+use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
+use licensing::loan::{Borrow, BorrowWith, DAYS_ENTITLEMENT};
 use licensing::outcome::{Allowance, Outcome, Rejection};
-use licensing::sharing::facts::Facts;
+use licensing::sharing::Facts;
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use serde_json::json;

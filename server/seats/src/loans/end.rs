@@ -2,10 +2,12 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::{Actor, Command, Proposal};
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::id::{SessionHash, SessionNo};
-use licensing::ledger::{Ledger, SessionState};
+use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
+use licensing::seat::SessionState;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

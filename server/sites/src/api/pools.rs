@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::State;
-use licensing::catalogue::{Entitlements, LicenseStatus};
-use licensing::command::{ChangeUnits, Command, CreateCustomer, CreateLicense, UnitChange};
+use licensing::catalogue::{CreateCustomer, CreateLicense, Entitlements, LicenseStatus};
+use licensing::command::Command;
 use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
-use licensing::sharing::{Counter, Counts};
+use licensing::sharing::{ChangeUnits, Counter, Counts, UnitChange};
 use pasted::LicenseKey;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

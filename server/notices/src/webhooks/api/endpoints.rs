@@ -7,7 +7,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use licensing::id::DocumentId;
 use licensing::ledger::Ledger;
-use licensing::person::Role;
+use licensing::people::Role;
 use licensing::time::Span;
 use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};

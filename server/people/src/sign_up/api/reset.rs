@@ -3,7 +3,8 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::{Actor, Command, Proposal};
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::outcome::{Outcome, Rejection};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use axum::http::header::SET_COOKIE;
 use axum::response::{IntoResponse, Response};
 use licensing::outcome::Rejection;
-use licensing::person::Person;
+use licensing::people::Person;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;

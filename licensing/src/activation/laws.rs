@@ -1,0 +1,211 @@
+//! The invariants of activations: one for each machine, how they end, and the moves that this costs.
+
+use std::collections::BTreeSet;
+
+use crate::activation::{Activation, Mover, Part, Turnover};
+use crate::catalogue::OldKey;
+use crate::command::Command;
+use crate::id::{ActivationNo, LicenseId};
+use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
+use crate::ledger::Ledger;
+use crate::outcome::Outcome;
+use crate::seat::Asked;
+use crate::seat::laws::seats::seats_now;
+use crate::time::{At, SessionTime, Span};
+
+/// OneActivationPerMachine: no two activations of a license have the same hardware, or without hardware the same
+/// fingerprint. Exactly the sessions of such a license are on top of an activation, and none is borrowed.
+pub(crate) fn one_activation_per_machine(ledger: &Ledger) -> Verdict {
+    let mut seen = BTreeSet::new();
+    for row in ledger.activations.rows.iter() {
+        let [system, board, network] = row.hardware.0;
+        let names = match row.hardware.0.iter().flatten().count() {
+            0 => vec![([None; 3], Some(row.fingerprint))],
+            1 | 2 => vec![(row.hardware.0, None)],
+            _ => vec![
+                ([system, board, None], None),
+                ([system, None, network], None),
+                ([None, board, network], None),
+            ],
+        };
+        let is_alone = names.into_iter().all(|name| seen.insert((row.license, name)));
+        require("OneActivationPerMachine", is_alone, || {
+            format!("{row:?} is a second one")
+        })?;
+    }
+    ledger.sessions(None).try_for_each(|session| {
+        let holds = match ledger.activation_terms_of(session.license) {
+            Some(_) => {
+                ledger.activations.below(session.license, session.holder).is_some() && ledger.loan(session.no).is_none()
+            }
+            None => ActivationNo::of_holder(session.holder).is_none(),
+        };
+        require("OneActivationPerMachine", holds, || {
+            format!("{session:?} is of the wrong kind")
+        })
+    })
+}
+
+/// PermitKeepsItsSeat, for rows: no activation is due to free itself before its permit ends.
+pub(crate) fn permits_end_first(ledger: &Ledger) -> Verdict {
+    ledger.activations.rows.iter().try_for_each(|row| {
+        let holds = row.frees_at == SessionTime::MAX
+            || row.permit_until.since(ledger.at()) <= row.frees_at.since(ledger.session_time());
+        require("PermitKeepsItsSeat", holds, || {
+            format!("{row:?} at {:?}, {:?}", ledger.at(), ledger.session_time())
+        })
+    })
+}
+
+/// PermitKeepsItsSeat: an activation ends only by a command that names it and is accepted, together with its key or its
+/// kind, as an ended trial at the cap, or when its time has come. A permit that may still run leaves a ghost.
+pub(crate) fn permit_keeps_its_seat(step: Step<'_>) -> Verdict {
+    let (after, command) = (step.after, &step.proposal.command);
+    for row in step.before.activations.values() {
+        let holds = match after.activation(row.license, row.no) {
+            Some(kept) => {
+                let is_extended = matches!(command, Command::ExtendTrial { activation, .. } if *activation == row.no);
+                let is_trial_kept = is_extended || kept.trial_ends_at == row.trial_ends_at;
+                step.set_back_to().is_some() || (kept.permit_until >= row.permit_until && is_trial_kept)
+            }
+            None => may_end(step, row) && is_shown(step, row),
+        };
+        require("PermitKeepsItsSeat", holds, || {
+            format!("{command:?} with {:?} changed {row:?}", step.applied.outcome)
+        })?;
+    }
+    Ok(())
+}
+
+fn may_end(step: Step<'_>, row: &Activation) -> bool {
+    let (after, license) = (step.after, row.license);
+    match (&step.proposal.command, &step.applied.outcome) {
+        (_, Outcome::Rejected(_)) => false,
+        (Command::Tick, _) => row.frees_at <= after.session_time() && row.permit_until <= after.at(),
+        (Command::EndActivation(end), _) => {
+            (end.license, end.activation) == (license, row.no) && (end.by == Mover::Staff || !after.is_trial(license))
+        }
+        (Command::ReplaceKey(replace), _) => {
+            (replace.license, replace.old) == (license, OldKey::EndsWithSessions) && !after.is_trial(license)
+        }
+        (
+            Command::UpdateLicense(_)
+            | Command::SetLicense(_)
+            | Command::InstallGrant(_)
+            | Command::InstallGrantWith(_)
+            | Command::InstallGrantWithUnits(_),
+            _,
+        ) => after.activation_terms_of(license).is_none(),
+        (command, _) => {
+            let is_named = command.acquire().and_then(|asked| asked.permit?.replaces) == Some(row.no);
+            let gave_seat = after
+                .activation(license, ActivationNo::new(step.applied.seq.get()))
+                .is_some();
+            let is_full = of(after, license).count() >= limit_now(after, license) as usize;
+            gave_seat && row.trial_ends_at.map_or(is_named, |end| end <= after.at() && is_full)
+        }
+    }
+}
+
+/// Whether the permit of an ended activation was returned, has run out, or is counted.
+fn is_shown(step: Step<'_>, row: &Activation) -> bool {
+    let after = step.after;
+    if matches!(step.proposal.command, Command::EndActivation(end) if end.is_returned) {
+        true
+    } else if row.permit_until == At::MAX {
+        after.turnover(row.license).endless_ghosts > turnover_before(step, row.license).endless_ghosts
+    } else {
+        let ghost = after.ghosts.get(row.license, row.no.holder());
+        let is_presented =
+            matches!(&step.proposal.command, Command::CheckPermit(check) if check.presented.activation == row.no);
+        row.permit_until <= after.at()
+            || is_presented
+            || ghost.is_some_and(|ghost| ghost.grace_until == row.permit_until)
+    }
+}
+
+/// MovesAreBounded: each activation that an application or the portal ends costs it one move, unless the license is
+/// over its seats. Nothing else changes the moves, and nobody owes more than a period refills.
+pub(crate) fn moves_are_bounded(step: Step<'_>) -> Verdict {
+    let (after, now) = (step.after, step.after.session_time());
+    let mover = match &step.proposal.command {
+        Command::EndActivation(end) => Some(end.by),
+        command => command.acquire().map(|_| Mover::Application),
+    };
+    for license in after.licenses(None).map(|license| license.id) {
+        let has_moved = !after.is_trial(license)
+            && ended(step).any(|row| row.license == license)
+            && step.before.seats[&license].in_use <= limit_now(after, license);
+        let (was, is) = (turnover_before(step, license), after.turnover(license));
+        for (by, was, is) in [
+            (Mover::Application, was.key_moves_full_at, is.key_moves_full_at),
+            (Mover::Portal, was.portal_moves_full_at, is.portal_moves_full_at),
+        ] {
+            let holds = match allowance_of_moves(after, license).filter(|_| has_moved && mover == Some(by)) {
+                Some((limit, cost)) => is == was.max(now).after(cost) && is.since(now).ms() <= limit * cost.ms(),
+                None => is == was,
+            };
+            require("MovesAreBounded", holds, || {
+                format!("the moves of {by:?} were full at {was:?}, and are at {is:?}")
+            })?;
+        }
+    }
+    Ok(())
+}
+
+/// The moves in a period, and the time in which one refills.
+pub(crate) fn allowance_of_moves(ledger: &Ledger, license: LicenseId) -> Option<(u64, Span)> {
+    let terms = ledger.activation_terms_of(license)?;
+    let limit = u64::from(terms.moves.unwrap_or(seats_now(ledger, license).max(5)));
+    Some((limit, Span::from_ms((terms.moves_period.ms() / limit.max(1)).max(1))))
+}
+
+pub(crate) fn turnover_before(step: Step<'_>, license: LicenseId) -> Turnover {
+    let stored = step.before.turnover.iter().find(|row| row.license == license);
+    stored.copied().unwrap_or(Turnover::new(license))
+}
+
+/// The activations that ended in a step.
+pub(crate) fn ended(step: Step<'_>) -> impl Iterator<Item = &Activation> {
+    let before = step.before.activations.values();
+    before.filter(move |row| step.after.activation(row.license, row.no).is_none())
+}
+
+/// The activations that began in a step.
+pub(crate) fn begun(step: Step<'_>) -> impl Iterator<Item = &Activation> {
+    let after = step.after.activations.rows.iter();
+    after.filter(move |row| !step.before.activations.contains_key(&(row.license, row.no)))
+}
+
+/// The activations of a license, the oldest first.
+pub(crate) fn of(ledger: &Ledger, license: LicenseId) -> impl Iterator<Item = &Activation> {
+    ledger.activations_of(license, None)
+}
+
+/// The seats of a license with its overage.
+pub(crate) fn limit_now(ledger: &Ledger, license: LicenseId) -> u32 {
+    seats_now(ledger, license).saturating_add(ledger.seats(license).map_or(0, |seats| seats.overage))
+}
+
+/// Whether older activations take all seats of the license.
+pub(crate) fn is_beyond_seats(ledger: &Ledger, row: &Activation) -> bool {
+    let older = of(ledger, row.license).filter(|other| other.no < row.no).count();
+    row.trial_ends_at.is_none() && older >= limit_now(ledger, row.license) as usize
+}
+
+/// Whether an activation is beyond the seats, and its license has no time left to end some.
+pub(crate) fn is_stopped(ledger: &Ledger, row: &Activation) -> bool {
+    let until = ledger.turnover(row.license).over_seats_until;
+    is_beyond_seats(ledger, row)
+        && (ledger.site().is_some() || until.is_none_or(|until| until <= ledger.session_time()))
+}
+
+/// The activation of the machine that sent an acquire.
+pub(crate) fn own<'a>(ledger: &'a Ledger, asked: Asked<'_>) -> Option<&'a Activation> {
+    let all = || of(ledger, asked.ask.license);
+    let claimed = all().find(|row| row.fingerprint == Part::of(asked.ask.by_fingerprint));
+    let Some(permit) = asked.permit else { return claimed };
+    let measured = all().find(|row| row.hardware.is_same(&permit.hardware));
+    measured.or(claimed.filter(|row| row.hardware.is_empty()))
+}

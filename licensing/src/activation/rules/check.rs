@@ -1,0 +1,169 @@
+//! Renewing a permit, and recreating an activation that a restore has lost.
+
+use crate::activation::rules::keep::Contact;
+use crate::activation::rules::start::Seat;
+use crate::activation::{CheckPermit, Permit, Presented, Recreated};
+use crate::actor::Actor;
+use crate::catalogue::Terms;
+use crate::catalogue::rules::usable::check_usable;
+use crate::command::{Command, Proposal};
+use crate::id::{Seq, SessionNo};
+use crate::ledger::Ledger;
+use crate::outcome::{Kind, Outcome, Rejection};
+use crate::reject::not_found;
+use crate::seat::Ghost;
+use crate::seat::rules::acquire::Admitted;
+use crate::seat::rules::preview::Preview;
+use crate::time::Span;
+use crate::validate;
+use crate::version::ClusterVersion;
+
+impl<'a> From<&'a CheckPermit> for Contact<'a> {
+    fn from(check: &'a CheckPermit) -> Self {
+        Self {
+            fingerprint: check.fingerprint,
+            hardware: Some(check.hardware),
+            client: check.client.as_deref(),
+            return_hash: None,
+        }
+    }
+}
+
+impl Ledger {
+    pub(crate) fn check_permit(&mut self, actor: Actor, check: &CheckPermit) -> Result<Outcome, Rejection> {
+        let license = check.license;
+        self.check_presented(check)?;
+        self.settle(license);
+        let found = self.seat_of_permit(check, self.meta.seq);
+        if let Some(ghost) = self.ghost_of_permit(check, &found) {
+            self.ghosts.add(ghost);
+        }
+        let seat = found?;
+        if !matches!(seat, Seat::Own(_)) {
+            let no = check.presented.activation;
+            self.activations.recreated.put(Recreated { license, no });
+        }
+        let ends_at = check.presented.ends_at;
+        self.start_term(license, ends_at);
+        let is_trial = self.catalogue.known_terms(license).trial().is_some();
+        let no = self.take(actor, license, seat, check.into(), ends_at.filter(|_| is_trial));
+        self.end_ghost(license, check.presented.activation.holder());
+        Ok(Outcome::Permitted(self.renew_permit(license, no, check.into())))
+    }
+
+    /// The result of a check that would store nothing, and so needs no command; `None` if it must be proposed.
+    pub fn checked_without_change(&self, check: &CheckPermit) -> Option<Outcome> {
+        if let Err(rejection) = self.check_version_of(check).and_then(|()| self.check_presented(check)) {
+            return Some(Outcome::Rejected(rejection));
+        }
+        let terms = self.catalogue.known_terms(check.license);
+        if !self.is_settled(terms) {
+            return None;
+        }
+        let found = self.seat_of_permit(check, self.meta.seq.next());
+        if self.ghost_of_permit(check, &found).is_some() {
+            return None;
+        }
+        match found {
+            Err(rejection) => Some(Outcome::Rejected(rejection)),
+            Ok(Seat::Own(no)) => {
+                let row = self.activation(check.license, no)?;
+                let ghost = self.ghosts.get(check.license, check.presented.activation.holder());
+                let is_current = ghost.is_none() && self.after_contact(terms, row, check.into()).is_none();
+                is_current.then(|| Outcome::Permitted(self.permit(terms, row)))
+            }
+            Ok(Seat::Free | Seat::Replacing(_) | Seat::Dropping(_)) => None,
+        }
+    }
+
+    /// The permit for an acquire of an activated machine, if the command would store nothing.
+    pub fn permitted_without_change(&self, proposal: &Proposal) -> Option<Box<Permit>> {
+        let asked = proposal.command.acquire().filter(|asked| asked.permit.is_some())?;
+        let terms = self
+            .catalogue
+            .terms(asked.ask.license)
+            .filter(|terms| self.is_settled(*terms))?;
+        if self.preview(proposal) != Preview::Undecided
+            || proposal.request.is_some_and(|request| self.has_answered(request.id))
+        {
+            return None;
+        }
+        let Ok(Admitted::Activation(Seat::Own(no))) = self.check_claim(asked) else {
+            return None;
+        };
+        let row = self.activation(asked.ask.license, no)?;
+        let is_current = self.after_contact(terms, row, asked.into()).is_none() && terms.dates.waiting_term().is_none();
+        is_current.then(|| self.permit(terms, row))
+    }
+
+    /// Whether a command would find nothing of the license to end or to note first.
+    fn is_settled(&self, terms: Terms<'_>) -> bool {
+        let license = terms.license.id;
+        !self.has_overdue(license) && self.over_seats_until(terms) == self.turnover(license).over_seats_until
+    }
+
+    /// A restore can take the cluster back to a version without permits.
+    fn check_version_of(&self, check: &CheckPermit) -> Result<(), Rejection> {
+        if self.has_reached(ClusterVersion::V3) {
+            return Ok(());
+        }
+        self.check_upgraded(&Command::CheckPermit(Box::new(check.clone())))
+    }
+
+    fn check_presented(&self, check: &CheckPermit) -> Result<(), Rejection> {
+        self.check_served_here(check.license)?;
+        validate::client(check.client.as_deref())
+    }
+
+    /// `command` is the number that the check has, or would have.
+    fn seat_of_permit(&self, check: &CheckPermit, command: Seq) -> Result<Seat, Rejection> {
+        let (terms, presented) = (self.catalogue.known_terms(check.license), check.presented);
+        check_usable(terms, self.meta.at)?;
+        if let Some(own) = self.activation_for(check.license, presented.activation, check.hardware) {
+            return self.check_may_run(terms, own).map(|()| Seat::Own(own.no));
+        }
+        let is_closed = presented.seq < self.turnover(check.license).closed_by;
+        let is_spent = self
+            .activations
+            .recreated
+            .contains((check.license, presented.activation));
+        let is_trial_without_end = terms.trial().is_some() && presented.ends_at.is_none();
+        if is_closed || is_spent || is_trial_without_end || !self.is_lost(presented, command) {
+            return Err(Rejection::ActivationEnded);
+        }
+        // The license's move to its plan was lost too. That is no recorded end.
+        if terms.activation.is_none() {
+            return Err(not_found(Kind::Activation));
+        }
+        // The permit knows when a trial or a term from first use ends.
+        if terms.trial().is_some() || terms.dates.waiting_term().is_some() {
+            self.check_trial(terms, presented.ends_at.map(|end| end.after(terms.dates.late)))?;
+        }
+        self.check_free_seat(terms, None)
+    }
+
+    /// Whether an activation was made in a part of the history that an epoch has lost. Any other missing one has ended.
+    fn is_lost(&self, presented: Presented, command: Seq) -> bool {
+        let (made_in, since) = (Seq::new(presented.activation.get()), presented.activated_at);
+        let made_by = since.after(Span::from_secs(1));
+        let mut later = self.epochs.iter().filter(|epoch| made_by > epoch.continues_from);
+        // Two restores of one backup begin epochs with the same number.
+        made_in >= command || later.any(|epoch| made_in.epoch() < epoch.number || made_by <= epoch.began_at)
+    }
+
+    /// The new ghost of a permit whose lost activation finds no free seat.
+    fn ghost_of_permit(&self, check: &CheckPermit, found: &Result<Seat, Rejection>) -> Option<Ghost> {
+        let (license, no) = (check.license, check.presented.activation);
+        let is_new = matches!(found, Err(Rejection::SeatLimitReached { .. }))
+            && self.activation_for(license, no, check.hardware).is_none()
+            && self.activation(license, no).is_none()
+            && self.ghosts.get(license, no.holder()).is_none();
+        Some(Ghost {
+            license,
+            holder: no.holder(),
+            // After two restores of one backup, the permit's number may be that of another license's session.
+            session: SessionNo::new(self.meta.seq.get()),
+            grace_until: check.presented.until.filter(|until| is_new && *until > self.meta.at)?,
+        })
+    }
+}

@@ -1,0 +1,193 @@
+//! What an activated machine may do, and the deadlines that move when it is heard of.
+
+use std::sync::Arc;
+
+use crate::activation::{Activation, Hardware, OVER_SEATS_FOR, Part, Permit};
+use crate::catalogue::Terms;
+use crate::id::{ActivationNo, LicenseId};
+use crate::ledger::Ledger;
+use crate::outcome::Rejection;
+use crate::seat::ClientInfo;
+use crate::time::{At, SessionTime, Span};
+
+/// How often the time of the last contact is stored.
+const SEEN_EVERY: Span = Span::from_secs(86_400);
+
+/// A call of a machine.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Contact<'a> {
+    pub(crate) fingerprint: Part,
+    /// `None` if its client gets sessions instead of a permit.
+    pub(crate) hardware: Option<Hardware>,
+    pub(crate) client: Option<&'a ClientInfo>,
+    pub(crate) return_hash: Option<Part>,
+}
+
+impl Ledger {
+    /// Rejects a machine whose trial has ended, or whose activation has been beyond the seats for too long.
+    pub(crate) fn check_may_run(&self, terms: Terms<'_>, row: &Activation) -> Result<(), Rejection> {
+        self.check_trial(terms, row.trial_ends_at)?;
+        let is_late = self
+            .over_seats_until(terms)
+            .is_some_and(|until| until <= self.meta.session_time);
+        if is_late
+            && self
+                .first_beyond_seats(row.license)
+                .is_some_and(|first| first <= row.no)
+        {
+            return Err(self.no_free_activation(terms));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn check_trial(&self, terms: Terms<'_>, ends_at: Option<At>) -> Result<(), Rejection> {
+        match ends_at.filter(|end| *end <= self.meta.at) {
+            Some(expired_at) => Err(Rejection::LicenseExpired {
+                expired_at,
+                renewal_url: terms.product.renewal_url.clone(),
+            }),
+            None => Ok(()),
+        }
+    }
+
+    /// Nobody can say when a person frees a seat. The ttl keeps clients from retrying constantly.
+    pub(crate) fn no_free_activation(&self, terms: Terms<'_>) -> Rejection {
+        Rejection::SeatLimitReached {
+            limit: terms.limit(),
+            in_use: self.activations.count(terms.license.id),
+            retry_after: terms.plan.terms.ttl,
+        }
+    }
+
+    /// While activations exceed the seats: when the newest must stop. A site has no such time, because of its grant.
+    pub(crate) fn over_seats_until(&self, terms: Terms<'_>) -> Option<SessionTime> {
+        let (license, now) = (terms.license.id, self.meta.session_time);
+        if terms.trial().is_some() || self.activations.count(license) <= terms.limit() {
+            return None;
+        }
+        let until = self.turnover(license).over_seats_until;
+        let until = until.unwrap_or(now.after(OVER_SEATS_FOR));
+        Some(if self.site().is_some() { until.min(now) } else { until })
+    }
+
+    /// While a license's activations exceed its seats: how long the newest still get permits.
+    pub fn over_seats_for(&self, license: LicenseId) -> Option<Span> {
+        Some(
+            self.over_seats_until(self.catalogue.terms(license)?)?
+                .since(self.meta.session_time),
+        )
+    }
+
+    /// Starts or ends the time in which activations may exceed the seats. After a change of the plan, it starts when the
+    /// first machine calls.
+    pub(crate) fn settle_over_seats(&mut self, license: LicenseId) {
+        let mut turnover = self.turnover(license);
+        if turnover.over_seats_until.is_none() && self.activations.count(license) == 0 {
+            return;
+        }
+        let until = self.over_seats_until(self.catalogue.known_terms(license));
+        if turnover.over_seats_until != until {
+            turnover.over_seats_until = until;
+            self.activations.turnover.put(turnover);
+        }
+    }
+
+    /// The row after a contact; `None` if the stored one still covers what is signed for it.
+    pub(crate) fn after_contact(&self, terms: Terms<'_>, row: &Activation, contact: Contact<'_>) -> Option<Activation> {
+        let (at, now) = (self.meta.at, self.meta.session_time);
+        let (plan, activation) = (&terms.plan.terms, terms.activation_terms());
+        let signed_until = |at: At| {
+            let until = terms.runs_until(row, at).unwrap_or(At::MAX);
+            match contact.hardware {
+                Some(_) => until,
+                None => until.min(at.after(plan.grace.max(plan.ttl))),
+            }
+        };
+        let frees_at = |now: SessionTime| match activation.free_after {
+            Some(span) if activation.trial.is_none() => now.after(span),
+            _ => SessionTime::MAX,
+        };
+        // The first measurement stays. Following one replaced part after another would lead to any other machine.
+        let hardware = contact
+            .hardware
+            .filter(|_| row.hardware.is_empty())
+            .unwrap_or(row.hardware);
+        let return_hash = contact.return_hash.or(row.return_hash);
+        let is_current = signed_until(at) <= row.permit_until
+            && frees_at(now) <= row.frees_at
+            && at.since(row.seen_at) < SEEN_EVERY
+            && (hardware, return_hash) == (row.hardware, row.return_hash);
+        if is_current {
+            return None;
+        }
+        let permit_until = row.permit_until.max(signed_until(at.after(activation.slack())));
+        let permit_ends = match permit_until {
+            At::MAX => SessionTime::MAX,
+            until => now.after(until.since(at)),
+        };
+        let promised = Some(row.frees_at).filter(|frees_at| *frees_at < SessionTime::MAX);
+        Some(Activation {
+            fingerprint: contact.fingerprint,
+            hardware,
+            seen_at: at,
+            permit_until,
+            frees_at: frees_at(now.after(activation.slack()))
+                .max(permit_ends)
+                .max(promised.unwrap_or_default()),
+            return_hash,
+            ..row.clone()
+        })
+    }
+
+    /// Stores a contact of an activated machine, if anything must be stored.
+    pub(crate) fn hear(&mut self, license: LicenseId, no: ActivationNo, contact: Contact<'_>) {
+        let terms = self.catalogue.known_terms(license);
+        let is_trial = terms.trial().is_some();
+        let row = self.activations.get(license, no);
+        let Some(mut row) = row.and_then(|row| self.after_contact(terms, row, contact)) else {
+            return;
+        };
+        if let Some(client) = contact.client {
+            // Anybody can start a trial, so its row keeps only the name.
+            let detail = |text: &Option<Arc<str>>| text.clone().filter(|_| !is_trial);
+            row.client = self.share_client(Some(&ClientInfo {
+                hostname: client.hostname.clone(),
+                app: detail(&client.app),
+                version: detail(&client.version),
+                os: detail(&client.os),
+                ..ClientInfo::default()
+            }));
+        }
+        self.activations.put(row);
+    }
+
+    pub(crate) fn permit(&self, terms: Terms<'_>, row: &Activation) -> Box<Permit> {
+        Box::new(Permit {
+            activation: row.no,
+            activated_at: row.activated_at,
+            license: row.license,
+            customer: terms.license.customer,
+            product: Arc::clone(&terms.product.code),
+            plan: Arc::clone(&terms.plan.code),
+            plan_name: Arc::clone(&terms.plan.name),
+            until: terms.runs_until(row, self.meta.at),
+            check_every: terms.activation_terms().check_every,
+            ends_at: terms.ends_for(row),
+            updates_until: terms.dates.updates_until,
+            is_trial: row.trial_ends_at.is_some(),
+            seats: terms.seats(),
+            in_use: self.activations.count(row.license),
+            entitlements: Arc::clone(terms.entitlements),
+        })
+    }
+
+    /// Stores a contact and returns the permit for it.
+    pub(crate) fn renew_permit(&mut self, license: LicenseId, no: ActivationNo, contact: Contact<'_>) -> Box<Permit> {
+        self.hear(license, no, contact);
+        let row = self
+            .activations
+            .get(license, no)
+            .expect("the caller has found or made it");
+        self.permit(self.catalogue.known_terms(license), row)
+    }
+}

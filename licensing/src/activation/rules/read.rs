@@ -1,0 +1,108 @@
+//! Reading activations.
+
+use crate::activation::{Activation, ActivationTerms, Hardware, Mover, Moves, Turnover};
+use crate::catalogue::License;
+use crate::id::{ActivationNo, LicenseId, PlanId};
+use crate::ledger::Ledger;
+use crate::time::Span;
+
+impl Ledger {
+    /// The settings of a plan whose seats are activations.
+    pub fn activation_terms(&self, plan: PlanId) -> Option<&ActivationTerms> {
+        self.catalogue.extras.get(plan)?.activation.as_ref()
+    }
+
+    /// Like [`Self::activation_terms`], for the plan of a license.
+    pub fn activation_terms_of(&self, license: LicenseId) -> Option<&ActivationTerms> {
+        self.activation_terms(self.license(license)?.plan)
+    }
+
+    /// Whether a license is a trial without an account.
+    pub fn is_trial(&self, license: LicenseId) -> bool {
+        self.activation_terms_of(license)
+            .is_some_and(|terms| terms.trial.is_some())
+    }
+
+    pub fn activation(&self, license: LicenseId, no: ActivationNo) -> Option<&Activation> {
+        self.activations.get(license, no)
+    }
+
+    /// The activation of a machine: the one that its permit names, or else any with its hardware.
+    pub fn activation_for(&self, license: LicenseId, named: ActivationNo, hardware: Hardware) -> Option<&Activation> {
+        let named = self.activation(license, named);
+        let same = named.filter(|row| row.hardware.is_same(&hardware));
+        let same = same.or_else(|| {
+            self.activations
+                .with_hardware(license, hardware)
+                .min_by_key(|row| row.no)
+        });
+        // A restore may have lost the measurement.
+        same.or(named.filter(|row| row.hardware.is_empty()))
+    }
+
+    /// The activations of a license after `after`, the oldest first.
+    pub fn activations_of(
+        &self,
+        license: LicenseId,
+        after: Option<ActivationNo>,
+    ) -> impl DoubleEndedIterator<Item = &Activation> {
+        self.activations.of(license, after)
+    }
+
+    /// The number of activations of all licenses, including trials.
+    pub fn activation_count(&self) -> usize {
+        self.activations.rows.len()
+    }
+
+    /// Whether a trial remembers as many machines as it may.
+    pub fn is_full_trial(&self, license: &License) -> bool {
+        let terms = self.catalogue.terms_of(license);
+        terms.is_some_and(|terms| terms.trial().is_some() && self.activations.count(license.id) >= terms.limit())
+    }
+
+    /// The oldest activation of a license that is beyond its seats. All newer ones are too.
+    pub fn first_beyond_seats(&self, license: LicenseId) -> Option<ActivationNo> {
+        let terms = self.catalogue.terms(license).filter(|terms| terms.trial().is_none())?;
+        let limit = terms.limit() as usize;
+        let beyond = (self.activations.count(license) as usize).checked_sub(limit + 1)?;
+        let mut rows = self.activations.of(license, None);
+        let first = if limit < beyond {
+            rows.nth(limit)
+        } else {
+            rows.nth_back(beyond)
+        };
+        first.map(|row| row.no)
+    }
+
+    pub fn turnover(&self, license: LicenseId) -> Turnover {
+        self.activations.turnover(license)
+    }
+
+    /// The moves of a license; `None` for staff, and for floating seats.
+    pub fn moves(&self, license: LicenseId, by: Mover) -> Option<Moves> {
+        let terms = self.catalogue.terms(license)?;
+        let (activation, turnover) = (terms.activation?, self.turnover(license));
+        let full_at = match by {
+            Mover::Application => turnover.key_moves_full_at,
+            Mover::Portal => turnover.portal_moves_full_at,
+            Mover::Staff => return None,
+        };
+        let (limit, period) = (activation.moves_for(terms.seats()), activation.moves_period);
+        let owed = full_at.since(self.meta.session_time).ms();
+        let cost = Moves::cost(limit, period).ms();
+        let spent = owed.div_ceil(cost).min(limit.into());
+        Some(Moves {
+            limit,
+            period,
+            left: limit - u32::try_from(spent).unwrap_or(limit),
+            next_in: Span::from_ms(owed - spent.saturating_sub(1) * cost),
+        })
+    }
+}
+
+impl Moves {
+    /// The time in which one move refills.
+    pub(crate) fn cost(limit: u32, period: Span) -> Span {
+        Span::from_ms((period.ms() / u64::from(limit.max(1))).max(1))
+    }
+}

@@ -1,0 +1,76 @@
+//! Commands for activations.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::activation::{ActivationTerms, Hardware, Mover, Part};
+use crate::catalogue::{CreatePlan, UpdatePlan};
+use crate::id::{ActivationNo, LicenseId, PlanId, Seq};
+use crate::seat::ClientInfo;
+use crate::time::At;
+use crate::write::Write;
+
+/// Create or change a plan, together with the kind of its seats.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetPlan {
+    pub plan: Write<CreatePlan, UpdatePlan>,
+    /// `None` for floating seats.
+    pub activation: Option<ActivationTerms>,
+}
+
+impl SetPlan {
+    pub const fn id(&self) -> PlanId {
+        match &self.plan {
+            Write::Create(create) => create.id,
+            Write::Update(update) => update.id,
+        }
+    }
+}
+
+/// The part of an acquire whose client takes a permit instead of a session.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ForPermit {
+    pub hardware: Hardware,
+    /// Whether the hardware stands for a fingerprint that the client chose.
+    pub is_chosen: bool,
+    /// An activation to end if no seat is free.
+    pub replaces: Option<ActivationNo>,
+    /// The hash of the return code, if the permit travels as a file.
+    pub return_hash: Option<Part>,
+}
+
+/// Renew a permit. The API has verified that this cluster signed it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckPermit {
+    pub license: LicenseId,
+    pub presented: Presented,
+    /// The machine as it is now.
+    pub hardware: Hardware,
+    pub fingerprint: Part,
+    pub client: Option<Arc<ClientInfo>>,
+}
+
+/// What a permit says. After a restore it may know more than the ledger.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Presented {
+    pub activation: ActivationNo,
+    /// The last command before it was signed.
+    pub seq: Seq,
+    /// When the machine was activated, in whole seconds.
+    pub activated_at: At,
+    /// When it runs out; `None`: never.
+    pub until: Option<At>,
+    /// The end of the license or of the trial.
+    pub ends_at: Option<At>,
+}
+
+/// End an activation, with its sessions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EndActivation {
+    pub license: LicenseId,
+    pub activation: ActivationNo,
+    pub by: Mover,
+    /// Whether the machine gave up its permit, so that it leaves no ghost.
+    pub is_returned: bool,
+}

@@ -1,0 +1,228 @@
+//! Activations, the settings of their plans, and permits.
+//!
+//! Clients that know no permits get ordinary sessions on top of their machine's activation.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::activation::{Hardware, Part};
+use crate::catalogue::Entitlements;
+use crate::id::{ActivationNo, CustomerId, LicenseId, PlanId, Seq};
+use crate::seat::ClientInfo;
+use crate::time::{At, SessionTime, Span};
+
+const DAY: Span = Span::from_secs(86_400);
+
+/// How long all machines of a license keep running after its activations came to exceed its seats.
+pub const OVER_SEATS_FOR: Span = Span::from_secs(14 * 86_400);
+
+/// The reason for the end of a session whose activation has ended.
+pub const DEACTIVATED: &str = "this computer was deactivated";
+
+/// The reason for the end of a session whose activation is beyond the license's seats.
+pub const BEYOND_SEATS: &str = "the license has fewer seats than activated computers";
+
+/// The settings of a plan whose seats are activations.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ActivationTerms {
+    /// How long a machine runs after its last check; `None`: forever.
+    pub offline_for: Option<Span>,
+    /// How often a client checks while it can.
+    pub check_every: Span,
+    /// An activation frees itself if its machine is silent for this long; `None`: never.
+    pub free_after: Option<Span>,
+    /// How many activations a customer may end in a period; `None`: five, or the seats if those are more.
+    pub moves: Option<u32>,
+    pub moves_period: Span,
+    /// Whether a client may choose its fingerprint instead of measuring hardware.
+    pub allows_chosen_fingerprints: bool,
+    /// Whether the key lets applications list and replace machines; `None`: up to ten seats.
+    pub lists_machines: Option<bool>,
+    /// Makes the plan a trial, with this term for each machine. The seats then limit the machines that are remembered.
+    pub trial: Option<Span>,
+}
+
+impl Default for ActivationTerms {
+    fn default() -> Self {
+        Self {
+            offline_for: Some(Span::from_secs(30 * 86_400)),
+            check_every: DAY,
+            free_after: Some(Span::from_secs(90 * 86_400)),
+            moves: None,
+            moves_period: Span::from_secs(90 * 86_400),
+            allows_chosen_fingerprints: false,
+            lists_machines: None,
+            trial: None,
+        }
+    }
+}
+
+impl ActivationTerms {
+    /// The moves in a period for a license with this many seats.
+    pub fn moves_for(&self, seats: u32) -> u32 {
+        self.moves.unwrap_or(seats.max(5))
+    }
+
+    /// Whether the key of a license with this many seats may list and replace machines.
+    pub fn lists_machines_for(&self, seats: u32) -> bool {
+        self.trial.is_none() && self.lists_machines.unwrap_or(seats <= 10)
+    }
+
+    /// How far an activation's deadlines are stored ahead, so that checks within this time write nothing.
+    pub(crate) fn slack(&self) -> Span {
+        self.offline_for
+            .map_or(DAY, |span| DAY.min(Span::from_ms(span.ms() / 2)))
+    }
+}
+
+/// What a plan has beside its terms. A floating plan outside a site has no such row.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PlanExtras {
+    pub plan: PlanId,
+    /// `None` if its seats are floating.
+    pub activation: Option<ActivationTerms>,
+    /// At a site, the end of updates that the grant sets for all pools.
+    pub updates_until: Option<At>,
+}
+
+/// A machine that holds a seat.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Activation {
+    pub license: LicenseId,
+    /// The number of the command that made it.
+    pub no: ActivationNo,
+    /// The fingerprint that the machine claims, by which clients without permits find it.
+    pub fingerprint: Part,
+    /// As it was first measured. Empty until a client that measures hardware has asked.
+    pub hardware: Hardware,
+    /// Information that the machine reported.
+    pub client: Option<Arc<ClientInfo>>,
+    pub activated_at: At,
+    /// When the machine was last heard of; it may lag by a day.
+    pub seen_at: At,
+    /// Nothing that was signed for it lasts longer; [`At::MAX`] after an endless permit.
+    pub permit_until: At,
+    /// When it frees itself; [`SessionTime::MAX`]: never.
+    pub frees_at: SessionTime,
+    /// The end of the machine's trial.
+    pub trial_ends_at: Option<At>,
+    /// The hash of the return code, if the permit was carried to the machine as a file.
+    pub return_hash: Option<Part>,
+}
+
+/// What a license remembers about activations that have ended or must end.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Turnover {
+    pub license: LicenseId,
+    /// When the moves of applications have refilled completely.
+    pub key_moves_full_at: SessionTime,
+    /// When the moves of the portal have refilled completely.
+    pub portal_moves_full_at: SessionTime,
+    /// While activations exceed the seats: when the newest stop getting permits.
+    pub over_seats_until: Option<SessionTime>,
+    /// Ended activations whose endless permit may still be in use.
+    pub endless_ghosts: u32,
+    /// The last command that ended all activations with a leaked key. No older permit recreates its activation.
+    pub closed_by: Seq,
+}
+
+impl Turnover {
+    pub(crate) fn new(license: LicenseId) -> Self {
+        Self {
+            license,
+            key_moves_full_at: SessionTime::default(),
+            portal_moves_full_at: SessionTime::default(),
+            over_seats_until: None,
+            endless_ghosts: 0,
+            closed_by: Seq::default(),
+        }
+    }
+}
+
+/// An activation that a restore had lost, and whose permit has created it again. It does that only once.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Recreated {
+    pub license: LicenseId,
+    /// The number in the permit.
+    pub no: ActivationNo,
+}
+
+/// Who ends an activation. Applications and the portal have separate moves; staff need none.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Mover {
+    Application,
+    Portal,
+    Staff,
+}
+
+/// The moves of a license at one moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Moves {
+    /// Moves in a period.
+    pub limit: u32,
+    pub period: Span,
+    pub left: u32,
+    /// When the next move is added; zero if none is spent.
+    pub next_in: Span,
+}
+
+/// Why an activation ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Deactivation {
+    /// Its machine gave up the permit.
+    Returned,
+    /// A person ended it.
+    Ended,
+    /// Another machine took its seat.
+    Replaced,
+    /// Its machine was silent for too long.
+    Unheard,
+    /// The license's key was replaced together with its sessions.
+    KeyReplaced,
+    /// The license moved to a plan with floating seats.
+    PlanChanged,
+    /// Its trial had ended, and a new one needed the room.
+    TrialDropped,
+}
+
+impl Deactivation {
+    /// Its permanent name in the audit log and in webhooks.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Returned => "returned",
+            Self::Ended => "ended",
+            Self::Replaced => "replaced",
+            Self::Unheard => "unheard",
+            Self::KeyReplaced => "key_replaced",
+            Self::PlanChanged => "plan_changed",
+            Self::TrialDropped => "trial_dropped",
+        }
+    }
+}
+
+/// What an activated machine may use, and until when: the data for its signed permit.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Permit {
+    pub activation: ActivationNo,
+    pub activated_at: At,
+    pub license: LicenseId,
+    pub customer: CustomerId,
+    /// The product's code.
+    pub product: Arc<str>,
+    /// The plan's code.
+    pub plan: Arc<str>,
+    pub plan_name: Arc<str>,
+    /// When the machine must stop without another check; `None`: never.
+    pub until: Option<At>,
+    pub check_every: Span,
+    /// The end of the license, or of this machine's trial.
+    pub ends_at: Option<At>,
+    pub updates_until: Option<At>,
+    pub is_trial: bool,
+    /// Seats of the license.
+    pub seats: u32,
+    /// Its activations, including this one.
+    pub in_use: u32,
+    pub entitlements: Arc<Entitlements>,
+}

@@ -1,0 +1,65 @@
+//! Finds rows by a hash that they contain, without a second copy of each hash.
+
+use std::collections::BTreeSet;
+
+use crate::bulk::bulk;
+
+/// The keys of rows under the first eight bytes of their hashes. Callers compare the whole hash with the row's.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct ByHash<K>(BTreeSet<(u64, K)>);
+
+impl<K> Default for ByHash<K> {
+    fn default() -> Self {
+        Self(BTreeSet::new())
+    }
+}
+
+impl<K: Copy + Ord> ByHash<K> {
+    pub(crate) fn of<'a>(rows: impl Iterator<Item = (&'a [u8; 32], K)>) -> Self {
+        Self(bulk(rows.map(|(hash, key)| (prefix(hash), key))))
+    }
+
+    pub(crate) fn insert(&mut self, hash: &[u8], key: K) {
+        self.0.insert((prefix(hash), key));
+    }
+
+    pub(crate) fn remove(&mut self, hash: &[u8], key: K) {
+        self.0.remove(&(prefix(hash), key));
+    }
+
+    /// The rows whose hash starts like this one. `lowest` is the lowest possible key.
+    pub(crate) fn candidates(&self, hash: &[u8], lowest: K) -> impl Iterator<Item = K> + use<'_, K> {
+        let wanted = prefix(hash);
+        self.0
+            .range((wanted, lowest)..)
+            .map_while(move |(prefix, key)| (*prefix == wanted).then_some(*key))
+    }
+
+    /// Whether no two rows have the same hash.
+    pub(crate) fn is_unique<H: Ord>(&self, hash_of: impl Fn(K) -> H) -> bool {
+        let neighbours = self.0.iter().zip(self.0.iter().skip(1));
+        let similar = neighbours.filter(|(one, next)| one.0 == next.0);
+        let keys: BTreeSet<K> = similar.flat_map(|(one, next)| [one.1, next.1]).collect();
+        keys.len() == keys.into_iter().map(hash_of).collect::<BTreeSet<_>>().len()
+    }
+}
+
+fn prefix(hash: &[u8]) -> u64 {
+    u64::from_be_bytes(std::array::from_fn(|at| hash[at]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hashes_with_the_same_start_are_told_apart() {
+        let mut hashes = [[1; 32], [1; 32], [2; 32], [1; 32]];
+        hashes[1][8] = 0;
+        let mut index = ByHash::of(hashes.iter().zip(0..));
+        assert!(!index.is_unique(|at: usize| hashes[at]));
+        index.remove(&hashes[0], 0);
+        assert!(index.is_unique(|at| hashes[at]));
+        assert!(index.candidates(&hashes[3], 0).eq([1, 3]));
+    }
+}

@@ -1,0 +1,13 @@
+//! What every subject uses: ids, times, versions, hashes and indexes. Nothing here knows a subject.
+
+pub mod actor;
+pub(crate) mod bulk;
+pub(crate) mod by_hash;
+pub mod consistency;
+pub mod digest;
+pub(crate) mod encoding;
+pub mod id;
+pub mod merkle;
+pub mod time;
+pub mod version;
+pub mod write;

@@ -1,0 +1,162 @@
+//! The invariants of what is signed, and of the dates of licenses.
+
+use crate::activation::OVER_SEATS_FOR;
+use crate::activation::laws::{begun, is_stopped, turnover_before};
+use crate::catalogue::LicenseStatus;
+use crate::command::Command;
+use crate::id::{ActivationNo, LicenseId};
+use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
+use crate::ledger::Ledger;
+use crate::outcome::{Allowance, Outcome};
+use crate::time::At;
+
+/// A token or a permit of a step.
+#[derive(Debug, Clone, Copy)]
+struct Signed {
+    license: LicenseId,
+    activation: Option<ActivationNo>,
+    until: At,
+}
+
+fn signed(step: Step<'_>) -> Vec<Signed> {
+    let token = |allowance: &Allowance| Signed {
+        license: allowance.license,
+        activation: step
+            .after
+            .session(allowance.session)
+            .and_then(|session| ActivationNo::of_holder(session.holder)),
+        until: allowance.grace_until,
+    };
+    match &step.applied.outcome {
+        Outcome::Granted(allowance) => vec![token(allowance)],
+        Outcome::Beats(beats) => beats.iter().flatten().map(|allowance| token(allowance)).collect(),
+        Outcome::Permitted(permit) => vec![Signed {
+            license: permit.license,
+            activation: Some(permit.activation),
+            until: permit.until.unwrap_or(At::MAX),
+        }],
+        _ => Vec::new(),
+    }
+}
+
+/// The end of a license with its late period; [`At::MAX`] if it has none.
+pub(crate) fn last_moment(ledger: &Ledger, license: LicenseId) -> At {
+    let end = ledger.license(license).and_then(|license| license.expires_at);
+    end.map_or(At::MAX, |end| end.after(ledger.dates(license).late))
+}
+
+/// SignedWithinTerms: nothing is signed beyond the license's end plus its late period. For an activation, nothing is
+/// signed beyond its trial, the plan's time offline or what its row records, nor after it has lost its seat.
+pub(crate) fn signed_within_terms(step: Step<'_>) -> Verdict {
+    let after = step.after;
+    for one in signed(step) {
+        let is_covered = |no| {
+            let row = after.activation(one.license, no)?;
+            let offline = after.activation_terms_of(one.license)?.offline_for;
+            let ends = [
+                Some(row.permit_until),
+                row.trial_ends_at,
+                offline.map(|span| after.at().after(span)),
+            ];
+            let is_within = ends.into_iter().flatten().all(|end| one.until <= end);
+            Some(is_within && one.until > after.at() && is_usable(after, one.license) && !is_stopped(after, row))
+        };
+        let holds = one.until <= last_moment(after, one.license)
+            && one.activation.is_none_or(|no| is_covered(no) == Some(true));
+        require("SignedWithinTerms", holds, || format!("{one:?} at {:?}", after.at()))?;
+    }
+    for row in begun(step) {
+        let trial = after.activation_terms_of(row.license).and_then(|terms| terms.trial);
+        let end = match &step.proposal.command {
+            Command::CheckPermit(check) => trial.and(check.presented.ends_at),
+            _ => trial.map(|span| after.at().after(span)),
+        };
+        let is_given = signed(step).iter().any(|one| one.activation == Some(row.no));
+        let holds = is_given && row.trial_ends_at == end && trial.is_some() == end.is_some();
+        require("SignedWithinTerms", holds, || format!("{row:?} has begun"))?;
+    }
+    builds_are_covered(step)?;
+    excess_ends(step)
+}
+
+/// No new session and no permit is granted to a build that is later than the license's updates.
+fn builds_are_covered(step: Step<'_>) -> Verdict {
+    let Some(asked) = step.proposal.command.acquire() else {
+        return Ok(());
+    };
+    let is_new = match &step.applied.outcome {
+        Outcome::Granted(allowance) => allowance.session.get() == step.applied.seq.get(),
+        outcome => matches!(outcome, Outcome::Permitted(_)),
+    };
+    let dates = asked.released.zip(step.after.dates(asked.ask.license).updates_until);
+    let holds = !is_new || dates.is_none_or(|(released, until)| released <= until);
+    require("SignedWithinTerms", holds, || {
+        format!("(released, updates until) is {dates:?}")
+    })
+}
+
+/// The time in which activations may exceed the seats is given once, and whole.
+fn excess_ends(step: Step<'_>) -> Verdict {
+    let rows = step.after.activations.turnover.iter();
+    rows.filter(|_| step.after.site().is_none()).try_for_each(|row| {
+        let whole = step.after.session_time().after(OVER_SEATS_FOR);
+        let expected = turnover_before(step, row.license).over_seats_until.unwrap_or(whole);
+        let holds = row.over_seats_until.is_none_or(|until| until == expected);
+        require("SignedWithinTerms", holds, || format!("{row:?}, not {expected:?}"))
+    })
+}
+
+/// TermStartsOnce: a term from first use starts with the first token or permit, and with nothing else. After that only
+/// an operator moves its end. Setting the clock back keeps what remains of it and of its late period.
+pub(crate) fn term_starts_once(step: Step<'_>) -> Verdict {
+    let (after, at) = (step.after, step.after.at());
+    for (license, was) in &step.before.licenses {
+        let (dates, end) = (
+            after.dates(*license),
+            after.license(*license).and_then(|row| row.expires_at),
+        );
+        let Some(term) = dates.term else { continue };
+        let is_signed = signed(step).iter().any(|one| one.license == *license);
+        let holds = match (was.dates.term.map(|term| term.started_at), term.started_at) {
+            (None, _) | (Some(Some(_)), None) => false,
+            (Some(None), None) => end.is_none() && !is_signed,
+            (Some(None), Some(_)) => {
+                let known = match &step.proposal.command {
+                    Command::CheckPermit(check) => check.presented.ends_at,
+                    _ => None,
+                };
+                is_signed && end == Some(at.after(term.length).min(known.unwrap_or(At::MAX)))
+            }
+            (Some(Some(_)), Some(_)) if step.set_back_to().is_some() => {
+                let remained = was
+                    .expires_at
+                    .map(|end| end.after(was.dates.late).since(step.before.at.max(step.at)));
+                remained == Some(last_moment(after, *license).since(at))
+            }
+            (Some(Some(_)), Some(_)) => (dates.term, end) == (was.dates.term, was.expires_at),
+        };
+        require("TermStartsOnce", holds, || {
+            format!("{was:?} became {term:?} until {end:?} at {at:?}")
+        })?;
+    }
+    Ok(())
+}
+
+/// How many terms started in a step.
+pub(crate) fn terms_started(step: Step<'_>) -> usize {
+    let waiting = step
+        .before
+        .licenses
+        .iter()
+        .filter(|(_, was)| was.dates.waiting_term().is_some());
+    let terms = waiting.filter_map(|(license, _)| step.after.dates(*license).term?.started_at);
+    terms.count()
+}
+
+pub(crate) fn is_usable(ledger: &Ledger, license: LicenseId) -> bool {
+    ledger.license(license).is_some_and(|license| {
+        let is_over = last_moment(ledger, license.id) <= ledger.at();
+        license.status == LicenseStatus::Active && !is_over && license.starts_at <= ledger.at()
+    })
+}

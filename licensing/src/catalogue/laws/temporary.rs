@@ -1,0 +1,80 @@
+//! The invariants of extra seats and key changes.
+
+use crate::catalogue::{OldKey, SetLicense};
+use crate::command::Command;
+use crate::document::LicenseChange;
+use crate::id::LicenseId;
+use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
+use crate::outcome::Outcome;
+use crate::time::At;
+use crate::write::Write;
+
+/// The command of a step, if it was accepted.
+fn accepted(step: Step<'_>) -> Option<&Command> {
+    let is_accepted = matches!(step.applied.outcome, Outcome::Changed { .. } | Outcome::Done) && !step.is_remembered();
+    is_accepted.then_some(&step.proposal.command)
+}
+
+fn with_new_key(set: &SetLicense) -> Option<LicenseId> {
+    matches!(&set.license, Write::Update(update) if update.key.is_some()).then(|| set.id())
+}
+
+/// The dates of the extra seats and previous keys that ended in a step, although its command did not ask for it.
+pub(crate) fn ended_by_themselves(step: Step<'_>) -> Vec<At> {
+    let (seats_of, key_of) = match accepted(step) {
+        Some(Command::EndExtraSeats { license }) => (Some(*license), None),
+        Some(Command::EndPreviousKey { license }) => (None, Some(*license)),
+        Some(Command::ReplaceKey(replace)) => (None, Some(replace.license)),
+        Some(Command::UpdateLicense(update)) if update.key.is_some() => (None, Some(update.id)),
+        Some(Command::SetLicense(set)) => (None, with_new_key(set)),
+        Some(Command::WriteDocuments(write)) => match &write.license {
+            Some(LicenseChange::Set(set)) => (None, with_new_key(set)),
+            Some(LicenseChange::Update(update)) if update.key.is_some() => (None, Some(update.id)),
+            _ => (None, None),
+        },
+        Some(command) if command.installs_grant() => return Vec::new(),
+        _ => (None, None),
+    };
+    let after = &step.after.catalogue.temporary;
+    let seats = step.before.extra_seats.iter();
+    let seats = seats.filter(|row| !after.seats.contains(row.license) && seats_of != Some(row.license));
+    let keys = step.before.previous_keys.iter();
+    let keys = keys.filter(|row| !after.keys.contains(row.license) && key_of != Some(row.license));
+    seats.map(|row| row.until).chain(keys.map(|row| row.until)).collect()
+}
+
+/// EndsOnItsDate: extra seats and previous keys do not end by themselves before their date, and no key works after it.
+pub(crate) fn ends_on_its_date(step: Step<'_>) -> Verdict {
+    let at = step.after.at();
+    for until in ended_by_themselves(step) {
+        require("EndsOnItsDate", until <= at, || {
+            format!("ended at {at:?}, before {until:?}")
+        })?;
+    }
+    for previous in step.after.catalogue.temporary.keys.iter() {
+        let found = step.after.license_by_key(&previous.key).map(|license| license.id);
+        let expected = (previous.until > at).then_some(previous.license);
+        require("EndsOnItsDate", found == expected, || {
+            format!("a key until {:?} finds {found:?} at {at:?}", previous.until)
+        })?;
+    }
+    Ok(())
+}
+
+/// LeakIsClosed: after a key was replaced together with its sessions, the license has only loans or trials, and
+/// no other key.
+pub(crate) fn leak_is_closed(step: Step<'_>) -> Verdict {
+    let license = match accepted(step) {
+        Some(Command::ReplaceKey(replace)) if replace.old == OldKey::EndsWithSessions => replace.license,
+        _ => return Ok(()),
+    };
+    let mut sessions = step.after.sessions_of(license, None);
+    let mut activations = step.after.activations_of(license, None);
+    let holds = activations.all(|row| row.trial_ends_at.is_some())
+        && sessions.all(|session| step.after.loan(session.no).is_some())
+        && step.after.previous_key(license).is_none();
+    require("LeakIsClosed", holds, || {
+        format!("{license} has a session, an activation or a previous key")
+    })
+}

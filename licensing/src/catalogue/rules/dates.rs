@@ -1,0 +1,94 @@
+//! The further dates of a license: the end of updates, the late period, and a term from first use.
+
+use crate::actor::Actor;
+use crate::audit::AuditEvent;
+use crate::catalogue::{Dates, SetLicense, Term, Terms};
+use crate::command::Command;
+use crate::id::LicenseId;
+use crate::ledger::Ledger;
+use crate::outcome::{Outcome, Rejection};
+use crate::time::{At, Span};
+use crate::validate::{self, invalid};
+use crate::write::Write;
+
+const LATE_MAX: Span = Span::from_secs(366 * 86_400);
+const TERM_MAX: Span = Span::from_secs(36_600 * 86_400);
+
+/// Rejects a build that was released after the license's updates ended.
+pub(crate) fn check_released(terms: Terms<'_>, released: Option<At>) -> Result<(), Rejection> {
+    match terms.dates.updates_until.zip(released) {
+        Some((updates_until, released)) if released > updates_until => Err(Rejection::UpdatesEnded {
+            updates_until,
+            renewal_url: terms.product.renewal_url.clone(),
+        }),
+        _ => Ok(()),
+    }
+}
+
+impl Ledger {
+    pub(crate) fn set_license(&mut self, actor: Actor, set: &SetLicense) -> Result<Outcome, Rejection> {
+        let mut dates = set.dates;
+        validate::optional(dates.updates_until.as_ref(), |until| {
+            validate::date("updates_until", *until)
+        })?;
+        validate::span("late_seconds", dates.late, Span::default(), LATE_MAX)?;
+        let (command, plan) = match &set.license {
+            Write::Create(create) => {
+                if let Some(term) = &mut dates.term {
+                    validate::span("term_seconds", term.length, Span::from_secs(1), TERM_MAX)?;
+                    term.started_at = None;
+                    if create.expires_at.is_some() {
+                        return Err(invalid("term_seconds", "give a term or an end, not both".to_owned()));
+                    }
+                }
+                (Command::CreateLicense(create.clone()), Some(create.plan))
+            }
+            Write::Update(update) => {
+                dates.term = self.dates(update.id).term;
+                let plan = self.license(update.id).map(|license| license.plan);
+                (Command::UpdateLicense(update.clone()), plan)
+            }
+        };
+        let activation = plan.and_then(|plan| self.activation_terms(plan));
+        if activation.is_some_and(|terms| terms.trial.is_some()) && (dates.term.is_some() || dates.late.ms() > 0) {
+            let field = if dates.term.is_some() {
+                "term_seconds"
+            } else {
+                "late_seconds"
+            };
+            return Err(invalid(
+                field,
+                "each machine's trial ends as its plan says; leave this out".to_owned(),
+            ));
+        }
+        let outcome = self.run(actor, &command)?;
+        self.put_dates(set.id(), dates);
+        self.record(actor, AuditEvent::Changed { command });
+        Ok(outcome)
+    }
+
+    /// Stores the dates of a license, and moves the end of its sessions.
+    pub(crate) fn put_dates(&mut self, license: LicenseId, dates: Dates) {
+        self.catalogue.put_dates(license, dates);
+        self.sessions
+            .move_license_end(license, self.catalogue.license_end(license));
+    }
+
+    /// Starts a license's term if it waits for the first grant. After a restore, a permit knows when the term ends.
+    pub(crate) fn start_term(&mut self, license: LicenseId, known_end: Option<At>) {
+        let mut dates = self.catalogue.own_dates(license);
+        let Some(length) = dates.waiting_term() else { return };
+        let mut row = self.catalogue.known_terms(license).license.clone();
+        let whole = self.meta.at.after(length);
+        let end = known_end.map_or(whole, |end| end.min(whole));
+        let started_at = Some(At::from_ms(end.ms().saturating_sub(length.ms())));
+        (dates.term, row.expires_at) = (Some(Term { length, started_at }), Some(end));
+        self.change_license(row);
+        self.put_dates(license, dates);
+        let command = Command::ExtendLicense {
+            license,
+            expires_at: Some(end),
+        };
+        self.record(Actor::System, AuditEvent::Changed { command });
+    }
+}

@@ -1,0 +1,232 @@
+//! Licenses: creating, changing, suspending, revoking.
+
+use std::sync::Arc;
+
+use crate::actor::Actor;
+use crate::catalogue::{CreateLicense, Dates, Entitlements, License, LicenseStatus, Plan, UpdateLicense};
+use crate::id::{CustomerId, LicenseId, PlanId, SecretHash};
+use crate::ledger::Ledger;
+use crate::outcome::{Kind, Outcome, Rejection};
+use crate::reject::{already_exists, check_version, not_allowed, not_found};
+use crate::time::At;
+use crate::validate;
+
+const REVOKED: &str = "the license was revoked, which is final; create a new one";
+
+impl Ledger {
+    pub(crate) fn create_license(&mut self, create: &CreateLicense) -> Result<Outcome, Rejection> {
+        let starts_at = create.starts_at.unwrap_or(self.meta.at);
+        validate::key_hint(&create.key_hint)?;
+        validate::optional(create.seats.as_ref(), |seats| validate::seats("seats", *seats))?;
+        validate::license_dates(starts_at, create.expires_at)?;
+        validate::entitlements(&create.entitlements, self.token_room())?;
+        let plan = self.catalogue.plans.get(create.plan).ok_or(not_found(Kind::Plan))?;
+        if !self.catalogue.customers.contains(create.customer) {
+            return Err(not_found(Kind::Customer));
+        }
+        self.check_token_text(plan, &create.entitlements)?;
+        if self.catalogue.licenses.contains(create.id) {
+            return Err(already_exists(Kind::License, "id"));
+        }
+        self.check_key(&create.key)?;
+        let CreateLicense {
+            id,
+            plan,
+            customer,
+            key,
+            key_hint,
+            seats,
+            expires_at,
+            entitlements,
+            ..
+        } = create.clone();
+        let granted_until = self.add_pool(plan, id);
+        let expires_at = expires_at.or(granted_until);
+        self.catalogue.put_license(License {
+            id,
+            plan,
+            customer,
+            key,
+            key_hint,
+            seats,
+            starts_at,
+            expires_at,
+            status: LicenseStatus::Active,
+            entitlements,
+            created_at: self.meta.at,
+            version: 1,
+        });
+        self.limit_new_pool(id);
+        Ok(Outcome::Changed { version: 1 })
+    }
+
+    /// Neither fewer seats nor a new key end a session. If more seats are in use than the license has, nothing is
+    /// granted until enough were released. The old key stops working.
+    pub(crate) fn update_license(&mut self, actor: Actor, update: &UpdateLicense) -> Result<Outcome, Rejection> {
+        validate::optional(update.seats.flatten().as_ref(), |seats| {
+            validate::seats("seats", *seats)
+        })?;
+        validate::optional(update.entitlements.as_ref(), |own| {
+            validate::entitlements(own, self.token_room())
+        })?;
+        let mut license = self.standing_license(update.id)?;
+        check_version(Kind::License, update.if_version, license.version)?;
+        let plan_before = license.plan;
+        if let Some(plan) = update.plan {
+            self.check_same_product(license.plan, plan)?;
+            self.check_plan_change(&license, plan)?;
+            license.plan = plan;
+        }
+        license.seats = update.seats.unwrap_or(license.seats);
+        license.entitlements = update.entitlements.clone().unwrap_or(license.entitlements);
+        let plan = self.catalogue.plans.get(license.plan).ok_or(not_found(Kind::Plan))?;
+        self.check_token_text(plan, &license.entitlements)?;
+        if let Some((key, hint)) = &update.key {
+            self.set_key(&mut license, *key, hint)?;
+        }
+        if !self.is_same_kind(plan_before, license.plan) {
+            self.leave_kind(actor, license.id);
+        }
+        Ok(self.change_license(license))
+    }
+
+    /// Checks and sets a new key, and ends the overlap of an earlier one. Nothing may be rejected after this.
+    pub(crate) fn set_key(&mut self, license: &mut License, key: SecretHash, hint: &Arc<str>) -> Result<(), Rejection> {
+        validate::key_hint(hint)?;
+        if license.key == key {
+            return Err(not_allowed("the license has this key already; give it another"));
+        }
+        self.check_key(&key)?;
+        (license.key, license.key_hint) = (key, Arc::clone(hint));
+        self.catalogue.temporary.remove_key(license.id);
+        Ok(())
+    }
+
+    /// Live sessions continue until their next heartbeat, which is rejected, or until their ttl.
+    pub(crate) fn suspend_license(&mut self, id: LicenseId, reason: &Arc<str>) -> Result<Outcome, Rejection> {
+        validate::reason(reason)?;
+        let mut license = self.standing_license(id)?;
+        if license.status != LicenseStatus::Active {
+            return Err(not_allowed(
+                "the license is suspended already; reinstate it to suspend it for another reason",
+            ));
+        }
+        license.status = LicenseStatus::Suspended {
+            reason: Arc::clone(reason),
+        };
+        Ok(self.change_license(license))
+    }
+
+    pub(crate) fn reinstate_license(&mut self, id: LicenseId) -> Result<Outcome, Rejection> {
+        let mut license = self.standing_license(id)?;
+        if license.status == LicenseStatus::Active {
+            return Err(not_allowed("the license is not suspended"));
+        }
+        license.status = LicenseStatus::Active;
+        Ok(self.change_license(license))
+    }
+
+    /// Permanent. Sessions end as for a suspended license.
+    pub(crate) fn revoke_license(&mut self, id: LicenseId, reason: &Arc<str>) -> Result<Outcome, Rejection> {
+        validate::reason(reason)?;
+        let mut license = self.standing_license(id)?;
+        license.status = LicenseStatus::Revoked {
+            reason: Arc::clone(reason),
+        };
+        Ok(self.change_license(license))
+    }
+
+    /// Changes a license's end in either direction, even after it has passed. An earlier end applies to each session
+    /// from its next heartbeat; tokens that were signed before keep their old end.
+    pub(crate) fn extend_license(&mut self, id: LicenseId, expires_at: Option<At>) -> Result<Outcome, Rejection> {
+        let mut license = self.standing_license(id)?;
+        validate::license_dates(license.starts_at, expires_at)?;
+        license.expires_at = expires_at;
+        let outcome = self.change_license(license);
+        self.put_dates(
+            id,
+            Dates {
+                term: None,
+                ..self.catalogue.own_dates(id)
+            },
+        );
+        Ok(outcome)
+    }
+
+    pub(crate) fn renew_license(&mut self, id: LicenseId, read: u32, expires_at: At) -> Result<Outcome, Rejection> {
+        check_version(Kind::License, Some(read), self.standing_license(id)?.version)?;
+        self.extend_license(id, Some(expires_at))
+    }
+
+    /// The key, the seats in use and the named seats stay with the license.
+    pub(crate) fn move_license(&mut self, id: LicenseId, read: u32, to: CustomerId) -> Result<Outcome, Rejection> {
+        let mut license = self.standing_license(id)?;
+        check_version(Kind::License, Some(read), license.version)?;
+        if !self.catalogue.customers.contains(to) {
+            return Err(not_found(Kind::Customer));
+        }
+        if license.customer == to {
+            return Err(not_allowed("the license belongs to this customer already"));
+        }
+        if self.is_at_site(id) {
+            return Err(not_allowed(
+                "the license is granted to a site of its customer; create a new license for the other customer",
+            ));
+        }
+        license.customer = to;
+        Ok(self.change_license(license))
+    }
+
+    /// A license that was not revoked and can therefore be changed.
+    pub(crate) fn standing_license(&self, id: LicenseId) -> Result<License, Rejection> {
+        let license = self.catalogue.licenses.get(id).ok_or(not_found(Kind::License))?;
+        match license.status {
+            LicenseStatus::Revoked { .. } => Err(not_allowed(REVOKED)),
+            LicenseStatus::Active | LicenseStatus::Suspended { .. } => Ok(license.clone()),
+        }
+    }
+
+    pub(crate) fn change_license(&mut self, mut license: License) -> Outcome {
+        license.version += 1;
+        let (id, version) = (license.id, license.version);
+        self.catalogue.put_license(license);
+        self.settle_over_seats(id);
+        self.touch_queue(id);
+        Outcome::Changed { version }
+    }
+
+    fn check_key(&self, key: &SecretHash) -> Result<(), Rejection> {
+        if self.catalogue.license_by_key(key).is_some() || self.catalogue.temporary.by_key(key).is_some() {
+            return Err(already_exists(Kind::License, "key"));
+        }
+        Ok(())
+    }
+
+    fn check_same_product(&self, before: PlanId, after: PlanId) -> Result<(), Rejection> {
+        let product = |id| self.catalogue.plans.get(id).map(|plan| plan.product);
+        let after = product(after).ok_or(not_found(Kind::Plan))?;
+        if product(before) == Some(after) {
+            return Ok(());
+        }
+        let problem = "give a plan of the license's own product, or create a license of the other product";
+        Err(Rejection::InvalidField {
+            field: "plan".into(),
+            problem: problem.into(),
+        })
+    }
+
+    fn check_token_text(&self, plan: &Plan, own: &Entitlements) -> Result<(), Rejection> {
+        let product = self
+            .catalogue
+            .products
+            .get(plan.product)
+            .ok_or(not_found(Kind::Product))?;
+        let codes = product.code.len() + plan.code.len();
+        validate::token_text(
+            self.token_room(),
+            codes,
+            validate::plan_bytes(&plan.terms.entitlements),
+            validate::own_bytes(own),
+        )
+    }
+}

@@ -1,0 +1,329 @@
+//! Products, plans, customers and licenses, with indexes by code and key.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use crate::activation::PlanExtras;
+use crate::bulk::bulk;
+use crate::by_hash::ByHash;
+use crate::catalogue::state::temporary::Temporary;
+use crate::catalogue::{
+    Customer, Dates, Entitlements, License, LicenseDates, Plan, Product, SeatLimit, Terms, json_bytes, merge,
+};
+use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
+use crate::row::rows::Rows;
+use crate::row::{LoadError, RowKey, Table};
+use crate::time::At;
+
+/// Products, plans, customers and licenses.
+#[derive(Debug, Default)]
+pub(crate) struct Catalogue {
+    pub(crate) products: Rows<Product>,
+    pub(crate) plans: Rows<Plan>,
+    pub(crate) customers: Rows<Customer>,
+    pub(crate) licenses: Rows<License>,
+    pub(crate) temporary: Temporary,
+    pub(crate) extras: Rows<PlanExtras>,
+    pub(crate) dates: Rows<LicenseDates>,
+    index: Index,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Index {
+    products: BTreeMap<Arc<str>, ProductId>,
+    plans: BTreeMap<(ProductId, Arc<str>), PlanId>,
+    customers: BTreeMap<Arc<str>, CustomerId>,
+    licenses: ByHash<LicenseId>,
+    of_customer: BTreeSet<(CustomerId, LicenseId)>,
+    /// Each plan's entitlements, shared by all its grants.
+    of_plan: BTreeMap<PlanId, Arc<Entitlements>>,
+    /// The merged entitlements of licenses with their own.
+    of_license: BTreeMap<LicenseId, Arc<Entitlements>>,
+    /// Those licenses by plan, with the size of their own entitlements in a token.
+    own_bytes: BTreeSet<(PlanId, usize, LicenseId)>,
+}
+
+impl Catalogue {
+    pub(crate) fn product_by_code(&self, code: &str) -> Option<&Product> {
+        self.products.get(*self.index.products.get(code)?)
+    }
+
+    pub(crate) fn plan_by_code(&self, product: ProductId, code: &str) -> Option<&Plan> {
+        self.plans.get(*self.index.plans.get(&(product, Arc::from(code)))?)
+    }
+
+    pub(crate) fn customer_by_reference(&self, reference: &str) -> Option<&Customer> {
+        self.customers.get(*self.index.customers.get(reference)?)
+    }
+
+    pub(crate) fn license_by_key(&self, key: &SecretHash) -> Option<&License> {
+        self.index.license_by_key(&self.licenses, key)
+    }
+
+    /// A customer's licenses in id order.
+    pub(crate) fn licenses_of(&self, customer: CustomerId) -> impl Iterator<Item = &License> {
+        self.license_ids_of(customer)
+            .filter_map(|license| self.licenses.get(license))
+    }
+
+    /// The ids of a customer's licenses in order.
+    pub(crate) fn license_ids_of(&self, customer: CustomerId) -> impl Iterator<Item = LicenseId> {
+        let first = (customer, LicenseId::from_bytes([0; 16]));
+        let last = (customer, LicenseId::from_bytes([0xff; 16]));
+        let found = self.index.of_customer.range(first..=last);
+        found.map(|(_, license)| *license)
+    }
+
+    pub(crate) fn is_license_of(&self, customer: CustomerId, license: LicenseId) -> bool {
+        self.index.of_customer.contains(&(customer, license))
+    }
+
+    /// A license's end with its late period, if it has one.
+    pub(crate) fn license_end(&self, license: LicenseId) -> Option<At> {
+        self.usable_until(self.licenses.get(license)?)
+    }
+
+    /// Like `license_end`, for a row that was already found.
+    pub(crate) fn usable_until(&self, license: &License) -> Option<At> {
+        Some(license.expires_at?.after(self.own_dates(license.id).late))
+    }
+
+    /// The dates that are stored for a license itself.
+    pub(crate) fn own_dates(&self, license: LicenseId) -> Dates {
+        self.dates.get(license).map(|row| row.dates).unwrap_or_default()
+    }
+
+    pub(crate) fn put_dates(&mut self, license: LicenseId, dates: Dates) {
+        if dates == Dates::default() {
+            self.dates.remove(license);
+        } else {
+            self.dates.put(LicenseDates { license, dates });
+        }
+    }
+
+    pub(crate) fn put_extras(&mut self, extras: PlanExtras) {
+        if extras.activation.is_none() && extras.updates_until.is_none() {
+            self.extras.remove(extras.plan);
+        } else {
+            self.extras.put(extras);
+        }
+    }
+
+    /// A license with its plan and product. A license's plan and a plan's product are never removed.
+    pub(crate) fn terms(&self, license: LicenseId) -> Option<Terms<'_>> {
+        self.terms_of(self.licenses.get(license)?)
+    }
+
+    /// Like `terms`, for a row that was already found.
+    pub(crate) fn terms_of<'a>(&'a self, license: &'a License) -> Option<Terms<'a>> {
+        let plan = self.plans.get(license.plan)?;
+        let product = self.products.get(plan.product)?;
+        let own = if license.entitlements.is_empty() {
+            None
+        } else {
+            self.index.of_license.get(&license.id)
+        };
+        let entitlements = own.or_else(|| self.index.of_plan.get(&plan.id))?;
+        let extra = self.temporary.seats.get(license.id).map_or(0, |extra| extra.seats);
+        let (extras, mut dates) = (self.extras.get(plan.id), self.own_dates(license.id));
+        dates.updates_until = extras.and_then(|extras| extras.updates_until).or(dates.updates_until);
+        Some(Terms {
+            activation: extras.and_then(|extras| extras.activation.as_ref()),
+            dates,
+            license,
+            plan,
+            product,
+            entitlements,
+            seat_limit: SeatLimit::new(&plan.terms, license.seats, extra),
+        })
+    }
+
+    /// Like `terms`, for a license that exists.
+    pub(crate) fn known_terms(&self, license: LicenseId) -> Terms<'_> {
+        self.terms(license)
+            .expect("licenses, their plans and their products are never removed")
+    }
+
+    /// The maximum size that any of a plan's licenses adds to a token with its own entitlements.
+    pub(crate) fn own_entitlement_bytes_max(&self, plan: PlanId) -> usize {
+        let first = (plan, 0, LicenseId::from_bytes([0; 16]));
+        let last = (plan, usize::MAX, LicenseId::from_bytes([0xff; 16]));
+        self.index
+            .own_bytes
+            .range(first..=last)
+            .next_back()
+            .map_or(0, |(_, bytes, _)| *bytes)
+    }
+
+    /// Adds or replaces a product; its code stays the same.
+    pub(crate) fn put_product(&mut self, product: Product) {
+        self.index.add_product(&product);
+        self.products.put(product);
+    }
+
+    /// Adds or replaces a plan; its product and code stay the same.
+    pub(crate) fn put_plan(&mut self, plan: Plan) {
+        self.index.add_plan(&plan);
+        let before = self.plans.get(plan.id).map(|plan| &plan.terms.entitlements);
+        if before.is_some_and(|before| *before != plan.terms.entitlements) {
+            let Index {
+                own_bytes, of_license, ..
+            } = &mut self.index;
+            let first = (plan.id, 0, LicenseId::from_bytes([0; 16]));
+            let of_plan = own_bytes.range(first..).take_while(|(of, ..)| *of == plan.id);
+            for license in of_plan.filter_map(|(.., id)| self.licenses.get(*id)) {
+                of_license.insert(license.id, merge(&plan.terms.entitlements, &license.entitlements));
+            }
+        }
+        self.plans.put(plan);
+    }
+
+    /// Adds or replaces a customer.
+    pub(crate) fn put_customer(&mut self, customer: Customer) {
+        if let Some(reference) = self
+            .customers
+            .get(customer.id)
+            .and_then(|before| before.reference.as_ref())
+        {
+            self.index.customers.remove(reference);
+        }
+        self.index.add_customer(&customer);
+        self.customers.put(customer);
+    }
+
+    /// Adds or replaces a license.
+    pub(crate) fn put_license(&mut self, license: License) {
+        if let Some(before) = self.licenses.get(license.id) {
+            self.index.remove_license(before);
+            if before.customer != license.customer {
+                self.customers.touch(before.customer);
+            }
+        }
+        self.index.add_license(&license, self.plans.get(license.plan));
+        self.licenses.put(license);
+    }
+
+    /// Builds the indexes from loaded rows and checks that the rows are consistent.
+    pub(crate) fn build_index(&mut self) -> Result<(), LoadError> {
+        let dangling = |row, missing| Err(LoadError::Dangling { row, missing });
+        for plan in self.plans.iter() {
+            if !self.products.contains(plan.product) {
+                return dangling(RowKey::Plan(plan.id), RowKey::Product(plan.product));
+            }
+        }
+        for license in self.licenses.iter() {
+            if !self.plans.contains(license.plan) {
+                return dangling(RowKey::License(license.id), RowKey::Plan(license.plan));
+            }
+            if !self.customers.contains(license.customer) {
+                return dangling(RowKey::License(license.id), RowKey::Customer(license.customer));
+            }
+        }
+        self.index = self.index_of_rows();
+        let references = self
+            .customers
+            .iter()
+            .filter(|customer| customer.reference.is_some())
+            .count();
+        let key = |id| self.licenses.get(id).map(|license| license.key);
+        for (table, field, is_unique) in [
+            (
+                Table::Products,
+                "code",
+                self.index.products.len() == self.products.len(),
+            ),
+            (Table::Plans, "code", self.index.plans.len() == self.plans.len()),
+            (Table::Customers, "reference", self.index.customers.len() == references),
+            (Table::Licenses, "key", self.index.licenses.is_unique(key)),
+        ] {
+            if !is_unique {
+                return Err(LoadError::Clash { table, field });
+            }
+        }
+        self.temporary
+            .build_index(|key| self.index.license_by_key(&self.licenses, key).is_some())
+    }
+
+    pub(crate) fn index_follows_rows(&self) -> bool {
+        self.index == self.index_of_rows() && self.temporary.index_follows_rows()
+    }
+
+    fn index_of_rows(&self) -> Index {
+        // The nodes of a tree that is built at once are full, which saves a third of its memory.
+        let references = self
+            .customers
+            .iter()
+            .filter_map(|customer| Some((customer.reference.clone()?, customer.id)));
+        let mut index = Index {
+            customers: bulk(references),
+            licenses: ByHash::of(self.licenses.iter().map(|license| (license.key.as_bytes(), license.id))),
+            of_customer: bulk(self.licenses.iter().map(|license| (license.customer, license.id))),
+            ..Index::default()
+        };
+        self.products.iter().for_each(|product| index.add_product(product));
+        self.plans.iter().for_each(|plan| index.add_plan(plan));
+        self.licenses
+            .iter()
+            .for_each(|license| index.add_entitlements(license, self.plans.get(license.plan)));
+        index
+    }
+}
+
+impl Index {
+    fn license_by_key<'a>(&self, rows: &'a Rows<License>, key: &SecretHash) -> Option<&'a License> {
+        let candidates = self.licenses.candidates(key.as_bytes(), LicenseId::from_bytes([0; 16]));
+        candidates
+            .filter_map(|id| rows.get(id))
+            .find(|license| license.key == *key)
+    }
+
+    fn add_product(&mut self, product: &Product) {
+        self.products.insert(Arc::clone(&product.code), product.id);
+    }
+
+    fn add_plan(&mut self, plan: &Plan) {
+        self.plans.insert((plan.product, Arc::clone(&plan.code)), plan.id);
+        let entitlements = &plan.terms.entitlements;
+        if self
+            .of_plan
+            .get(&plan.id)
+            .is_none_or(|before| **before != *entitlements)
+        {
+            self.of_plan.insert(plan.id, Arc::new(entitlements.clone()));
+        }
+    }
+
+    fn add_customer(&mut self, customer: &Customer) {
+        self.customers.extend(
+            customer
+                .reference
+                .iter()
+                .map(|reference| (Arc::clone(reference), customer.id)),
+        );
+    }
+
+    fn add_license(&mut self, license: &License, plan: Option<&Plan>) {
+        self.licenses.insert(license.key.as_bytes(), license.id);
+        self.of_customer.insert((license.customer, license.id));
+        self.add_entitlements(license, plan);
+    }
+
+    fn add_entitlements(&mut self, license: &License, plan: Option<&Plan>) {
+        if let Some(plan) = plan
+            && !license.entitlements.is_empty()
+        {
+            self.of_license
+                .insert(license.id, merge(&plan.terms.entitlements, &license.entitlements));
+            self.own_bytes
+                .insert((plan.id, json_bytes(&license.entitlements), license.id));
+        }
+    }
+
+    fn remove_license(&mut self, license: &License) {
+        self.licenses.remove(license.key.as_bytes(), license.id);
+        self.of_customer.remove(&(license.customer, license.id));
+        self.of_license.remove(&license.id);
+        self.own_bytes
+            .remove(&(license.plan, json_bytes(&license.entitlements), license.id));
+    }
+}

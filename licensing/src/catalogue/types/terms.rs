@@ -1,0 +1,62 @@
+//! A license together with its plan and its product.
+
+use std::sync::Arc;
+
+use crate::activation::{Activation, ActivationTerms};
+use crate::catalogue::{Dates, Entitlements, License, Plan, Product, SeatLimit};
+use crate::time::{At, Span};
+
+/// A license with all data that its grants need.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Terms<'a> {
+    pub(crate) license: &'a License,
+    pub(crate) plan: &'a Plan,
+    pub(crate) product: &'a Product,
+    pub(crate) entitlements: &'a Arc<Entitlements>,
+    pub(crate) seat_limit: SeatLimit,
+    /// `None` if its seats are floating.
+    pub(crate) activation: Option<&'a ActivationTerms>,
+    pub(crate) dates: Dates,
+}
+
+impl Terms<'_> {
+    /// The license's seats, including extra seats.
+    pub(crate) const fn seats(&self) -> u32 {
+        self.seat_limit.seats()
+    }
+
+    /// The seat limit, including overage.
+    pub(crate) const fn limit(&self) -> u32 {
+        self.seat_limit.total()
+    }
+
+    /// The license's end with its late period.
+    pub(crate) fn usable_until(&self) -> Option<At> {
+        self.license.expires_at.map(|end| end.after(self.dates.late))
+    }
+
+    /// The term of each machine, if the license is a trial.
+    pub(crate) fn trial(&self) -> Option<Span> {
+        self.activation?.trial
+    }
+}
+
+impl Terms<'_> {
+    pub(crate) const fn activation_terms(&self) -> &ActivationTerms {
+        self.activation.expect("only licenses of such a plan have activations")
+    }
+
+    /// When a machine that is heard of at `at` must stop; `None`: never.
+    pub(crate) fn runs_until(&self, row: &Activation, at: At) -> Option<At> {
+        let offline = self.activation_terms().offline_for.map(|span| at.after(span));
+        [offline, self.usable_until(), row.trial_ends_at]
+            .into_iter()
+            .flatten()
+            .min()
+    }
+
+    /// The end of the license, or of the machine's trial if that is earlier.
+    pub(crate) fn ends_for(&self, row: &Activation) -> Option<At> {
+        [self.license.expires_at, row.trial_ends_at].into_iter().flatten().min()
+    }
+}

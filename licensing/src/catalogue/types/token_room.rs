@@ -1,0 +1,31 @@
+//! How much room tokens have for entitlements.
+
+use crate::catalogue::{Entitlements, json_bytes};
+
+/// The limits of the variable part of a token.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TokenRoom {
+    /// The size of product code, plan code and entitlements together.
+    pub bytes: usize,
+    /// The number of entitlements of a plan, and of a license.
+    pub entitlements: usize,
+}
+
+impl TokenRoom {
+    /// A session token of at most 1 KiB, which every client accepts. All its other parts have a fixed length.
+    pub const SMALL: Self = Self {
+        bytes: 256,
+        entitlements: 64,
+    };
+
+    /// The tokens of clients that know permits.
+    pub const LARGE: Self = Self {
+        bytes: 4_096,
+        entitlements: 256,
+    };
+
+    /// Whether it has room for these codes and entitlements.
+    pub fn holds(self, product: &str, plan: &str, entitlements: &Entitlements) -> bool {
+        product.len() + plan.len() + json_bytes(entitlements) <= self.bytes
+    }
+}

@@ -1,0 +1,151 @@
+//! Sets the cluster clock back at the start of an epoch.
+//!
+//! Deadlines that the ledger calculated keep their remaining time, and past events are dated no later than the new time.
+//! Dates that people chose, such as the end of a license, stay as they are.
+
+use crate::catalogue::LicenseDates;
+use crate::history::{DROPS_AFTER, History, days_before};
+use crate::ledger::Ledger;
+use crate::sharing::Tenure;
+use crate::time::{At, Hour};
+
+/// The time step of second factors (RFC 6238).
+const TOTP_STEP_MS: u64 = 30_000;
+
+#[derive(Clone, Copy)]
+struct SetBack {
+    from: At,
+    to: At,
+}
+
+impl SetBack {
+    /// A deadline with the same remaining time. One that has passed stays passed.
+    fn deadline(self, deadline: At) -> At {
+        deadline.min(self.to.after(deadline.since(self.from)))
+    }
+}
+
+/// Copies rows, so that their table can be changed.
+fn copies<'a, R: Clone + 'a>(rows: impl Iterator<Item = &'a R>) -> Vec<R> {
+    rows.cloned().collect()
+}
+
+impl Ledger {
+    /// Sets the clock back. A time that is not earlier changes nothing.
+    pub(crate) fn set_clock_back(&mut self, to: At) {
+        let back = SetBack { from: self.meta.at, to };
+        if to >= back.from {
+            return;
+        }
+        self.meta.at = to;
+        self.set_seats_back(back);
+        self.set_sharing_back(back);
+        self.set_activations_back(back);
+        self.set_access_back(back);
+        self.set_history_back(to);
+    }
+
+    fn set_seats_back(&mut self, back: SetBack) {
+        for mut session in copies(self.sessions.live.iter()) {
+            session.granted_at = session.granted_at.min(back.to);
+            session.beat_at = session.beat_at.min(back.to);
+            session.grace_until = back.deadline(session.grace_until);
+            self.sessions.live.put(session);
+        }
+        for mut ghost in copies(self.ghosts.rows.iter()) {
+            ghost.grace_until = back.deadline(ghost.grace_until);
+            self.ghosts.add(ghost);
+        }
+    }
+
+    fn set_sharing_back(&mut self, back: SetBack) {
+        for mut holding in copies(self.sharing.holdings.rows.iter()) {
+            holding.since = holding.since.min(back.to);
+            if let Tenure::Ghost { until } = &mut holding.tenure {
+                *until = back.deadline(*until);
+            }
+            self.sharing.holdings.put(holding);
+        }
+        for mut ticket in copies(self.sharing.queues.rows.iter()) {
+            ticket.joined_at = ticket.joined_at.min(back.to);
+            self.sharing.queues.put(ticket);
+        }
+        self.touch_queues(None);
+    }
+
+    fn set_activations_back(&mut self, back: SetBack) {
+        for mut row in copies(self.activations.rows.iter()) {
+            row.activated_at = row.activated_at.min(back.to);
+            row.seen_at = row.seen_at.min(back.to);
+            if row.permit_until < At::MAX {
+                row.permit_until = back.deadline(row.permit_until);
+            }
+            row.trial_ends_at = row.trial_ends_at.map(|end| back.deadline(end));
+            self.activations.put(row);
+        }
+        for LicenseDates { license, mut dates } in copies(self.catalogue.dates.iter()) {
+            let Some(started_at) = dates.term.as_mut().and_then(|term| term.started_at.as_mut()) else {
+                continue;
+            };
+            *started_at = back.to.min(*started_at);
+            let mut row = self.catalogue.known_terms(license).license.clone();
+            // What remains includes the late period, which must not begin again.
+            let moved = |end: At| back.deadline(end.after(dates.late)).ms();
+            row.expires_at = row
+                .expires_at
+                .map(|end| At::from_ms(moved(end).saturating_sub(dates.late.ms())));
+            self.catalogue.licenses.put(row);
+            self.put_dates(license, dates);
+        }
+    }
+
+    fn set_access_back(&mut self, back: SetBack) {
+        for mut login in copies(self.people.logins.iter()) {
+            self.people.end_login(login.id);
+            login.created_at = login.created_at.min(back.to);
+            login.used_at = login.used_at.min(back.to);
+            login.expires_at = back.deadline(login.expires_at);
+            self.people.add_login(login);
+        }
+        for mut invitation in copies(self.people.invitations.iter()) {
+            self.people.take_invitation(invitation.secret);
+            invitation.expires_at = back.deadline(invitation.expires_at);
+            self.people.add_invitation(invitation);
+        }
+        for mut token in copies(self.members.join_tokens.iter()) {
+            token.expires_at = back.deadline(token.expires_at);
+            self.members.join_tokens.put(token);
+        }
+        for mut key in copies(self.catalogue.temporary.keys.iter()) {
+            key.until = back.deadline(key.until);
+            self.catalogue.temporary.put_key(key);
+        }
+        // Otherwise every code would count as used until the wrong date is reached.
+        for mut person in copies(self.people.rows.iter()) {
+            let Some(totp) = &mut person.totp else { continue };
+            totp.last_step = totp.last_step.min(back.to.ms() / TOTP_STEP_MS);
+            self.people.put(person);
+        }
+    }
+
+    fn set_history_back(&mut self, to: At) {
+        self.hours.set_back(Hour::of(to));
+        // A license starts when it was created, unless a date was chosen, and so do its figures.
+        for mut license in copies(self.catalogue.licenses.iter().filter(|license| license.created_at > to)) {
+            if license.starts_at == license.created_at {
+                license.starts_at = to;
+            }
+            license.created_at = to;
+            self.catalogue.licenses.put(license);
+        }
+        if let Some(mut retention) = self.retention.get(()).cloned() {
+            retention.drops_from = to.after(DROPS_AFTER);
+            // Otherwise new history would be deleted as soon as it is written.
+            for history in History::ALL {
+                let from = retention.kept_from.of(history).min(days_before(to, 0));
+                retention.kept_from.set(history, from);
+            }
+            self.retention.put(retention);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Writing documents.
+
+use std::collections::BTreeSet;
+
+use crate::actor::Actor;
+use crate::audit::AuditEvent;
+use crate::catalogue::Dates;
+use crate::command::Command;
+use crate::document::{BODY_BYTES_MAX, Document, LicenseAction, LicenseChange, WRITES_MAX, WriteDocuments};
+use crate::ledger::Ledger;
+use crate::outcome::{Kind, Outcome, Rejection};
+use crate::reject::{check_version, not_allowed, not_found};
+use crate::time::Span;
+use crate::validate;
+use crate::write::Write;
+
+impl Ledger {
+    pub(crate) fn write_documents(&mut self, actor: Actor, command: &WriteDocuments) -> Result<Outcome, Rejection> {
+        check_bounds(command)?;
+        let revision = |key| self.documents.get(key).map(|document| document.revision);
+        if command
+            .writes
+            .iter()
+            .any(|write| revision(write.key) != write.if_revision)
+        {
+            return Err(Rejection::DocumentChanged);
+        }
+        self.check_handovers(command)?;
+        // The license comes first, because nothing after it can be rejected.
+        if let Some(change) = command.license.clone() {
+            let command = self.command_for(change)?;
+            self.check_kind_stays(&command)?;
+            self.run(actor, &command)?;
+            // An end from billing includes its own grace.
+            if let Command::ExtendLicense { license, .. } = command {
+                self.put_dates(
+                    license,
+                    Dates {
+                        late: Span::default(),
+                        ..self.catalogue.own_dates(license)
+                    },
+                );
+            }
+            self.record(actor, AuditEvent::Changed { command });
+        }
+        for write in &command.writes {
+            let (key, revision) = (write.key, self.meta.seq);
+            match write.body.clone() {
+                Some(body) => self.documents.put(Document { key, revision, body }),
+                None => drop(self.documents.remove(key)),
+            }
+        }
+        Ok(Outcome::Done)
+    }
+
+    /// Only an operator moves a license to a plan of another kind, because that frees all its seats.
+    fn check_kind_stays(&self, command: &Command) -> Result<(), Rejection> {
+        let update = match command {
+            Command::UpdateLicense(update) => update,
+            Command::SetLicense(set) => match &set.license {
+                Write::Update(update) => update,
+                Write::Create(_) => return Ok(()),
+            },
+            _ => return Ok(()),
+        };
+        match self
+            .license(update.id)
+            .zip(update.plan.and_then(|plan| self.plan(plan)))
+        {
+            Some((license, plan)) if !self.is_same_kind(license.plan, plan.id) => Err(not_allowed(
+                "the plan has another kind of seat; only an operator can move the license to it",
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    fn command_for(&self, change: LicenseChange) -> Result<Command, Rejection> {
+        Ok(match change {
+            LicenseChange::Create(create) => Command::CreateLicense(create),
+            LicenseChange::Update(update) => Command::UpdateLicense(update),
+            LicenseChange::Set(set) => Command::SetLicense(set),
+            LicenseChange::Act {
+                license,
+                if_version,
+                action,
+            } => {
+                let version = self.license(license).ok_or(not_found(Kind::License))?.version;
+                check_version(Kind::License, Some(if_version), version)?;
+                match action {
+                    LicenseAction::Suspend(reason) => Command::SuspendLicense { license, reason },
+                    LicenseAction::Reinstate => Command::ReinstateLicense { license },
+                    LicenseAction::Revoke(reason) => Command::RevokeLicense { license, reason },
+                    LicenseAction::Extend(expires_at) => Command::ExtendLicense { license, expires_at },
+                }
+            }
+        })
+    }
+}
+
+fn check_bounds(WriteDocuments { writes, note, .. }: &WriteDocuments) -> Result<(), Rejection> {
+    let bytes: usize = writes
+        .iter()
+        .filter_map(|write| write.body.as_deref())
+        .map(str::len)
+        .sum();
+    if writes.len() > WRITES_MAX || bytes > BODY_BYTES_MAX {
+        return Err(not_allowed(&format!(
+            "a change can have at most {WRITES_MAX} documents and {BODY_BYTES_MAX} bytes"
+        )));
+    }
+    if writes.iter().map(|write| write.key).collect::<BTreeSet<_>>().len() < writes.len() {
+        return Err(not_allowed("a change can write each document only once"));
+    }
+    let mut texts = note.iter().flat_map(|note| note.subject.iter().chain([&note.action]));
+    texts.try_for_each(|text| validate::reason(text))
+}

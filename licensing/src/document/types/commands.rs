@@ -1,0 +1,72 @@
+//! The command that writes documents.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::catalogue::{CreateLicense, SetLicense, UpdateLicense};
+use crate::document::DocumentKey;
+use crate::id::{LicenseId, Seq};
+use crate::time::At;
+
+/// Write documents and change at most one license: all of it or nothing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WriteDocuments {
+    /// The documents, each at most once.
+    pub writes: Vec<DocumentWrite>,
+    /// A change of a license. The audit log shows it like the command with the same effect.
+    pub license: Option<LicenseChange>,
+    /// What the audit log shows for the documents. Without it, as for the progress of a queue, it shows nothing.
+    pub note: Option<AuditNote>,
+}
+
+/// The change of one document.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DocumentWrite {
+    pub key: DocumentKey,
+    /// The revision that the caller read; `None` if the document did not exist.
+    pub if_revision: Option<Seq>,
+    /// The new content; `None` deletes the document.
+    pub body: Option<Arc<str>>,
+}
+
+/// The description of a change of documents. Their bodies never enter the audit log.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AuditNote {
+    /// What was done, named like a command: `create_webhook_endpoint`.
+    pub action: Arc<str>,
+    /// The id of the object that was changed.
+    pub subject: Option<Arc<str>>,
+}
+
+/// A change of a license together with documents.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LicenseChange {
+    /// Create it.
+    Create(CreateLicense),
+    /// Change its plan, seats, entitlements or key.
+    Update(UpdateLicense),
+    /// Change its state or end.
+    Act {
+        license: LicenseId,
+        /// The version that the caller read; the command is rejected if it has changed.
+        if_version: u32,
+        /// What to do.
+        action: LicenseAction,
+    },
+    /// Create or change it, together with its further dates.
+    Set(Box<SetLicense>),
+}
+
+/// A change of a license's state or end.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LicenseAction {
+    /// Suspend it for a reason.
+    Suspend(Arc<str>),
+    /// End its suspension.
+    Reinstate,
+    /// Revoke it for a reason.
+    Revoke(Arc<str>),
+    /// Set its end.
+    Extend(Option<At>),
+}

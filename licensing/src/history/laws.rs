@@ -1,0 +1,124 @@
+//! The invariants of the audit log, of usage hours and of retention.
+
+use crate::activation::laws as activations;
+use crate::catalogue::laws::dates::terms_started;
+use crate::catalogue::laws::temporary::ended_by_themselves;
+use crate::command::Command;
+use crate::document::LicenseChange;
+use crate::history::{CLOCK_STEP_MAX, History, days_before};
+use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
+use crate::ledger::Ledger;
+use crate::outcome::{Outcome, Rejection};
+use crate::sharing::laws::queue::tickets_left;
+use crate::site::laws::{catalogue_changes, holders};
+use crate::time::Hour;
+
+/// KeptAsSaid: only ticks delete history, never before the end of its retention time, and never within a day after a
+/// change of that time or after a clock step of more than two days. Deleted history does not reappear.
+pub(crate) fn kept_as_said(step: Step<'_>) -> Verdict {
+    let Step {
+        before,
+        after,
+        proposal,
+        ..
+    } = step;
+    let said = &before.retention;
+    for history in History::ALL {
+        let (was, is) = (said.kept_from.of(history), after.kept_from().of(history));
+        let was = step.set_back_to().map_or(was, |to| was.min(days_before(to, 0)));
+        let is_time = after.at() >= said.drops_from && after.at().since(before.at) <= CLOCK_STEP_MAX;
+        let may_drop = proposal.command == Command::Tick && is_time;
+        let days = said.days(history).filter(|_| may_drop);
+        let is_old = days.is_some_and(|days| is <= days_before(after.at(), days));
+        require("KeptAsSaid", was == is || (is > was && is_old), || {
+            format!("{} are kept from {is:?} on, and were from {was:?}", history.name())
+        })?;
+    }
+    Ok(())
+}
+
+/// A license with sessions has an open usage hour whose peak is at least the number of their holders.
+pub(crate) fn usage_shows_held_seats(ledger: &Ledger) -> Verdict {
+    for license in ledger.licenses(None) {
+        let held = holders(ledger, license.id);
+        let hour = ledger.usage_open(license.id);
+        require(
+            "UsageShowsHeldSeats",
+            held == 0 || hour.is_some_and(|hour| hour.peak >= held),
+            || format!("{} holds {held} seats in {hour:?}", license.id),
+        )?;
+        require(
+            "UsageShowsHeldSeats",
+            hour.is_none_or(|hour| hour.hour <= Hour::of(ledger.at())),
+            || format!("{} has an hour of the future", license.id),
+        )?;
+    }
+    Ok(())
+}
+
+/// AuditComplete: exactly one leaf for each grant, end, change and rejection, and no others.
+pub fn audit_complete(step: Step<'_>) -> Verdict {
+    let Step {
+        before,
+        proposal,
+        applied,
+        after,
+        ..
+    } = step;
+    let ended = before
+        .sessions
+        .keys()
+        .filter(|no| after.session(**no).is_none())
+        .count();
+    let kept_from = after.kept_from();
+    let dropped = |history: &History| kept_from.of(*history) != before.retention.kept_from.of(*history);
+    let said = match (&proposal.command, &applied.outcome) {
+        (Command::Tick, Outcome::Done) => History::ALL.into_iter().filter(dropped).count(),
+        (
+            Command::Heartbeat { .. } | Command::NoteUse { .. } | Command::CheckPermit(_) | Command::KeepTicket { .. },
+            _,
+        )
+        | (_, Outcome::Rejected(Rejection::DocumentChanged) | Outcome::Permitted(_) | Outcome::Queued(_)) => 0,
+        (Command::WriteDocuments(write), Outcome::Done) => {
+            let is_set = matches!(write.license, Some(LicenseChange::Set(_)));
+            usize::from(write.license.is_some()) + usize::from(is_set) + usize::from(write.note.is_some())
+        }
+        // The user of the session, or the loan, has a separate leaf. So has what it is charged.
+        (command, Outcome::Granted(allowance)) => {
+            let is_anonymous = command.acquire().is_some_and(|asked| asked.user.is_none());
+            let is_charged = after.holding(allowance.session).is_some();
+            (2 - usize::from(is_anonymous) + usize::from(is_charged))
+                * usize::from(allowance.session.get() == applied.seq.get())
+        }
+        (_, Outcome::Rejected(_)) => 1,
+        // So has the plan or license itself.
+        (Command::SetPlan(_) | Command::SetPlanUnits(_) | Command::SetLicense(_), _) => 2,
+        (command, _) if command.installs_grant() => 1 + catalogue_changes(after) - before.catalogue_changes,
+        // A new link to an account has a separate leaf too.
+        (Command::SignInByProvider(_), _) => 1 + after.identities.links.iter().count().saturating_sub(before.links),
+        (
+            Command::Release { .. }
+            | Command::RevokeSession { .. }
+            | Command::EndLoan { .. }
+            | Command::EndActivation(_)
+            | Command::LeaveQueue { .. }
+            | Command::RestartTurns,
+            _,
+        ) => 0,
+        _ => 1,
+    };
+    let leaves = usize::try_from(after.audit_size() - before.audit_size).unwrap_or(usize::MAX);
+    let expected = if step.is_remembered() {
+        0
+    } else {
+        let of_activations = activations::begun(step).count() + activations::ended(step).count();
+        ended + said + ended_by_themselves(step).len() + of_activations + terms_started(step) + tickets_left(step)
+    };
+    require("AuditComplete", leaves == expected, || {
+        format!(
+            "{leaves} leaves, not {expected}, for {:?} answered {:?}",
+            proposal.command, applied.outcome
+        )
+    })
+}

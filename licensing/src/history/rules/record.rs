@@ -1,0 +1,52 @@
+//! Writes the audit log and counts usage.
+
+use crate::actor::Actor;
+use crate::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafV1};
+use crate::history::state::Counted;
+use crate::id::LicenseId;
+use crate::ledger::Ledger;
+use crate::seat::ClientInfo;
+use crate::time::Hour;
+
+impl Ledger {
+    /// Appends a leaf to the audit log.
+    pub(crate) fn record(&mut self, actor: Actor, event: AuditEvent) {
+        self.record_of_client(actor, None, event);
+    }
+
+    /// Appends a leaf with the name of the client's computer, if it reported one.
+    pub(crate) fn record_of_client(&mut self, actor: Actor, client: Option<&ClientInfo>, event: AuditEvent) {
+        let index = self.meta.audit.size();
+        let content = LeafV1 {
+            index,
+            seq: self.meta.seq,
+            at: self.meta.at,
+            actor,
+            event,
+        };
+        let leaf = match client.and_then(|client| client.hostname.clone()) {
+            Some(host) if self.has_reached(AuditLeaf::HOST_SINCE) => AuditLeaf::WithHost { content, host },
+            _ => AuditLeaf::V1(content),
+        };
+        let leaf = leaf.encode();
+        self.meta.audit.append(&leaf);
+        self.audit.push(AuditRecord { index, leaf });
+    }
+
+    /// Counts an event of a license in the current hour.
+    pub(crate) fn count(&mut self, license: LicenseId, what: Counted) {
+        let hour = Hour::of(self.meta.at);
+        if !self.hours.count(license, hour, what) {
+            self.settle_hour(license);
+            self.hours.count(license, hour, what);
+        }
+    }
+
+    /// Opens the current hour for a license with its seats in use, and closes the hours before. Must be called before a
+    /// seat is taken or freed, so that this hour includes the seats held since the one before.
+    pub(crate) fn settle_hour(&mut self, license: LicenseId) -> Hour {
+        let hour = Hour::of(self.meta.at);
+        self.hours.settle(license, hour, self.sessions.seats(license));
+        hour
+    }
+}

@@ -1,0 +1,221 @@
+//! Open usage hours: at most one for each license.
+//!
+//! A license with seats in use always has an open hour. After its end the hour is closed by the next command that
+//! counts the license's seats, or by a tick. If seats are still in use, the next hours are opened with them up to the
+//! current one, so that an hour without events still includes the seats held in it.
+
+use std::collections::BTreeSet;
+
+use crate::digest::Sum;
+use crate::history::{Refusal, UsageHour};
+use crate::id::LicenseId;
+use crate::row::rows::Rows;
+use crate::row::{LoadError, Table};
+use crate::time::Hour;
+
+/// The maximum number of hours without events that are filled in. After a longer outage of the cluster, only the latest
+/// are.
+pub(crate) const CARRIED_HOURS_MAX: u32 = 24;
+
+/// An event to count.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Counted {
+    /// A session was granted.
+    Allowance,
+    /// A session was renewed.
+    Renewal,
+    /// A session was released.
+    Release,
+    /// A session expired.
+    Expiry,
+    /// A session was ended by an operator or by its license.
+    Revocation,
+    /// An acquire was refused.
+    Refusal(Refusal),
+}
+
+/// Open usage hours.
+#[derive(Debug, Default)]
+pub(crate) struct Hours {
+    pub(crate) rows: Rows<UsageHour>,
+    /// The same, ordered by hour.
+    by_hour: BTreeSet<(Hour, LicenseId)>,
+    /// Closed hours that were not taken yet.
+    closed: Vec<UsageHour>,
+}
+
+impl Hours {
+    pub(crate) fn open_of(&self, license: LicenseId) -> Option<&UsageHour> {
+        self.rows
+            .range((license, Hour::default())..)
+            .next()
+            .filter(|row| row.license == license)
+    }
+
+    /// Advances a license to the hour `now` and closes earlier hours. `held` is its number of seats in use, which did
+    /// not change in between.
+    pub(crate) fn settle(&mut self, license: LicenseId, now: Hour, held: u32) {
+        if self.rows.contains((license, now)) {
+            return;
+        }
+        while let Some(hour) = self.open_of(license).map(|row| row.hour).filter(|hour| *hour < now) {
+            self.close((license, hour), now, held);
+        }
+        if self.open_of(license).is_none() {
+            self.open(UsageHour::new(license, now, held));
+        }
+    }
+
+    /// Counts an event in the hour `now` of a license. Returns whether that hour is open.
+    pub(crate) fn count(&mut self, license: LicenseId, now: Hour, what: Counted) -> bool {
+        let counted = self.rows.edit((license, now), |row| {
+            *row.counter(what) += 1;
+            unit(license, now, Some(what))
+        });
+        counted.is_some()
+    }
+
+    /// Updates the peak of the open hour `now` with this many seats in use.
+    pub(crate) fn raise_peak(&mut self, license: LicenseId, now: Hour, held: u32) {
+        if self.rows.get((license, now)).is_some_and(|row| row.peak < held) {
+            self.rows.edit((license, now), |row| {
+                let more = held - row.peak;
+                row.peak = held;
+                times(peak_unit(license, now), u64::from(more))
+            });
+        }
+    }
+
+    /// Closes the oldest past hour. Returns whether there was one. `held` returns a license's seats in use.
+    pub(crate) fn close_one(&mut self, now: Hour, held: impl Fn(LicenseId) -> u32) -> bool {
+        let over = self.over(now);
+        if let Some((hour, license)) = over {
+            self.close((license, hour), now, held(license));
+        }
+        over.is_some()
+    }
+
+    /// The oldest past hour that is not closed.
+    pub(crate) fn over(&self, now: Hour) -> Option<(Hour, LicenseId)> {
+        self.by_hour.first().filter(|(hour, _)| *hour < now).copied()
+    }
+
+    /// Closes an hour. If seats are in use, opens the next hour to be reported.
+    fn close(&mut self, (license, hour): (LicenseId, Hour), now: Hour, held: u32) {
+        self.by_hour.remove(&(hour, license));
+        self.closed.extend(self.rows.remove((license, hour)));
+        if held > 0 {
+            let next = hour
+                .get()
+                .saturating_add(1)
+                .max(now.get().saturating_sub(CARRIED_HOURS_MAX));
+            self.open(UsageHour::new(license, Hour::new(next), held));
+        }
+    }
+
+    /// Moves open hours that are later than `now` to it, with their counts.
+    pub(crate) fn set_back(&mut self, now: Hour) {
+        while let Some((hour, license)) = self.by_hour.last().filter(|(hour, _)| *hour > now).copied() {
+            self.by_hour.remove(&(hour, license));
+            if let Some(row) = self.rows.remove((license, hour)) {
+                self.open(UsageHour { hour: now, ..row });
+            }
+        }
+    }
+
+    fn open(&mut self, row: UsageHour) {
+        self.by_hour.insert((row.hour, row.license));
+        self.rows.put(row);
+    }
+
+    /// Returns the hours that were closed since the last call.
+    pub(crate) fn take_closed(&mut self) -> Vec<UsageHour> {
+        std::mem::take(&mut self.closed)
+    }
+
+    pub(crate) fn build_index(&mut self) -> Result<(), LoadError> {
+        self.by_hour = self.index_of_rows();
+        let twice = self
+            .rows
+            .iter()
+            .zip(self.rows.iter().skip(1))
+            .any(|(one, next)| one.license == next.license);
+        if twice {
+            Err(LoadError::Clash {
+                table: Table::UsageHours,
+                field: "license",
+            })
+        } else {
+            Ok(())
+        }
+    }
+
+    pub(crate) fn index_follows_rows(&self) -> bool {
+        self.by_hour == self.index_of_rows()
+    }
+
+    fn index_of_rows(&self) -> BTreeSet<(Hour, LicenseId)> {
+        self.rows.iter().map(|row| (row.hour, row.license)).collect()
+    }
+}
+
+impl UsageHour {
+    fn counter(&mut self, what: Counted) -> &mut u64 {
+        match what {
+            Counted::Allowance => &mut self.grants,
+            Counted::Renewal => &mut self.renewals,
+            Counted::Release => &mut self.releases,
+            Counted::Expiry => &mut self.expiries,
+            Counted::Revocation => &mut self.revocations,
+            Counted::Refusal(reason) => self.refusals.entry(reason).or_insert(0),
+        }
+    }
+}
+
+/// The amount that one more event adds to the digest: a hash of the counter's name. A counter's summand is its value
+/// times this, so that counting needs one hash and not the rest of the row. Without a name it is the summand of the row
+/// itself.
+fn unit(license: LicenseId, hour: Hour, what: Option<Counted>) -> Sum {
+    let name = match what {
+        None => 0,
+        Some(Counted::Allowance) => 1,
+        Some(Counted::Renewal) => 2,
+        Some(Counted::Release) => 3,
+        Some(Counted::Expiry) => 4,
+        Some(Counted::Revocation) => 5,
+        Some(Counted::Refusal(reason)) => 16 + reason as u8,
+    };
+    named_unit(license, hour, name)
+}
+
+fn peak_unit(license: LicenseId, hour: Hour) -> Sum {
+    named_unit(license, hour, 6)
+}
+
+fn named_unit(license: LicenseId, hour: Hour, name: u8) -> Sum {
+    Sum::of(&[
+        &[Table::UsageHours.number(), name],
+        license.as_bytes(),
+        &hour.get().to_le_bytes(),
+    ])
+}
+
+fn times(unit: Sum, n: u64) -> Sum {
+    unit.times(Sum::of_limbs([n, 0, 0, 0]))
+}
+
+/// An hour's part of the digest. Each counter has its own hash, so that counting needs only that one.
+pub(crate) fn sum(row: &UsageHour) -> Sum {
+    let unit = |what| unit(row.license, row.hour, what);
+    let mut sum = unit(None);
+    sum += times(peak_unit(row.license, row.hour), u64::from(row.peak));
+    sum += times(unit(Some(Counted::Allowance)), row.grants);
+    sum += times(unit(Some(Counted::Renewal)), row.renewals);
+    sum += times(unit(Some(Counted::Release)), row.releases);
+    sum += times(unit(Some(Counted::Expiry)), row.expiries);
+    sum += times(unit(Some(Counted::Revocation)), row.revocations);
+    for (reason, count) in &row.refusals {
+        sum += times(unit(Some(Counted::Refusal(*reason))), *count);
+    }
+    sum
+}

@@ -1,0 +1,98 @@
+//! The invariants, each with a checker of the same name in the `laws` of its subject.
+//!
+//! A checker examines either a ledger or one step: the state before, the command, its result, and
+//! the state after. Checkers examine only rows and results, not how a decision was made, and read every row. They are for
+//! tests, simulations and audits of a copy, not for serving requests.
+
+pub(crate) mod broken;
+mod denial;
+pub(crate) mod step;
+
+pub use crate::history::laws::audit_complete;
+pub use broken::Broken;
+pub use step::{Before, Step};
+
+use crate::activation::laws::{
+    moves_are_bounded, one_activation_per_machine, permit_keeps_its_seat, permits_end_first,
+};
+use crate::catalogue::laws::dates::{signed_within_terms, term_starts_once};
+use crate::catalogue::laws::temporary::{ends_on_its_date, leak_is_closed};
+use crate::cluster::laws::clock_monotone;
+use crate::history::laws::{kept_as_said, usage_shows_held_seats};
+use crate::laws::broken::{Verdict, require};
+use crate::laws::denial::honest_denial;
+use crate::ledger::Ledger;
+use crate::loan::laws::{loans_hold_a_seat, loans_outlast_their_tokens};
+use crate::people::laws::{an_owner_stays, customer_providers_sign_nobody_in, logins_are_of_enabled_people};
+use crate::seat::laws::assigned::{named_seats_are_assigned, never_overassigned, unassigned_at_once};
+use crate::seat::laws::machines::{marks_are_kept, one_mark_per_holder};
+use crate::seat::laws::seats::{ghosts_hold_no_seat, live_or_ended, one_seat_per_holder};
+use crate::seat::laws::sessions::{never_expired_early, never_oversold, released_once, token_ends_first};
+use crate::sharing::laws::all::check_sharing;
+use crate::site::laws::{served_in_one_place, within_grant};
+
+/// Checks every invariant of a ledger.
+pub fn check_ledger(ledger: &Ledger) -> Verdict {
+    one_seat_per_holder(ledger)?;
+    one_mark_per_holder(ledger)?;
+    one_activation_per_machine(ledger)?;
+    permits_end_first(ledger)?;
+    ghosts_hold_no_seat(ledger)?;
+    live_or_ended(ledger)?;
+    usage_shows_held_seats(ledger)?;
+    logins_are_of_enabled_people(ledger)?;
+    customer_providers_sign_nobody_in(ledger)?;
+    within_grant(ledger)?;
+    indexes_follow_rows(ledger)?;
+    digest_follows_rows(ledger)
+}
+
+/// Checks every invariant of a step.
+pub fn check_step(step: Step<'_>) -> Verdict {
+    clock_monotone(step)?;
+    never_oversold(step)?;
+    check_sharing(step)?;
+    served_in_one_place(step.after, &step.before.used_at_sites)?;
+    loans_hold_a_seat(step)?;
+    marks_are_kept(step)?;
+    never_overassigned(step)?;
+    named_seats_are_assigned(step)?;
+    unassigned_at_once(step)?;
+    never_expired_early(step)?;
+    loans_outlast_their_tokens(step)?;
+    permit_keeps_its_seat(step)?;
+    moves_are_bounded(step)?;
+    signed_within_terms(step)?;
+    term_starts_once(step)?;
+    released_once(step)?;
+    honest_denial(step)?;
+    token_ends_first(step)?;
+    an_owner_stays(step)?;
+    kept_as_said(step)?;
+    ends_on_its_date(step)?;
+    leak_is_closed(step)?;
+    audit_complete(step)
+}
+
+/// Every index equals one that is newly built from the rows.
+pub fn indexes_follow_rows(ledger: &Ledger) -> Verdict {
+    require("IndexesFollowRows", ledger.indexes_follow_rows(), || {
+        "an index differs from its rows".to_owned()
+    })
+}
+
+/// ReplicasAgree, for one node: the continuously updated digest equals the digest of the rows.
+pub fn digest_follows_rows(ledger: &Ledger) -> Verdict {
+    let loaded = Ledger::from_rows(ledger.rows());
+    require(
+        "DigestFollowsRows",
+        loaded.as_ref().is_ok_and(|loaded| loaded.digest() == ledger.digest()),
+        || {
+            format!(
+                "kept up {}, from rows {:?}",
+                ledger.digest(),
+                loaded.map(|loaded| loaded.digest())
+            )
+        },
+    )
+}

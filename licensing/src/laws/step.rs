@@ -1,0 +1,184 @@
+//! What the checkers of a step examine.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::activation::{Activation, Turnover};
+use crate::answer::Answer;
+use crate::catalogue::{Dates, ExtraSeats, PreviousKey};
+use crate::command::{Command, Proposal};
+use crate::history::Retention;
+use crate::id::{ActivationNo, HolderKey, LicenseId, RequestId, Seq, SessionNo};
+use crate::ledger::Ledger;
+use crate::outcome::Applied;
+use crate::people::Person;
+use crate::seat::{Seats, Session, SessionMachine};
+use crate::sharing::Tenure;
+use crate::sharing::laws::count::Shares;
+use crate::site::laws::{catalogue_changes, used_at_sites};
+use crate::time::{At, SessionTime};
+
+/// The data of the ledger before a step that its checks need.
+#[derive(Debug, Clone)]
+pub struct Before {
+    pub(crate) at: At,
+    pub(crate) session_time: SessionTime,
+    pub(crate) seq: Seq,
+    pub(crate) audit_size: u64,
+    pub(crate) seats: BTreeMap<LicenseId, Seats>,
+    pub(crate) licenses: BTreeMap<LicenseId, LicenseBefore>,
+    pub(crate) activations: BTreeMap<(LicenseId, ActivationNo), Activation>,
+    pub(crate) turnover: Vec<Turnover>,
+    pub(crate) sessions: BTreeMap<SessionNo, Session>,
+    pub(crate) loans: Vec<SessionNo>,
+    pub(crate) machines: Vec<SessionMachine>,
+    pub(crate) ended: BTreeSet<SessionNo>,
+    pub(crate) answers: BTreeMap<RequestId, Answer>,
+    pub(crate) assigned: BTreeMap<LicenseId, BTreeSet<HolderKey>>,
+    pub(crate) is_owned: bool,
+    pub(crate) retention: Retention,
+    pub(crate) links: usize,
+    pub(crate) catalogue_changes: usize,
+    pub(crate) used_at_sites: BTreeMap<LicenseId, u32>,
+    pub(crate) extra_seats: Vec<ExtraSeats>,
+    pub(crate) previous_keys: Vec<PreviousKey>,
+    pub(crate) shares: BTreeMap<LicenseId, Shares>,
+    /// When the ghosts, additions and extra seats of each license end.
+    pub(crate) ends: Vec<(LicenseId, At)>,
+}
+
+/// The dates and the kind of a license before a step.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LicenseBefore {
+    pub(crate) expires_at: Option<At>,
+    pub(crate) dates: Dates,
+    pub(crate) is_floating: bool,
+}
+
+impl Before {
+    /// Collects it from a ledger.
+    pub fn of(ledger: &Ledger) -> Self {
+        let licenses = ledger.licenses(None).map(|license| {
+            let before = LicenseBefore {
+                expires_at: license.expires_at,
+                dates: ledger.dates(license.id),
+                is_floating: ledger.activation_terms(license.plan).is_none(),
+            };
+            (license.id, before)
+        });
+        let activations = ledger.activations.rows.iter();
+        Self {
+            licenses: licenses.collect(),
+            activations: activations.map(|row| ((row.license, row.no), row.clone())).collect(),
+            turnover: ledger.activations.turnover.iter().copied().collect(),
+            at: ledger.at(),
+            session_time: ledger.session_time(),
+            seq: ledger.seq(),
+            audit_size: ledger.audit_size(),
+            seats: ledger
+                .licenses(None)
+                .filter_map(|license| Some((license.id, ledger.seats(license.id)?)))
+                .collect(),
+            sessions: ledger
+                .sessions(None)
+                .map(|session| (session.no, session.clone()))
+                .collect(),
+            loans: ledger.sessions.loans.rows.iter().map(|loan| loan.session).collect(),
+            machines: ledger.machines.rows.iter().copied().collect(),
+            ended: ledger.sessions.ended.iter().map(|ended| ended.no).collect(),
+            answers: ledger
+                .answers
+                .rows
+                .iter()
+                .map(|answer| (answer.request.id, answer.clone()))
+                .collect(),
+            assigned: ledger
+                .licenses(None)
+                .map(|license| (license.id, assigned(ledger, license.id)))
+                .collect(),
+            is_owned: ledger.people(None).any(Person::owns),
+            retention: ledger.retention(),
+            links: ledger.identities.links.iter().count(),
+            catalogue_changes: catalogue_changes(ledger),
+            used_at_sites: used_at_sites(ledger),
+            extra_seats: ledger.catalogue.temporary.seats.iter().copied().collect(),
+            previous_keys: ledger.catalogue.temporary.keys.iter().cloned().collect(),
+            shares: Shares::of_all(ledger),
+            ends: ends(ledger),
+        }
+    }
+}
+
+fn ends(ledger: &Ledger) -> Vec<(LicenseId, At)> {
+    let seats = ledger
+        .ghosts
+        .rows
+        .iter()
+        .map(|ghost| (ghost.license, ghost.grace_until));
+    let units = ledger.sharing.holdings.rows.iter().filter_map(|row| match row.tenure {
+        Tenure::Ghost { until } => Some((row.license, until)),
+        Tenure::Session | Tenure::Loan => None,
+    });
+    let additions = ledger.sharing.licenses.iter();
+    let additions = additions.flat_map(|row| row.additions.iter().map(|addition| (row.license, addition.until)));
+    let extra = ledger
+        .catalogue
+        .temporary
+        .seats
+        .iter()
+        .map(|row| (row.license, row.until));
+    seats.chain(units).chain(additions).chain(extra).collect()
+}
+
+impl Command {
+    /// Whether it is any of the commands that install a site's grant.
+    pub(crate) const fn installs_grant(&self) -> bool {
+        matches!(
+            self,
+            Self::InstallGrant(_) | Self::InstallGrantWith(_) | Self::InstallGrantWithUnits(_)
+        )
+    }
+}
+
+/// The holders with a named seat of a license.
+pub(crate) fn assigned(ledger: &Ledger, license: LicenseId) -> BTreeSet<HolderKey> {
+    let assignments = ledger.assignments_of(license, None);
+    assignments.map(|assignment| assignment.holder).collect()
+}
+
+/// A proposal and its result. An entry with several proposals is equivalent to one entry for each at the same time, and
+/// is checked in that form.
+#[derive(Debug, Clone, Copy)]
+pub struct Step<'a> {
+    /// The ledger before.
+    pub before: &'a Before,
+    /// The time of the entry.
+    pub at: At,
+    /// Session time of the entry.
+    pub session_time: SessionTime,
+    pub proposal: &'a Proposal,
+    /// The result.
+    pub applied: &'a Applied,
+    pub after: &'a Ledger,
+}
+
+impl Step<'_> {
+    /// The time to which this step set the clock back, if it began an epoch for that.
+    pub(crate) fn set_back_to(self) -> Option<At> {
+        let begun = self
+            .after
+            .epoch()
+            .filter(|epoch| epoch.number > self.before.seq.epoch());
+        begun?.cause.set_back_to()
+    }
+
+    /// Whether the result is a stored one for a repeated request.
+    pub(crate) fn is_remembered(self) -> bool {
+        let answer = self
+            .proposal
+            .request
+            .and_then(|request| self.before.answers.get(&request.id));
+        answer.is_some_and(|answer| {
+            Some(answer.request) == self.proposal.request && answer.forget_at > self.after.session_time()
+        })
+    }
+}

@@ -1,0 +1,46 @@
+//! Reading the ledger's own state: its numbers, its times and its version.
+
+use crate::id::{ClusterId, RequestId, Seq};
+
+use crate::ledger::Ledger;
+use crate::time::{At, SessionTime};
+use crate::version::ClusterVersion;
+
+/// The ledger itself.
+impl Ledger {
+    /// The number of the last command.
+    pub const fn seq(&self) -> Seq {
+        self.meta.seq
+    }
+
+    /// The cluster's clock as of the last entry.
+    pub const fn at(&self) -> At {
+        self.meta.at
+    }
+
+    /// Session time as of the last entry.
+    pub const fn session_time(&self) -> SessionTime {
+        self.meta.session_time
+    }
+
+    /// The cluster's id, once it was created.
+    pub const fn cluster_id(&self) -> Option<ClusterId> {
+        self.meta.cluster
+    }
+
+    /// Selects the commands and rules in use: only those that every member supports.
+    pub const fn cluster_version(&self) -> ClusterVersion {
+        self.meta.cluster_version
+    }
+
+    /// Returns whether every member supports what `version` introduced. A corrected rule asks this, and keeps the
+    /// old behavior if it returns false.
+    pub fn has_reached(&self, version: ClusterVersion) -> bool {
+        self.meta.cluster_version >= version
+    }
+
+    /// Whether the result of a request is stored.
+    pub fn has_answered(&self, request: RequestId) -> bool {
+        self.answers.get(request, self.meta.session_time).is_some()
+    }
+}

@@ -1,0 +1,21 @@
+//! Makes the rows of every table part of the digest.
+
+use crate::digest::Sum;
+use crate::history::state::sum as hour_sum;
+use crate::row::rows::Record;
+use crate::row::tables::tables;
+use crate::seat::state::sessions::sum as session_sum;
+
+macro_rules! records {
+    ($(
+        $number:literal $name:literal $table:ident since $since:ident: $module:ident::$row:ident $(($($key:tt)+))?
+        in $($field:ident).+ $(, sum $sum:path)?;
+    )+) => {
+        $(impl Record for crate::$module::$row {
+            $(fn sum(&self) -> Sum {
+                $sum(self)
+            })?
+        })+
+    };
+}
+tables!(records);

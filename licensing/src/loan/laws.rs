@@ -1,0 +1,67 @@
+//! What NeverOversold and NeverExpiredEarly mean for borrowed seats.
+
+use crate::command::Command;
+use crate::id::LicenseId;
+use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
+use crate::ledger::Ledger;
+use crate::outcome::Outcome;
+use crate::sharing::laws::holdings::is_beyond_granted_units;
+use crate::time::Span;
+
+/// NeverOversold: the token of a loan belongs to a borrowed session of its machine, and lasts no longer than the license
+/// allows. No other machine has borrowed the same seat.
+pub(crate) fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
+    let (borrow, allowance) = match (&step.proposal.command, &step.applied.outcome) {
+        (Command::Borrow(borrow), Outcome::Granted(allowance)) => (&**borrow, allowance),
+        (Command::BorrowWith(with), Outcome::Granted(allowance)) => (&with.borrow, allowance),
+        _ => return Ok(()),
+    };
+    let limit = Span::from_secs(step.after.borrow_days(allowance.license) * 86_400);
+    let holder = step.after.session(allowance.session).map(|session| session.holder);
+    let mut on_seat = step
+        .after
+        .sessions_of(allowance.license, None)
+        .filter(|other| Some(other.holder) == holder);
+    let is_alone =
+        on_seat.all(|other| other.fingerprint == allowance.fingerprint || step.after.loan(other.no).is_none());
+    let holds = is_alone
+        && step
+            .after
+            .loan(allowance.session)
+            .is_some_and(|loan| loan.license == borrow.license)
+        && allowance.fingerprint == borrow.fingerprint
+        && allowance.grace_until.since(step.after.at()) <= limit;
+    require("NeverOversold", holds, || format!("{allowance:?} for {borrow:?}"))
+}
+
+/// NeverExpiredEarly: a borrowed session keeps its deadline. Before its token expires, only the end of the loan ends it,
+/// or a grant that has no room even for the loans.
+pub(crate) fn loans_outlast_their_tokens(step: Step<'_>) -> Verdict {
+    for before in step.before.loans.iter().filter_map(|no| step.before.sessions.get(no)) {
+        let holds = match (step.after.session(before.no), &step.proposal.command) {
+            (Some(after), _) => after.deadline == before.deadline && step.after.loan(before.no).is_some(),
+            (None, Command::EndLoan { session, .. }) => *session == before.no,
+            (None, command) if command.installs_grant() => {
+                has_only_loans(step.after, before.license) || is_beyond_granted_units(step, before.license, before.no)
+            }
+            (None, _) => before.deadline <= step.after.session_time() && before.grace_until <= step.after.at(),
+        };
+        require("NeverExpiredEarly", holds, || {
+            format!("{:?} changed the borrowed {before:?}", step.proposal.command)
+        })?;
+    }
+    Ok(())
+}
+
+/// Whether every seat in use of a pool is borrowed.
+fn has_only_loans(ledger: &Ledger, pool: LicenseId) -> bool {
+    let borrowed = || {
+        ledger
+            .loans_of(pool, None)
+            .filter_map(|loan| ledger.session(loan.session))
+    };
+    ledger
+        .sessions_of(pool, None)
+        .all(|session| borrowed().any(|loan| loan.holder == session.holder))
+}

@@ -1,0 +1,28 @@
+//! Reading loans.
+
+use crate::id::{LicenseId, SessionNo};
+use crate::ledger::Ledger;
+use crate::loan::{Loan, days_max};
+
+impl Ledger {
+    /// The loan of a live session, if it is borrowed.
+    pub fn loan(&self, session: SessionNo) -> Option<&Loan> {
+        self.sessions.loans.rows.get(session)
+    }
+
+    /// The loans of a license, the oldest first, after `after`.
+    pub fn loans_of(&self, license: LicenseId, after: Option<SessionNo>) -> impl Iterator<Item = &Loan> {
+        self.sessions.loans.of(license, after)
+    }
+
+    /// The number of loans of a license.
+    pub fn loan_count(&self, license: LicenseId) -> usize {
+        self.sessions.loans.count(license)
+    }
+
+    /// The longest loan of a license in days; 0 if its seats cannot be borrowed.
+    pub fn borrow_days(&self, license: LicenseId) -> u64 {
+        let terms = self.catalogue.terms(license).filter(|terms| terms.activation.is_none());
+        terms.map_or(0, |terms| days_max(terms.entitlements))
+    }
+}

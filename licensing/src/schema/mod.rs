@@ -1,0 +1,11 @@
+//! The enums that all subjects share, and that nodes store or send: commands, outcomes, audit events and rows.
+
+pub mod answer;
+pub mod audit;
+pub mod command;
+pub mod meta;
+pub mod outcome;
+mod refusal;
+pub(crate) mod reject;
+pub mod row;
+pub(crate) mod validate;

@@ -1,0 +1,80 @@
+//! The invariants of seats in use, calculated from the rows.
+
+use crate::id::{HolderKey, LicenseId};
+use crate::laws::broken::{Verdict, require};
+use crate::ledger::Ledger;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The seats that may be granted or assigned now, without overage. Extra seats count only before their end.
+pub(crate) fn seats_now(ledger: &Ledger, id: LicenseId) -> u32 {
+    let license = ledger.license(id);
+    let regular = license.and_then(|license| license.seats.or(Some(ledger.plan(license.plan)?.terms.seats)));
+    let extra = ledger.extra_seats(id).filter(|extra| extra.until > ledger.at());
+    regular
+        .unwrap_or(0)
+        .saturating_add(extra.map_or(0, |extra| extra.seats))
+}
+
+/// OneSeatPerHolder: a license's seats in use are its activations, or else its holders with a live session, each
+/// counted once.
+pub(crate) fn one_seat_per_holder(ledger: &Ledger) -> Verdict {
+    let mut counted: BTreeMap<LicenseId, (BTreeSet<HolderKey>, usize)> = BTreeMap::new();
+    for session in ledger.sessions(None) {
+        let (holders, sessions) = counted.entry(session.license).or_default();
+        holders.insert(session.holder);
+        *sessions += 1;
+    }
+    for license in ledger.licenses(None) {
+        let (holders, sessions) = counted
+            .get(&license.id)
+            .map_or((0, 0), |(holders, sessions)| (holders.len(), *sessions));
+        let holders = match ledger.activation_terms(license.plan) {
+            Some(_) => ledger.activations_of(license.id, None).count(),
+            None => holders,
+        };
+        let said = ledger
+            .seats(license.id)
+            .map(|seats| (seats.in_use as usize, seats.sessions as usize));
+        require("OneSeatPerHolder", said == Some((holders, sessions)), || {
+            format!(
+                "{} has {holders} holders with {sessions} sessions, the ledger says {said:?}",
+                license.id
+            )
+        })?;
+    }
+    Ok(())
+}
+
+/// A holder is a ghost only while it has no live session, so that it is not counted twice.
+pub(crate) fn ghosts_hold_no_seat(ledger: &Ledger) -> Verdict {
+    let holders: BTreeSet<_> = ledger
+        .sessions(None)
+        .map(|session| (session.license, session.holder))
+        .collect();
+    for license in ledger.licenses(None) {
+        let mut ghosts = 0;
+        for ghost in ledger.ghosts_of(license.id) {
+            ghosts += 1;
+            require(
+                "GhostsHoldNoSeat",
+                !holders.contains(&(ghost.license, ghost.holder)),
+                || format!("{} of {} is a ghost and holds a seat", ghost.holder, ghost.license),
+            )?;
+        }
+        let said = ledger.seats(license.id).map(|seats| seats.ghosts);
+        require("GhostsHoldNoSeat", said == Some(ghosts), || {
+            format!("{} has {ghosts} ghosts, the ledger says {said:?}", license.id)
+        })?;
+    }
+    Ok(())
+}
+
+/// ReleasedOnce, for rows: a session is either live or ended, never both.
+pub(crate) fn live_or_ended(ledger: &Ledger) -> Verdict {
+    ledger.sessions(None).try_for_each(|session| {
+        require("ReleasedOnce", ledger.ended_session(session.no).is_none(), || {
+            format!("session {} is live and has ended", session.no)
+        })
+    })
+}

@@ -1,0 +1,51 @@
+//! Floating and named seats: sessions, their holders and their ghosts. Start with `rules/acquire.rs`, the path of every
+//! request for a seat.
+
+mod types {
+    pub(super) mod assignment;
+    pub(super) mod commands;
+    pub(super) mod deadlines;
+    pub(super) mod machine;
+    pub(super) mod request;
+    pub(super) mod session;
+}
+
+pub(crate) mod state {
+    pub(crate) mod assignments;
+    pub(crate) mod footprint;
+    pub(crate) mod ghosts;
+    pub(crate) mod holder;
+    pub(crate) mod machines;
+    pub(crate) mod session_index;
+    pub(crate) mod sessions;
+    pub(crate) mod texts;
+}
+
+pub(crate) mod rules {
+    pub(crate) mod acquire;
+    pub(crate) mod assignment;
+    pub(crate) mod end;
+    pub(crate) mod footprint;
+    pub(crate) mod heartbeat;
+    pub(crate) mod machine;
+    pub(crate) mod preview;
+    pub(crate) mod read;
+    pub(crate) mod release;
+    pub(crate) mod retry;
+}
+
+pub(crate) mod laws {
+    pub(crate) mod assigned;
+    pub(crate) mod machines;
+    pub(crate) mod seats;
+    pub(crate) mod sessions;
+}
+
+pub use rules::preview::Preview;
+pub use types::assignment::{Assignment, UNASSIGNED};
+pub use types::commands::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, Detail};
+pub use types::machine::{Mark, SessionMachine};
+pub use types::session::{ClientInfo, EndCause, EndedSession, Ghost, Seats, Session, SessionState};
+
+pub(crate) use types::deadlines::{Until, token_life};
+pub(crate) use types::request::{Asked, Wants};

@@ -1,0 +1,90 @@
+//! The end of a session, and the ghost that it may leave.
+
+use crate::actor::Actor;
+use crate::audit::AuditEvent;
+use crate::history::state::Counted;
+use crate::id::{HolderKey, LicenseId, SessionNo};
+use crate::ledger::Ledger;
+use crate::seat::{EndCause, EndedSession, Ghost, Session};
+use crate::time::REMEMBERED_FOR;
+
+impl Ledger {
+    /// Ends a live session. Every end of a session goes through this function.
+    pub(crate) fn end_session(&mut self, actor: Actor, no: SessionNo, cause: EndCause) {
+        let Some(license) = self.sessions.live.get(no).map(|session| session.license) else {
+            return;
+        };
+        self.count(license, counted(&cause));
+        let Some(session) = self.sessions.remove(no) else {
+            return;
+        };
+        self.identities.users.remove(no);
+        let (at, now) = (self.meta.at, self.meta.session_time);
+        let mut forget_at = now.after(REMEMBERED_FOR);
+        if let Some(until) = self.end_holding(&session, &cause) {
+            forget_at = forget_at.max(now.after(until.since(at)));
+        }
+        let is_last = self.sessions.of_holder(license, session.holder).is_empty();
+        let keeps_seat = self.activations.below(license, session.holder).is_some();
+        if cause == EndCause::Expired && session.grace_until > at && is_last && !keeps_seat {
+            let grace_until = session.grace_until;
+            self.ghosts.add(Ghost {
+                license,
+                holder: session.holder,
+                session: no,
+                grace_until,
+            });
+            forget_at = forget_at.max(now.after(grace_until.since(at)));
+            self.machines.keep_for_ghost(no);
+        } else {
+            self.machines.remove(no);
+        }
+        let name = session.hash.public();
+        self.record_of_client(
+            actor,
+            session.client.as_deref(),
+            AuditEvent::Ended {
+                license,
+                session: name,
+                no,
+                cause: cause.clone(),
+            },
+        );
+        let Session { hash, holder, .. } = session;
+        self.sessions.remember(EndedSession {
+            no,
+            hash,
+            license,
+            holder,
+            cause,
+            ended_at: at,
+            forget_at,
+        });
+    }
+
+    /// Ends a holder's ghost before the end of its grace period. From then on, the expired session is deleted like any
+    /// other: only sessions of ghosts are kept longer.
+    pub(crate) fn end_ghost(&mut self, license: LicenseId, holder: HolderKey) {
+        if let Some(ghost) = self.remove_ghost(license, holder)
+            && self.holding(ghost.session).is_none()
+        {
+            let forget_at = self.meta.session_time.after(REMEMBERED_FOR);
+            self.sessions.forget_by(ghost.session, forget_at);
+        }
+    }
+
+    pub(crate) fn remove_ghost(&mut self, license: LicenseId, holder: HolderKey) -> Option<Ghost> {
+        let ghost = self.ghosts.remove(license, holder)?;
+        self.machines.remove(ghost.session);
+        self.touch_queue(license);
+        Some(ghost)
+    }
+}
+
+const fn counted(cause: &EndCause) -> Counted {
+    match cause {
+        EndCause::Released | EndCause::Replaced => Counted::Release,
+        EndCause::Expired => Counted::Expiry,
+        EndCause::Revoked { .. } | EndCause::LicenseEnded => Counted::Revocation,
+    }
+}

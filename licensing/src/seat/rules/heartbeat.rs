@@ -1,0 +1,83 @@
+//! Renewing sessions.
+
+use crate::actor::Actor;
+use crate::catalogue::rules::usable::check_usable;
+use crate::history::state::Counted;
+use crate::id::{LicenseId, SessionNo};
+use crate::ledger::Ledger;
+use crate::outcome::{Allowance, Outcome, Rejection};
+use crate::seat::rules::acquire::allowance;
+use crate::seat::{EndCause, EndedSession, Until};
+
+impl Ledger {
+    /// Renews sessions, with one result for each.
+    pub(crate) fn heartbeat(&mut self, actor: Actor, sessions: &[SessionNo]) -> Outcome {
+        Outcome::Beats(sessions.iter().map(|no| self.beat(actor, *no)).collect())
+    }
+
+    fn beat(&mut self, actor: Actor, no: SessionNo) -> Result<Box<Allowance>, Rejection> {
+        if let Some(session) = self.sessions.live.get(no) {
+            let (license, is_overdue) = (session.license, session.deadline <= self.meta.session_time);
+            let in_use = self.settle(license);
+            if !is_overdue {
+                return self.renew(actor, no, license, in_use);
+            }
+        }
+        Err(match self.sessions.remembered(no, self.meta.session_time) {
+            Some(ended) => self.why_ended(ended),
+            None => Rejection::SessionNotFound,
+        })
+    }
+
+    /// Renews a live session with the current terms of its license, or ends it if the license is no longer usable.
+    /// `in_use` is the license's number of seats in use.
+    pub(crate) fn renew(
+        &mut self,
+        actor: Actor,
+        no: SessionNo,
+        license: LicenseId,
+        in_use: u32,
+    ) -> Result<Box<Allowance>, Rejection> {
+        self.check_not_borrowed(no)?;
+        let at = self.meta.at;
+        let mut terms = self.catalogue.known_terms(license);
+        if let Err(rejection) = check_usable(terms, at) {
+            self.end_session(actor, no, EndCause::LicenseEnded);
+            return Err(rejection);
+        }
+        let mut below = None;
+        if terms.activation.is_some() {
+            self.hear_session(actor, no)?;
+            terms = self.catalogue.known_terms(license);
+            let holder = self.sessions.live.get(no).map(|session| session.holder);
+            below = holder.and_then(|holder| self.activations.below(license, holder));
+        }
+        let until = Until::of_session(terms, below, at, self.meta.session_time);
+        let session = self
+            .sessions
+            .renew(no, at, until)
+            .expect("the caller has seen that it is live");
+        let in_use = below.map_or(in_use, |_| self.activations.count(license));
+        let allowance = allowance(session, terms, below, until, in_use);
+        self.count(license, Counted::Renewal);
+        Ok(allowance)
+    }
+
+    /// The response for a session that has ended.
+    pub(crate) fn why_ended(&self, ended: &EndedSession) -> Rejection {
+        match &ended.cause {
+            EndCause::Released | EndCause::Replaced => Rejection::SessionReleased,
+            EndCause::Expired => Rejection::SessionExpired,
+            EndCause::Revoked { reason } => Rejection::SessionRevoked { reason: reason.clone() },
+            // The license's own reason, as long as it applies.
+            EndCause::LicenseEnded => match check_usable(self.catalogue.known_terms(ended.license), self.meta.at) {
+                Err(rejection) => rejection,
+                // The license may have ended only because the epoch lacked a change. Clients take a revocation as final.
+                Ok(()) if self.unsettled_until().is_some() => Rejection::SessionExpired,
+                Ok(()) => Rejection::SessionRevoked {
+                    reason: "its license could not be used for a while".into(),
+                },
+            },
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! Finds the holder of a request by the rules of [`machine`](crate::seat).
+//!
+//! A new holder's key is its mark, or without one its hardware. A holder that gets a mark later keeps its key.
+
+use crate::id::{HolderKey, LicenseId, SessionNo};
+use crate::ledger::Ledger;
+use crate::seat::SessionMachine;
+
+/// Where a request belongs.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Place {
+    /// The holder that it is counted for.
+    pub(crate) holder: HolderKey,
+    /// The holder whose ghost, if it has one, is this machine.
+    pub(crate) ghost: HolderKey,
+    /// The holder that it would be counted for without marks.
+    hardware: HolderKey,
+    /// The holder's mark after a grant.
+    mark: Option<HolderKey>,
+}
+
+impl Place {
+    /// The place of a holder that needs no mark.
+    pub(crate) const fn of(holder: HolderKey) -> Self {
+        Self {
+            holder,
+            ghost: holder,
+            hardware: holder,
+            mark: None,
+        }
+    }
+}
+
+impl Ledger {
+    /// The place of a request with a mark.
+    pub(crate) fn place_with_mark(&self, license: LicenseId, hardware: HolderKey, mark: HolderKey) -> Place {
+        let newest = self.machines.live(license, mark).next();
+        let holder = newest.and_then(|no| self.session(no)).map(|session| session.holder);
+        let unmarked = || self.is_live_without_mark(license, hardware).then_some(hardware);
+        let holder = holder.or_else(unmarked).unwrap_or(mark);
+        let unmarked_ghost = || {
+            let ghost = self.ghosts.get(license, hardware)?;
+            (!self.machines.rows.contains(ghost.session)).then_some(hardware)
+        };
+        Place {
+            holder,
+            ghost: self.ghost_with(license, mark).or_else(unmarked_ghost).unwrap_or(holder),
+            hardware,
+            mark: Some(mark),
+        }
+    }
+
+    /// The place of a request without a mark. Among clones it cannot be told which one asks. It then joins the holder of
+    /// the session that it continues, or else of the newest one, which has most likely started the program.
+    pub(crate) fn place_without_mark(
+        &self,
+        license: LicenseId,
+        hardware: HolderKey,
+        continues: Option<SessionNo>,
+    ) -> Place {
+        let previous = continues
+            .and_then(|no| self.machines.rows.get(no))
+            .filter(|machine| (machine.license, machine.hardware) == (license, hardware))
+            .and_then(|machine| self.session(machine.session));
+        let newest = || {
+            let no = self.machines.live(license, hardware).next()?;
+            self.session(no)
+                .filter(|_| !self.is_live_without_mark(license, hardware))
+        };
+        let holder = previous.or_else(newest).map_or(hardware, |session| session.holder);
+        // A request that joins a seat is no sign that the ghost of a clone has returned.
+        let is_new =
+            || self.sessions.of_holder(license, holder).is_empty() && self.ghosts.get(license, holder).is_none();
+        Place {
+            holder,
+            ghost: self
+                .ghost_with(license, hardware)
+                .filter(|_| is_new())
+                .unwrap_or(holder),
+            hardware,
+            mark: self.mark_of(license, holder),
+        }
+    }
+
+    /// The place of a request of which only the holder is known.
+    pub(crate) fn place_of_holder(&self, license: LicenseId, holder: HolderKey) -> Place {
+        Place {
+            ghost: self.ghost_with(license, holder).unwrap_or(holder),
+            ..Place::of(holder)
+        }
+    }
+
+    /// Stores the machine of a new session. If its holder had no mark, the other sessions get the mark too, so that it
+    /// outlasts this one.
+    pub(crate) fn keep_mark(&mut self, license: LicenseId, place: Place) {
+        let Some(mark) = place.mark else { return };
+        for &session in self.sessions.of_holder(license, place.holder).iter().rev() {
+            if self.machines.rows.contains(session) {
+                return;
+            }
+            self.machines.add(SessionMachine {
+                session,
+                license,
+                holder: place.holder,
+                hardware: place.hardware,
+                mark,
+            });
+        }
+    }
+
+    /// The mark of a holder with a seat. All its sessions have the same.
+    fn mark_of(&self, license: LicenseId, holder: HolderKey) -> Option<HolderKey> {
+        let no = self.sessions.of_holder(license, holder).first()?;
+        self.machines.rows.get(*no).map(|machine| machine.mark)
+    }
+
+    fn is_live_without_mark(&self, license: LicenseId, holder: HolderKey) -> bool {
+        let first = self.sessions.of_holder(license, holder).first();
+        first.is_some_and(|no| !self.machines.rows.contains(*no))
+    }
+
+    /// The holder of the newest ghost with this hardware or mark.
+    fn ghost_with(&self, license: LicenseId, key: HolderKey) -> Option<HolderKey> {
+        let no = self.machines.ghost(license, key)?;
+        self.machines.rows.get(no).map(|machine| machine.holder)
+    }
+}

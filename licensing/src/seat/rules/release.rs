@@ -1,0 +1,76 @@
+//! Ending sessions: by their client or by an operator.
+
+use std::sync::Arc;
+
+use crate::actor::Actor;
+use crate::id::SessionNo;
+use crate::ledger::Ledger;
+use crate::outcome::{Outcome, Rejection};
+use crate::seat::{EndCause, SessionState};
+use crate::validate;
+
+impl Ledger {
+    /// Ends a session for its client. Releasing it again changes nothing and is not an error.
+    pub(crate) fn release(&mut self, actor: Actor, no: SessionNo) -> Result<Outcome, Rejection> {
+        self.settle_license_of(no);
+        self.check_not_borrowed(no)?;
+        match self.state(no)? {
+            SessionState::Live(_) => {
+                self.end_session(actor, no, EndCause::Released);
+                Ok(Outcome::Released { by_this: true })
+            }
+            SessionState::Ended(ended) => {
+                let (license, holder) = (ended.license, ended.holder);
+                // A client in offline grace reports that it has stopped, which ends its grace period. A ghost from a
+                // later session of the same holder is kept.
+                if self
+                    .ghosts
+                    .get(license, holder)
+                    .is_some_and(|ghost| ghost.session == no)
+                {
+                    self.end_ghost(license, holder);
+                }
+                self.end_ghost_holding(no);
+                Ok(Outcome::Released { by_this: false })
+            }
+        }
+    }
+
+    /// Ends a session for an operator.
+    pub(crate) fn revoke_session(
+        &mut self,
+        actor: Actor,
+        no: SessionNo,
+        reason: &Arc<str>,
+    ) -> Result<Outcome, Rejection> {
+        validate::reason(reason)?;
+        self.settle_license_of(no);
+        self.check_not_borrowed(no)?;
+        match self.state(no)? {
+            SessionState::Live(_) => {
+                self.end_session(
+                    actor,
+                    no,
+                    EndCause::Revoked {
+                        reason: Arc::clone(reason),
+                    },
+                );
+                Ok(Outcome::Done)
+            }
+            SessionState::Ended(ended) => Err(self.why_ended(ended)),
+        }
+    }
+
+    /// Ends the expired sessions of a session's license, possibly including this one.
+    fn settle_license_of(&mut self, no: SessionNo) {
+        if let Some(license) = self.sessions.live.get(no).map(|session| session.license) {
+            self.settle(license);
+        }
+    }
+
+    fn state(&self, no: SessionNo) -> Result<SessionState<'_>, Rejection> {
+        self.sessions
+            .state(no, self.meta.session_time)
+            .ok_or(Rejection::SessionNotFound)
+    }
+}

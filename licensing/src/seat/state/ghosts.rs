@@ -1,0 +1,127 @@
+//! Ghosts: holders whose session expired while the grace period of its token continues.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::id::{HolderKey, LicenseId};
+use crate::row::rows::Rows;
+use crate::seat::Ghost;
+use crate::time::At;
+
+/// Ghosts, one per license and holder.
+#[derive(Debug, Default)]
+pub(crate) struct Ghosts {
+    pub(crate) rows: Rows<Ghost>,
+    index: Index,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Index {
+    /// Ghosts by license, ordered by their end.
+    of_license: BTreeSet<(LicenseId, At, HolderKey)>,
+    /// All ghosts, ordered by their end.
+    by_end: BTreeSet<(At, LicenseId, HolderKey)>,
+    /// The number of ghosts of each license that has any.
+    counts: BTreeMap<LicenseId, u32>,
+}
+
+impl Ghosts {
+    /// The number of ghosts of a license.
+    pub(crate) fn count(&self, license: LicenseId) -> u32 {
+        self.index.counts.get(&license).copied().unwrap_or(0)
+    }
+
+    pub(crate) fn get(&self, license: LicenseId, holder: HolderKey) -> Option<&Ghost> {
+        self.rows.get((license, holder))
+    }
+
+    /// The ghosts of a license in holder order.
+    pub(crate) fn of(&self, license: LicenseId) -> impl Iterator<Item = &Ghost> {
+        let first = (license, HolderKey::from_bytes([0; 16]));
+        self.rows
+            .range(first..)
+            .take_while(move |ghost| ghost.license == license)
+    }
+
+    /// The ends of a license's ghosts, earliest first.
+    pub(crate) fn ends_of(&self, license: LicenseId) -> impl Iterator<Item = (At, HolderKey)> + '_ {
+        let first = (license, At::default(), HolderKey::from_bytes([0; 16]));
+        self.index
+            .of_license
+            .range(first..)
+            .take_while(move |(of, ..)| *of == license)
+            .map(|(_, at, holder)| (*at, *holder))
+    }
+
+    /// Adds a ghost. It replaces an earlier one of the same holder.
+    pub(crate) fn add(&mut self, ghost: Ghost) {
+        self.remove(ghost.license, ghost.holder);
+        self.index.add(&ghost);
+        self.rows.put(ghost);
+    }
+
+    /// Ends the ghost of a holder, if there is one.
+    pub(crate) fn remove(&mut self, license: LicenseId, holder: HolderKey) -> Option<Ghost> {
+        let ghost = self.rows.remove((license, holder))?;
+        self.index.remove(&ghost);
+        Some(ghost)
+    }
+
+    /// A ghost of a license whose grace period has ended.
+    pub(crate) fn over_of(&self, license: LicenseId, at: At) -> Option<HolderKey> {
+        // Usually no grace period has ended at all, and this check avoids a lookup by license.
+        self.over(at)?;
+        let (end, holder) = self.ends_of(license).next()?;
+        (end <= at).then_some(holder)
+    }
+
+    /// The ghost whose grace period ended first.
+    pub(crate) fn over(&self, at: At) -> Option<(LicenseId, HolderKey)> {
+        let first = self.index.by_end.first().filter(|(end, ..)| *end <= at);
+        first.map(|(_, license, holder)| (*license, *holder))
+    }
+
+    pub(crate) fn build_index(&mut self) {
+        self.index = self.index_of_rows();
+    }
+
+    pub(crate) fn index_follows_rows(&self) -> bool {
+        self.index == self.index_of_rows()
+    }
+
+    fn index_of_rows(&self) -> Index {
+        let mut index = Index::default();
+        self.rows.iter().for_each(|ghost| index.add(ghost));
+        index
+    }
+}
+
+impl Index {
+    fn add(&mut self, ghost: &Ghost) {
+        let Ghost {
+            license,
+            holder,
+            grace_until,
+            ..
+        } = *ghost;
+        self.of_license.insert((license, grace_until, holder));
+        self.by_end.insert((grace_until, license, holder));
+        *self.counts.entry(license).or_insert(0) += 1;
+    }
+
+    fn remove(&mut self, ghost: &Ghost) {
+        let Ghost {
+            license,
+            holder,
+            grace_until,
+            ..
+        } = *ghost;
+        self.of_license.remove(&(license, grace_until, holder));
+        self.by_end.remove(&(grace_until, license, holder));
+        if let Some(count) = self.counts.get_mut(&license) {
+            *count -= 1;
+            if *count == 0 {
+                self.counts.remove(&license);
+            }
+        }
+    }
+}

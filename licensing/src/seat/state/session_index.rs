@@ -1,0 +1,228 @@
+//! Indexes of sessions: by secret, by holder, by license, by deadline.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::bulk::bulk;
+use crate::by_hash::ByHash;
+use crate::id::{HolderKey, LicenseId, SessionNo};
+use crate::row::rows::Rows;
+use crate::seat::state::footprint::{Footprint, weight};
+use crate::seat::state::holder::HolderSessions;
+use crate::seat::{EndedSession, Session};
+use crate::time::{At, SessionTime};
+
+/// The indexes of sessions.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Index {
+    /// Live and ended sessions by the hash of their secret. A public name is the start of a hash.
+    pub(crate) by_hash: ByHash<SessionNo>,
+    /// Live sessions by license and holder.
+    pub(crate) by_holder: BTreeMap<(LicenseId, HolderKey), HolderSessions>,
+    /// Live sessions by license, ordered by deadline.
+    pub(crate) by_deadline: BTreeSet<(LicenseId, SessionTime, SessionNo)>,
+    /// Licenses with live sessions.
+    pub(crate) held: BTreeMap<LicenseId, Held>,
+    /// The same licenses, ordered by their next deadline.
+    pub(crate) due: BTreeSet<(SessionTime, LicenseId)>,
+    /// Those with an end date, ordered by it.
+    pub(crate) ending: BTreeSet<(At, LicenseId)>,
+    /// Ended sessions, ordered by their deletion time.
+    pub(crate) forget: BTreeSet<(SessionTime, SessionNo)>,
+    /// The number of live and ended sessions by license.
+    pub(crate) footprint: Footprint,
+}
+
+/// The totals of a license with live sessions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Held {
+    /// Seats: holders with a live session.
+    pub(crate) seats: u32,
+    /// Live sessions.
+    pub(crate) sessions: u32,
+    /// The earliest deadline of its sessions.
+    pub(crate) due: SessionTime,
+    /// The license's end.
+    pub(crate) ends_at: Option<At>,
+}
+
+impl Index {
+    /// Builds the index of these rows in bulk. This is much faster than adding them one by one, and the two ways check
+    /// each other.
+    pub(crate) fn of(
+        live: &Rows<Session>,
+        ended: &Rows<EndedSession>,
+        ends_at: impl Fn(LicenseId) -> Option<At>,
+    ) -> Self {
+        // One index after the other, so that each can reuse the temporary memory of the previous one.
+        let hashes = live.iter().map(|session| (session.hash.as_bytes(), session.no));
+        let by_hash = ByHash::of(hashes.chain(ended.iter().map(|session| (session.hash.as_bytes(), session.no))));
+        let by_deadline = bulk(
+            live.iter()
+                .map(|session| (session.license, session.deadline, session.no)),
+        );
+        let places: Vec<_> = bulk(live.iter().map(|session| (session.license, session.holder, session.no)));
+        let held: BTreeMap<_, _> = places
+            .chunk_by(|one, next| one.0 == next.0)
+            .filter_map(|sessions| {
+                let license = sessions[0].0;
+                let due = first_deadline(&by_deadline, license)?;
+                let seats = sessions.chunk_by(|one, next| one.1 == next.1).count();
+                Some((
+                    license,
+                    Held {
+                        seats: count(seats),
+                        sessions: count(sessions.len()),
+                        due,
+                        ends_at: ends_at(license),
+                    },
+                ))
+            })
+            .collect();
+        let mut footprint = Footprint::default();
+        for session in live.iter() {
+            footprint.add(session.license, weight(session));
+        }
+        for session in ended.iter() {
+            footprint.add(session.license, 1);
+        }
+        Self {
+            footprint,
+            by_hash,
+            by_holder: by_holder(places),
+            by_deadline,
+            due: held.iter().map(|(license, held)| (held.due, *license)).collect(),
+            ending: held
+                .iter()
+                .filter_map(|(license, held)| Some((held.ends_at?, *license)))
+                .collect(),
+            held,
+            forget: bulk(ended.iter().map(|session| (session.forget_at, session.no))),
+        }
+    }
+
+    pub(crate) fn add_live(&mut self, session: &Session, ends_at: Option<At>) {
+        let Session {
+            license,
+            holder,
+            deadline,
+            no,
+            ..
+        } = *session;
+        self.footprint.add(license, weight(session));
+        self.by_hash.insert(session.hash.as_bytes(), no);
+        self.by_deadline.insert((license, deadline, no));
+        let held = self.held.entry(license).or_insert_with(|| {
+            self.due.insert((deadline, license));
+            self.ending.extend(ends_at.map(|at| (at, license)));
+            Held {
+                seats: 0,
+                sessions: 0,
+                due: deadline,
+                ends_at,
+            }
+        });
+        held.sessions += 1;
+        if let Some(sessions) = self.by_holder.get_mut(&(license, holder)) {
+            sessions.add(no);
+        } else {
+            self.by_holder.insert((license, holder), HolderSessions::One(no));
+            held.seats += 1;
+        }
+        if deadline < held.due {
+            self.due.remove(&(held.due, license));
+            self.due.insert((deadline, license));
+            held.due = deadline;
+        }
+    }
+
+    pub(crate) fn remove_live(&mut self, session: &Session) {
+        let Session {
+            license,
+            holder,
+            deadline,
+            no,
+            ..
+        } = *session;
+        self.footprint.remove(license, weight(session));
+        self.by_hash.remove(session.hash.as_bytes(), no);
+        self.by_deadline.remove(&(license, deadline, no));
+        let gone = self
+            .by_holder
+            .get_mut(&(license, holder))
+            .is_some_and(|sessions| !sessions.remove(no));
+        if gone {
+            self.by_holder.remove(&(license, holder));
+        }
+        if let Some(held) = self.held.get_mut(&license) {
+            held.sessions -= 1;
+            held.seats -= u32::from(gone);
+        }
+        self.settle_due(license, deadline);
+    }
+
+    pub(crate) fn move_deadline(&mut self, session: &Session, deadline: SessionTime) {
+        let (license, before) = (session.license, session.deadline);
+        if before != deadline {
+            self.by_deadline.remove(&(license, before, session.no));
+            self.by_deadline.insert((license, deadline, session.no));
+            self.settle_due(license, before.min(deadline));
+        }
+    }
+
+    /// Updates a license's next deadline after a deadline at `touched` was added or removed. Most heartbeats do not
+    /// concern the session with the earliest deadline and need no update.
+    fn settle_due(&mut self, license: LicenseId, touched: SessionTime) {
+        let Some(held) = self.held.get_mut(&license).filter(|held| touched <= held.due) else {
+            return;
+        };
+        self.due.remove(&(held.due, license));
+        if let Some(due) = first_deadline(&self.by_deadline, license) {
+            held.due = due;
+            self.due.insert((due, license));
+            return;
+        }
+        if let Some(ends_at) = held.ends_at {
+            self.ending.remove(&(ends_at, license));
+        }
+        self.held.remove(&license);
+    }
+
+    pub(crate) fn add_ended(&mut self, ended: &EndedSession) {
+        self.footprint.add(ended.license, 1);
+        self.by_hash.insert(ended.hash.as_bytes(), ended.no);
+        self.forget.insert((ended.forget_at, ended.no));
+    }
+
+    pub(crate) fn remove_ended(&mut self, ended: &EndedSession) {
+        self.footprint.remove(ended.license, 1);
+        self.by_hash.remove(ended.hash.as_bytes(), ended.no);
+        self.forget.remove(&(ended.forget_at, ended.no));
+    }
+}
+
+/// Groups sorted sessions by their license and holder.
+fn by_holder(places: Vec<(LicenseId, HolderKey, SessionNo)>) -> BTreeMap<(LicenseId, HolderKey), HolderSessions> {
+    let mut holders: Vec<(_, HolderSessions)> = Vec::with_capacity(places.len());
+    for (license, holder, no) in places {
+        match holders.last_mut() {
+            Some((last, sessions)) if *last == (license, holder) => sessions.add(no),
+            _ => holders.push(((license, holder), HolderSessions::One(no))),
+        }
+    }
+    holders.into_iter().collect()
+}
+
+/// The next deadline of a license.
+fn first_deadline(
+    by_deadline: &BTreeSet<(LicenseId, SessionTime, SessionNo)>,
+    license: LicenseId,
+) -> Option<SessionTime> {
+    let first = (license, SessionTime::default(), SessionNo::default());
+    let (of, deadline, _) = by_deadline.range(first..).next()?;
+    (*of == license).then_some(*deadline)
+}
+
+/// The number always fits into a `u32`, because rows are in memory.
+fn count(sessions: usize) -> u32 {
+    u32::try_from(sessions).unwrap_or(u32::MAX)
+}

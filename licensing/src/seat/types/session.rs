@@ -1,0 +1,123 @@
+//! Sessions, live and ended, from which seats are counted.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo};
+use crate::time::{At, SessionTime};
+
+/// Information that a client reports. It is shown to operators and not verified.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ClientInfo {
+    /// The instance, if several run on the machine.
+    pub instance: Option<Arc<str>>,
+    /// Its host's name.
+    pub hostname: Option<Arc<str>>,
+    /// The application's name.
+    pub app: Option<Arc<str>>,
+    /// The application's version.
+    pub version: Option<Arc<str>>,
+    /// The operating system.
+    pub os: Option<Arc<str>>,
+    /// The SDK and its version.
+    pub sdk: Option<Arc<str>>,
+}
+
+/// A session: holds a seat until its deadline.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Session {
+    /// Its number in the ledger.
+    pub no: SessionNo,
+    /// The hash of its secret id; unique.
+    pub hash: SessionHash,
+    pub license: LicenseId,
+    /// The holder that the seat is counted for.
+    pub holder: HolderKey,
+    /// The fingerprint's hash, for its tokens.
+    pub fingerprint: FingerprintHash,
+    /// Information that the client reported.
+    pub client: Option<Arc<ClientInfo>>,
+    /// When it was granted.
+    pub granted_at: At,
+    /// The time of its last heartbeat.
+    pub beat_at: At,
+    /// When it expires without a heartbeat.
+    pub deadline: SessionTime,
+    /// When a client without contact to the server must stop, by its latest token; not after the license's end.
+    pub grace_until: At,
+}
+
+/// How a session ended.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum EndCause {
+    /// The client released it.
+    Released,
+    /// A later acquire of the same holder replaced it.
+    Replaced,
+    /// It received no heartbeat within its ttl.
+    Expired,
+    /// An operator ended it.
+    Revoked {
+        /// The operator's reason.
+        reason: Arc<str>,
+    },
+    /// Its license expired, was suspended or was revoked.
+    LicenseEnded,
+}
+
+/// An ended session. It is kept for [`REMEMBERED_FOR`](crate::time::REMEMBERED_FOR), and as long as it has a [`Ghost`], so
+/// that late requests get the real reason and a delayed duplicate of its acquire takes no seat.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EndedSession {
+    /// Its number in the ledger.
+    pub no: SessionNo,
+    /// The hash of its secret id.
+    pub hash: SessionHash,
+    pub license: LicenseId,
+    /// The holder that its seat was counted for.
+    pub holder: HolderKey,
+    /// How it ended.
+    pub cause: EndCause,
+    /// When it ended, by the cluster's clock.
+    pub ended_at: At,
+    /// When it is deleted.
+    pub forget_at: SessionTime,
+}
+
+/// A holder whose last session expired while the grace period of its token continues. Each holder is counted only once:
+/// with another live session it has a seat and is not a ghost. If that session is released, there is no ghost either.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ghost {
+    /// The license that it may still be using.
+    pub license: LicenseId,
+    pub holder: HolderKey,
+    /// The last expired session.
+    pub session: SessionNo,
+    /// When it must have stopped.
+    pub grace_until: At,
+}
+
+/// The seats of a license at one moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Seats {
+    /// The seat limit, including overage and extra seats.
+    pub limit: u32,
+    /// How much of it is overage.
+    pub overage: u32,
+    /// Seats in use: activations, or else holders with a live session.
+    pub in_use: u32,
+    /// Live sessions.
+    pub sessions: u32,
+    /// Holders whose session expired while the grace period of its token continues, and ended activations whose
+    /// permit may still run.
+    pub ghosts: u32,
+}
+
+/// A session that was found by its secret or its public name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SessionState<'a> {
+    Live(&'a Session),
+    /// It has ended and is still stored.
+    Ended(&'a EndedSession),
+}

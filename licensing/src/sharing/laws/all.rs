@@ -1,0 +1,23 @@
+//! The invariants of units, rules and queues. `count` counts a license anew from its rows; the others use only that.
+
+use crate::laws::broken::Verdict;
+use crate::laws::step::Step;
+use crate::sharing::laws::holdings::{
+    commitments_within_amount, ghosts_keep_their_units, maxima_hold, refusal_changes_no_count, units_never_oversold,
+};
+use crate::sharing::laws::queue::{
+    first_ticket_not_overtaken, no_fitting_ticket_waits, set_aside_is_kept, tickets_keep_their_place,
+};
+
+/// Checks every invariant of this module.
+pub(crate) fn check_sharing(step: Step<'_>) -> Verdict {
+    refusal_changes_no_count(step)?;
+    ghosts_keep_their_units(step)?;
+    units_never_oversold(step)?;
+    commitments_within_amount(step)?;
+    maxima_hold(step)?;
+    tickets_keep_their_place(step)?;
+    set_aside_is_kept(step)?;
+    first_ticket_not_overtaken(step)?;
+    no_fitting_ticket_waits(step)
+}

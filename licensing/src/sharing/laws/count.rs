@@ -1,0 +1,338 @@
+//! The counts of a license, made from its rows without any index.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::id::{HolderKey, LicenseId, SessionNo};
+use crate::ledger::Ledger;
+use crate::seat::laws::seats::seats_now;
+use crate::sharing::{Charge, Counter, Counting, Demand, Effect, Rule, RuleKey, Tenure, Ticket, Turn};
+
+/// What a use is counted in.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Scope {
+    Total(Counter),
+    Reserved(RuleKey),
+    /// A maximum, with the user, host or project if it is one for each.
+    Limited(RuleKey, Option<Arc<str>>),
+}
+
+/// Uses, or changes of uses.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Sums(pub(crate) BTreeMap<Scope, i64>);
+
+impl Sums {
+    pub(crate) fn of<'a>(uses: impl IntoIterator<Item = &'a Use>) -> Self {
+        let (mut sums, mut largest) = (Self::default(), BTreeMap::new());
+        for one in uses {
+            for charge in &one.charges {
+                let scopes = [
+                    Some(Scope::Total(charge.counter.clone())),
+                    charge.reserve.map(Scope::Reserved),
+                    charge.maximum.map(|rule| Scope::Limited(rule, None)),
+                    charge.each.clone().map(|(rule, of)| Scope::Limited(rule, Some(of))),
+                ];
+                for scope in scopes.into_iter().flatten() {
+                    let count = i64::from(charge.count);
+                    match charge.counting {
+                        Counting::Sum => *sums.0.entry(scope).or_default() += count,
+                        Counting::Largest => {
+                            let most = largest.entry((scope, one.holder)).or_insert(count);
+                            *most = count.max(*most);
+                        }
+                    }
+                }
+            }
+        }
+        for ((scope, _), count) in largest {
+            *sums.0.entry(scope).or_default() += count;
+        }
+        sums
+    }
+
+    pub(crate) fn get(&self, scope: &Scope) -> i64 {
+        self.0.get(scope).copied().unwrap_or(0)
+    }
+
+    pub(crate) fn total(&self, counter: &Counter) -> i64 {
+        self.get(&Scope::Total(counter.clone()))
+    }
+
+    /// The sum of these and of `other`, whose values are changed by `term` first.
+    pub(crate) fn with(mut self, other: &Self, term: impl Fn(i64) -> i64) -> Self {
+        for (scope, count) in &other.0 {
+            *self.0.entry(scope.clone()).or_default() += term(*count);
+        }
+        self
+    }
+}
+
+/// A session or a ghost.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Use {
+    pub(crate) holder: HolderKey,
+    pub(crate) charges: Vec<Charge>,
+    pub(crate) tenure: Tenure,
+}
+
+/// A request that may become a use.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Wish<'a> {
+    pub(crate) holder: HolderKey,
+    pub(crate) demand: &'a Demand,
+    pub(crate) replaces: Option<SessionNo>,
+}
+
+impl<'a> From<&'a Ticket> for Wish<'a> {
+    fn from(ticket: &'a Ticket) -> Self {
+        Self {
+            holder: ticket.holder,
+            demand: &ticket.demand,
+            replaces: ticket.replaces,
+        }
+    }
+}
+
+/// A limit that a change exceeds.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Excess {
+    Maximum(RuleKey),
+    Use(Counter),
+    Commitment(Counter),
+}
+
+/// The amounts, rules, uses and tickets of a license.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Shares {
+    pub(crate) amounts: BTreeMap<Counter, i64>,
+    /// The rules with a count, each with its position.
+    pub(crate) rules: BTreeMap<RuleKey, (u32, Rule)>,
+    pub(crate) uses: BTreeMap<SessionNo, Use>,
+    /// In the order in which they are served.
+    pub(crate) tickets: Vec<Ticket>,
+}
+
+impl Shares {
+    /// Those of all licenses with holdings or tickets.
+    pub(crate) fn of_all(ledger: &Ledger) -> BTreeMap<LicenseId, Self> {
+        let holdings = ledger.sharing.holdings.rows.iter().map(|row| row.license);
+        let mut all = BTreeMap::new();
+        for license in holdings.chain(ledger.sharing.queues.rows.iter().map(|row| row.license)) {
+            all.entry(license).or_insert_with(|| Self::of(ledger, license));
+        }
+        all
+    }
+
+    pub(crate) fn of(ledger: &Ledger, license: LicenseId) -> Self {
+        let tickets = ledger.sharing.queues.rows.iter().filter(|row| row.license == license);
+        let mut tickets: Vec<_> = tickets.cloned().collect();
+        tickets.sort_by_key(|ticket| (-i16::from(ticket.demand.priority), ticket.no));
+        let rules = (1..).zip(ledger.rules(license).into_iter().flat_map(|row| &row.rules.rules));
+        let rules = rules.filter(|(_, rule)| rule.effect.count().is_some());
+        let mut amounts = amounts(ledger, license);
+        if let Some(allotment) = ledger.site().and_then(|site| site.allotment_of(license)) {
+            let others = allotment.pools.iter().filter(|pool| **pool != license);
+            let others = used_by_pools(ledger, others.copied());
+            for (counter, amount) in amounts.iter_mut().filter(|(counter, _)| **counter != Counter::Seats) {
+                *amount = (granted(ledger, license, counter) - others.total(counter)).clamp(0, *amount);
+            }
+        }
+        Self {
+            amounts,
+            rules: rules.map(|(place, rule)| (rule.key(), (place, rule.clone()))).collect(),
+            uses: uses(ledger, license),
+            tickets,
+        }
+    }
+
+    pub(crate) fn amount(&self, counter: &Counter) -> i64 {
+        self.amounts.get(counter).copied().unwrap_or(0)
+    }
+
+    pub(crate) fn held(&self) -> Sums {
+        Sums::of(self.uses.values())
+    }
+
+    /// The same license if no other pool of its site uses anything.
+    pub(crate) fn alone(&self, ledger: &Ledger, license: LicenseId) -> Self {
+        Self {
+            amounts: amounts(ledger, license),
+            ..self.clone()
+        }
+    }
+
+    pub(crate) fn saver(&self) -> Option<&Ticket> {
+        self.tickets.iter().find(|ticket| ticket.turn == Turn::Saving)
+    }
+
+    /// The uses after a grant, less those before.
+    pub(crate) fn growth(&self, wish: Wish<'_>) -> Sums {
+        let mut charges = wish.demand.charges.clone();
+        for charge in charges.iter_mut().filter(|it| it.counting == Counting::Largest) {
+            let own = self.uses.values().filter(|one| one.holder == wish.holder);
+            let mut earlier = own.flat_map(|one| &one.charges);
+            let earlier = earlier.find(|it| it.counter == charge.counter && it.counting == Counting::Largest);
+            charge.reserve = earlier.map_or(charge.reserve, |earlier| earlier.reserve);
+        }
+        let new = Use {
+            holder: wish.holder,
+            charges,
+            tenure: Tenure::Session,
+        };
+        let staying = self.uses.iter().filter(|(no, _)| Some(**no) != wish.replaces);
+        Sums::of(staying.map(|(_, one)| one).chain([&new])).with(&self.held(), |count| -count)
+    }
+
+    /// What is held, and what is set aside for the ready tickets that `counts` selects.
+    pub(crate) fn held_and_aside(&self, counts: impl Fn(&Ticket) -> bool) -> Sums {
+        let ready = self.tickets.iter().filter(|ticket| ticket.is_ready() && counts(ticket));
+        ready.fold(self.held(), |sums, ticket| self.with_share(sums, ticket))
+    }
+
+    fn with_share(&self, sums: Sums, ticket: &Ticket) -> Sums {
+        sums.with(&self.growth(ticket.into()), |count| count.max(0))
+    }
+
+    /// The limits that a wish exceeds on top of `used`, and beside what is saved for a ticket.
+    pub(crate) fn excesses(&self, used: &Sums, wish: Wish<'_>, saver: Option<&Ticket>) -> Vec<Excess> {
+        let growth = self.growth(wish);
+        let change = |before: &Sums| self.exceeded(before, &before.clone().with(&growth, |count| count));
+        let Some(saver) = saver else { return change(used) };
+        // What is saved keeps nobody from their own reservation.
+        let is_use = |excess: &Excess| matches!(excess, Excess::Use(_));
+        let beside = change(&self.with_share(used.clone(), saver)).into_iter();
+        let real = change(used).into_iter().filter(is_use);
+        beside.filter(|excess| !is_use(excess)).chain(real).collect()
+    }
+
+    /// The limits above which a change raises a count.
+    pub(crate) fn exceeded(&self, before: &Sums, after: &Sums) -> Vec<Excess> {
+        let mut found = Vec::new();
+        for (scope, count) in &after.0 {
+            let was = before.get(scope);
+            match scope {
+                Scope::Total(counter) => {
+                    let amount = self.amount(counter);
+                    found.extend((*count > was.max(amount)).then(|| Excess::Use(counter.clone())));
+                    let is_raised = self.commitment(after, counter) > self.commitment(before, counter).max(amount);
+                    found.extend(is_raised.then(|| Excess::Commitment(counter.clone())));
+                }
+                Scope::Limited(key, _) => {
+                    let most = self.rules.get(key).and_then(|(_, rule)| rule.effect.count());
+                    let is_above = most.is_some_and(|most| *count > was.max(most.into()));
+                    found.extend(is_above.then_some(Excess::Maximum(*key)));
+                }
+                Scope::Reserved(_) => {}
+            }
+        }
+        found
+    }
+
+    /// The use outside reservations, plus for each reservation the larger of its use and its count.
+    fn commitment(&self, sums: &Sums, counter: &Counter) -> i64 {
+        let unused = self.rules.iter().map(|(key, (_, rule))| match rule.effect {
+            Effect::Reserve(count) if rule.counter == *counter => {
+                (i64::from(count) - sums.get(&Scope::Reserved(*key))).max(0)
+            }
+            _ => 0,
+        });
+        sums.total(counter) + unused.sum::<i64>()
+    }
+
+    /// Whether a wish fits if only some uses stay.
+    pub(crate) fn fits_beside(&self, wish: Wish<'_>, stays: impl Fn(&Use) -> bool) -> bool {
+        let mut rest = Self {
+            tickets: Vec::new(),
+            ..self.clone()
+        };
+        rest.uses.retain(|_, one| stays(one));
+        rest.excesses(&rest.held(), wish, None).is_empty()
+    }
+
+    /// Whether a wish or a ticket with a share would replace a session, while there are reservations. A share does not
+    /// include what such a swap moves between reservations, so only the limits themselves are checked then.
+    pub(crate) fn swaps_reservations(&self, wish: Wish<'_>) -> bool {
+        let shares = self
+            .tickets
+            .iter()
+            .filter(|it| it.is_ready() || it.turn == Turn::Saving);
+        let mut replaced = shares.filter_map(|ticket| ticket.replaces).chain(wish.replaces);
+        let mut effects = self.rules.values().map(|(_, rule)| rule.effect);
+        replaced.any(|no| self.uses.contains_key(&no)) && effects.any(|it| matches!(it, Effect::Reserve(_)))
+    }
+
+    /// Whether a wish extends or replaces a session from before the saving for a ticket.
+    pub(crate) fn is_exempt(&self, wish: Wish<'_>, saver: &Ticket) -> bool {
+        self.uses.iter().any(|(no, one)| {
+            let is_continued = Some(*no) == wish.replaces || (one.holder, one.tenure) == (wish.holder, Tenure::Session);
+            is_continued && saver.saved_since.is_some_and(|since| no.get() < since.get())
+        })
+    }
+}
+
+/// The live sessions of a license, and the ghosts that keep units.
+fn uses(ledger: &Ledger, license: LicenseId) -> BTreeMap<SessionNo, Use> {
+    let plain = ledger.sessions(None).filter(|session| session.license == license);
+    let plain = plain.map(|session| {
+        let tenure = ledger.loan(session.no).map_or(Tenure::Session, |_| Tenure::Loan);
+        (session.no, plain_seat(session.holder, tenure))
+    });
+    let holdings = ledger.sharing.holdings.rows.iter().filter(|row| row.license == license);
+    let holdings = holdings.map(|row| {
+        let one = Use {
+            holder: row.holder,
+            charges: row.demand.charges.clone(),
+            tenure: row.tenure,
+        };
+        (row.session, one)
+    });
+    let mut uses: BTreeMap<_, _> = plain.collect();
+    uses.extend(holdings);
+    uses
+}
+
+/// The use of a session without a holding.
+pub(crate) fn plain_seat(holder: HolderKey, tenure: Tenure) -> Use {
+    let seat = Charge {
+        counter: Counter::Seats,
+        count: 1,
+        counting: Counting::Largest,
+        reserve: None,
+        maximum: None,
+        each: None,
+    };
+    Use {
+        holder,
+        charges: vec![seat],
+        tenure,
+    }
+}
+
+/// What a license has now, without regard to other pools.
+pub(crate) fn amounts(ledger: &Ledger, license: LicenseId) -> BTreeMap<Counter, i64> {
+    let overage = ledger.seats(license).map_or(0, |seats| seats.overage);
+    let seats = seats_now(ledger, license).saturating_add(overage);
+    let mut amounts = BTreeMap::from([(Counter::Seats, i64::from(seats))]);
+    let row = ledger.sharing.licenses.get(license);
+    for (name, unit) in ledger.unit_terms_of(license).into_iter().flat_map(|terms| &terms.units) {
+        let regular = row.and_then(|row| row.own.get(name)).unwrap_or(&unit.amount);
+        let additions = row.into_iter().flat_map(|row| &row.additions);
+        let added = additions.filter(|it| it.unit == *name && it.until > ledger.at());
+        let amount = i64::from(*regular) + added.map(|it| i64::from(it.count)).sum::<i64>();
+        amounts.insert(Counter::Unit(Arc::clone(name)), amount.min(u32::MAX.into()));
+    }
+    amounts
+}
+
+/// What the grant of a site has of a unit for a pool and its siblings.
+pub(crate) fn granted(ledger: &Ledger, pool: LicenseId, counter: &Counter) -> i64 {
+    let allotment = ledger.site().and_then(|site| site.allotment_of(pool));
+    let terms = allotment.and_then(|allotment| ledger.unit_terms(allotment.plan));
+    let unit = terms.and_then(|terms| terms.units.get(counter.name()));
+    unit.map_or(0, |unit| unit.amount.into())
+}
+
+pub(crate) fn used_by_pools(ledger: &Ledger, pools: impl Iterator<Item = LicenseId>) -> Sums {
+    let each = pools.map(|pool| Sums::of(uses(ledger, pool).values()));
+    each.fold(Sums::default(), |all, pool| all.with(&pool, |count| count))
+}

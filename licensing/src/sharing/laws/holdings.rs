@@ -1,0 +1,197 @@
+//! The invariants of what sessions, loans and ghosts hold.
+
+use crate::catalogue::LicenseStatus;
+use crate::command::Command;
+use crate::id::{LicenseId, SessionNo};
+use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
+use crate::ledger::Ledger;
+use crate::outcome::{Allowance, Outcome};
+use crate::seat::EndCause;
+use crate::sharing::laws::count::{Excess, Shares, Sums, Use, amounts, granted, plain_seat, used_by_pools};
+use crate::sharing::{Counter, Tenure};
+
+/// UnitsNeverOversold: no command raises the use of a unit above its amount. Only a grant adds a use, and no use
+/// changes while its session lives.
+pub(crate) fn units_never_oversold(step: Step<'_>) -> Verdict {
+    for row in step.after.sharing.holdings.rows.iter() {
+        let before = use_before(step, row.license, row.session);
+        let is_lawful = before.map_or_else(
+            || new_grant(step).is_some_and(|grant| grant.session == row.session),
+            |before| row.demand.charges.iter().all(|charge| before.charges.contains(charge)),
+        );
+        require("UnitsNeverOversold", is_lawful, || format!("{row:?} was {before:?}"))?;
+    }
+    require_none("UnitsNeverOversold", step, |excess| matches!(excess, Excess::Use(_)))
+}
+
+/// CommitmentsWithinAmount: no grant raises the use plus the unused part of the reservations above the amount.
+pub(crate) fn commitments_within_amount(step: Step<'_>) -> Verdict {
+    require_none("CommitmentsWithinAmount", step, |excess| {
+        matches!(excess, Excess::Commitment(_))
+    })
+}
+
+/// MaximaHold: no grant raises the use under a rule above that rule's maximum.
+pub(crate) fn maxima_hold(step: Step<'_>) -> Verdict {
+    require_none("MaximaHold", step, |excess| matches!(excess, Excess::Maximum(_)))
+}
+
+/// RefusalChangesNoCount: a request that is refused or waits takes nothing, and ends only what has expired.
+pub(crate) fn refusal_changes_no_count(step: Step<'_>) -> Verdict {
+    if !matches!(step.applied.outcome, Outcome::Rejected(_) | Outcome::Queued(_)) {
+        return Ok(());
+    }
+    let Step { before, after, .. } = step;
+    let has_new = after.holding(SessionNo::new(step.applied.seq.get())).is_some();
+    require("RefusalChangesNoCount", !has_new, || "it holds units".to_owned())?;
+    for (no, one) in before.shares.values().flat_map(|shares| &shares.uses) {
+        let stays = match one.tenure {
+            Tenure::Ghost { until } => until <= after.at() || after.holding(*no).is_some(),
+            _ => after.session(*no).is_some() || before.sessions[no].deadline <= after.session_time(),
+        };
+        require("RefusalChangesNoCount", stays, || format!("{no} has lost {one:?}"))?;
+    }
+    Ok(())
+}
+
+/// GhostsKeepTheirUnits: a session keeps its units while it lives, and after its expiry until its grace period ends.
+/// Only its release, a grant that replaces it, or a site's smaller grant ends that early. No other session leaves any.
+pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
+    let Step { before, after, .. } = step;
+    for (no, one) in before.shares.values().flat_map(|shares| &shares.uses) {
+        let units: Vec<_> = one.charges.iter().filter(|it| it.counter != Counter::Seats).collect();
+        let until = match one.tenure {
+            Tenure::Ghost { until } => Some(until),
+            _ if after.session(*no).is_some() => None,
+            _ => (cause(after, *no) == Some(&EndCause::Expired)).then(|| before.sessions[no].grace_until),
+        };
+        let is_ended_early = match &step.proposal.command {
+            Command::Release { session } => session == no,
+            command if command.installs_grant() => true,
+            _ => replaced(step) == Some(*no),
+        };
+        let is_lawful = match (after.holding(*no), until) {
+            (None, _) if units.is_empty() => true,
+            (None, None) => after.session(*no).is_none(),
+            (None, Some(until)) => until <= after.at() || is_ended_early,
+            (Some(row), None) => after.session(*no).is_some() && row.demand.charges == one.charges,
+            (Some(row), Some(until)) => {
+                let is_ghost =
+                    matches!(row.tenure, Tenure::Ghost { until: own } if own == until || step.set_back_to().is_some());
+                is_ghost && row.demand.charges.iter().eq(units)
+            }
+        };
+        require("GhostsKeepTheirUnits", is_lawful, || {
+            format!("{no} had {one:?}, and has {:?}", after.holding(*no))
+        })?;
+    }
+    Ok(())
+}
+
+/// WithinGrant, for units: the pools of an allotment together neither have nor use more than the grant.
+pub(crate) fn units_within_grant(ledger: &Ledger) -> Verdict {
+    for allotment in ledger.site().into_iter().flat_map(|site| &site.allotments) {
+        let pools = || allotment.pools.iter().copied();
+        let Some(first) = pools().next() else { continue };
+        let stands = |pool: &LicenseId| {
+            let status = ledger.license(*pool).map(|license| &license.status);
+            !matches!(status, Some(LicenseStatus::Revoked { .. }))
+        };
+        let offered: Vec<_> = pools().filter(stands).flat_map(|pool| amounts(ledger, pool)).collect();
+        let used = used_by_pools(ledger, pools());
+        let charges = pools().flat_map(|pool| ledger.holdings_of(pool));
+        let counters = charges.flat_map(|row| &row.demand.charges).map(|it| &it.counter);
+        for counter in counters.chain(offered.iter().map(|(counter, _)| counter)) {
+            let has: i64 = offered
+                .iter()
+                .filter(|(own, _)| own == counter)
+                .map(|(_, has)| has)
+                .sum();
+            let (taken, most) = (used.total(counter), granted(ledger, first, counter));
+            require(
+                "WithinGrant",
+                *counter == Counter::Seats || has.max(taken) <= most,
+                || format!("the pools have {has} and use {taken} of {most} {counter}"),
+            )?;
+        }
+    }
+    Ok(())
+}
+
+/// Whether a session that a site's grant has ended would exceed the granted units beside the sessions that stay. For
+/// a loan, only loans count. If seats were too few as well, the sessions that stayed for their units are not known.
+pub(crate) fn is_beyond_granted_units(step: Step<'_>, license: LicenseId, no: SessionNo) -> bool {
+    let allotment = step.after.site().and_then(|site| site.allotment_of(license));
+    let (Some(allotment), Some(ended)) = (allotment, use_before(step, license, no)) else {
+        return false;
+    };
+    let comes_first = |one: &&Use| one.tenure == Tenure::Loan || one.tenure == ended.tenure;
+    let used = allotment.pools.iter().fold(Sums::default(), |all, pool| {
+        let shares = Shares::of(step.after, *pool);
+        let uses = shares.uses.values().filter(comes_first);
+        all.with(&Sums::of(uses.chain((*pool == license).then_some(ended))), |count| {
+            count
+        })
+    });
+    let seats = allotment.sum(|pool| step.before.seats.get(&pool).map_or(0, |seats| seats.in_use));
+    let mut units = ended.charges.iter().filter(|it| it.counter != Counter::Seats);
+    units.any(|it| seats > allotment.limit || used.total(&it.counter) > granted(step.after, license, &it.counter))
+}
+
+/// The grant of a step that started a session.
+pub(crate) fn new_grant(step: Step<'_>) -> Option<&Allowance> {
+    match &step.applied.outcome {
+        Outcome::Granted(allowance) if allowance.session.get() == step.applied.seq.get() => Some(allowance),
+        _ => None,
+    }
+}
+
+/// The session or ghost that a step's grant has replaced.
+pub(crate) fn replaced(step: Step<'_>) -> Option<SessionNo> {
+    let new = step.after.session(new_grant(step)?.session)?;
+    let no = step.proposal.command.acquire()?.ask.replaces?;
+    let (until, was_live) = match use_before(step, new.license, no) {
+        Some(one) if one.holder != new.holder => return None,
+        Some(&Use {
+            tenure: Tenure::Ghost { until },
+            ..
+        }) => (until, false),
+        _ => (step.before.sessions.get(&no)?.grace_until, true),
+    };
+    let was_ghost = || use_before(step, new.license, no).is_some() && until > step.after.at();
+    match cause(step.after, no) {
+        Some(EndCause::Replaced) if was_live => Some(no),
+        _ => (step.after.session(no).is_none() && was_ghost()).then_some(no),
+    }
+}
+
+fn cause(ledger: &Ledger, no: SessionNo) -> Option<&EndCause> {
+    ledger.ended_session(no).map(|ended| &ended.cause)
+}
+
+fn use_before(step: Step<'_>, license: LicenseId, no: SessionNo) -> Option<&Use> {
+    step.before.shares.get(&license)?.uses.get(&no)
+}
+
+/// Requires that a step's grant exceeds no limit of a kind. It is compared with the license just before it, so what
+/// expired in the same step excuses nothing.
+fn require_none(law: &'static str, step: Step<'_>, is_of_kind: impl Fn(&Excess) -> bool) -> Verdict {
+    let Some(row) = new_grant(step).and_then(|grant| step.after.holding(grant.session)) else {
+        return Ok(());
+    };
+    let shares = Shares::of(step.after, row.license);
+    let old = replaced(step).map(|no| {
+        let old = use_before(step, row.license, no).cloned();
+        let mut old = old.unwrap_or_else(|| plain_seat(row.holder, Tenure::Session));
+        let had_seat = cause(step.after, no) == Some(&EndCause::Replaced);
+        old.charges.retain(|it| had_seat || it.counter != Counter::Seats);
+        old
+    });
+    let others = shares.uses.iter().filter(|(no, _)| **no != row.session);
+    let before = Sums::of(others.map(|(_, one)| one).chain(&old));
+    let excess = shares.exceeded(&before, &shares.held()).into_iter().find(is_of_kind);
+    require(law, excess.is_none(), || {
+        format!("session {} exceeds {excess:?} of {shares:?}", row.session)
+    })
+}

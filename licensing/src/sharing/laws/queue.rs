@@ -1,0 +1,315 @@
+//! The invariants of queues.
+
+use std::cmp::Reverse;
+
+use crate::catalogue::OldKey;
+use crate::catalogue::laws::dates::is_usable;
+use crate::command::Command;
+use crate::id::{LicenseId, TicketNo};
+use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
+use crate::ledger::Ledger;
+use crate::outcome::Outcome;
+use crate::sharing::laws::count::{Excess, Shares, Wish};
+use crate::sharing::laws::holdings::{new_grant, replaced};
+use crate::sharing::{Counter, Tenure, Ticket, Turn};
+
+/// TicketsKeepTheirPlace: a ticket keeps its number and its time of arrival. It ends only by its grant, by its client,
+/// at its deadline, or when it can never be served. Its client is told its true position.
+pub(crate) fn tickets_keep_their_place(step: Step<'_>) -> Verdict {
+    let (after, command) = (step.after, &step.proposal.command);
+    for old in step.before.shares.values().flat_map(|shares| &shares.tickets) {
+        let is_lawful = match after.ticket(old.no) {
+            Some(new) => {
+                (new.hash, new.since) == (old.hash, old.since)
+                    && (new.demand == old.demand || is_asked_for(step, old))
+                    && new.patient_until
+                        == old
+                            .patient_until
+                            .filter(|until| new.patient_until.is_some() || *until > after.session_time())
+            }
+            None if is_taken(step, old) || old.deadline <= after.session_time() || !is_open(after, old.license) => true,
+            None => match command {
+                Command::LeaveQueue { ticket } if *ticket == old.no => true,
+                Command::UnassignSeat { license, holder, .. } if (*license, *holder) == (old.license, old.holder) => {
+                    true
+                }
+                Command::ReplaceKey(key) if (key.license, key.old) == (old.license, OldKey::EndsWithSessions) => true,
+                _ => !Shares::of(after, old.license)
+                    .alone(after, old.license)
+                    .fits_beside(old.into(), |_| false),
+            },
+        };
+        require("TicketsKeepTheirPlace", is_lawful, || {
+            format!("{old:?} became {:?}", after.ticket(old.no))
+        })?;
+    }
+    let Outcome::Queued(place) = &step.applied.outcome else {
+        return Ok(());
+    };
+    let shares = after.ticket(place.ticket).map(|own| Shares::of(after, own.license));
+    let told = shares
+        .as_ref()
+        .and_then(|it| it.tickets.get(place.position as usize - 1));
+    let is_true = told.is_some_and(|told| (told.no, told.is_ready()) == (place.ticket, place.is_ready));
+    require("TicketsKeepTheirPlace", is_true, || {
+        format!("{place:?} is that of {told:?}")
+    })
+}
+
+/// SetAsideIsKept: no grant takes what is set aside for another ticket, and a ready ticket's acquire is granted.
+pub(crate) fn set_aside_is_kept(step: Step<'_>) -> Verdict {
+    if let Some((shares, wish, own)) = grant_beside_queue(step).filter(|(.., own)| !own.is_some_and(Ticket::is_ready)) {
+        let used = shares.held_and_aside(|ticket| Some(ticket) != own);
+        let places = |ticket: &Ticket| places_left(step.after, ticket.license, true);
+        let is_placed = !needs_place(shares, wish)
+            || shares
+                .tickets
+                .first()
+                .is_none_or(|it| places(it) >= seats_aside(shares));
+        let holds = shares.excesses(&used, wish, None).is_empty() && is_placed;
+        require("SetAsideIsKept", holds, || {
+            format!("{wish:?} was granted of {shares:?}")
+        })?;
+    }
+    let Outcome::Queued(place) = &step.applied.outcome else {
+        return Ok(());
+    };
+    let mut tickets = step.before.shares.values().flat_map(|shares| &shares.tickets);
+    let old = tickets.find(|old| old.no == place.ticket && old.is_ready() && is_asked_for(step, old));
+    let is_turned_away = old.zip(step.after.ticket(place.ticket)).is_some_and(|(old, new)| {
+        let is_same = (old.holder, old.replaces, &old.demand) == (new.holder, new.replaces, &new.demand);
+        is_same && is_quiet(step, old.license)
+    });
+    require("SetAsideIsKept", !is_turned_away, || format!("{old:?} was not granted"))
+}
+
+/// FirstTicketNotOvertaken: what is freed is saved for the first ticket that has waited for the patience and is within
+/// reach, and for no other. No later request takes that, unless it extends or replaces a session from before.
+pub(crate) fn first_ticket_not_overtaken(step: Step<'_>) -> Verdict {
+    let law = "FirstTicketNotOvertaken";
+    if let Some((shares, wish, own)) = grant_beside_queue(step).filter(|(.., own)| !own.is_some_and(Ticket::is_ready)) {
+        let saver = binding_saver(shares, wish, own, may_wait(step));
+        let holds = saver.is_none()
+            || shares
+                .excesses(&shares.held_and_aside(|_| true), wish, saver)
+                .is_empty();
+        require(law, holds, || format!("{wish:?} was granted of {shares:?}"))?;
+    }
+    for (license, shares) in served_queues(step.after) {
+        let (used, saver) = (shares.held_and_aside(|_| true), shares.saver());
+        let alone = shares.alone(step.after, license);
+        let is_within_reach = |ticket: &Ticket| alone.fits_beside(ticket.into(), |one| one.tenure != Tenure::Session);
+        let is_short = |excesses: Vec<Excess>| {
+            !excesses.is_empty() && !excesses.iter().any(|excess| matches!(excess, Excess::Maximum(_)))
+        };
+        for ticket in &shares.tickets {
+            let holds = match ticket.turn {
+                _ if shares.swaps_reservations(ticket.into()) => true,
+                Turn::Saving => {
+                    let at_once = shares.excesses(&shares.held(), ticket.into(), None);
+                    let is_stopped = at_once.iter().any(|excess| matches!(excess, Excess::Maximum(_)));
+                    saver == Some(ticket) && ticket.patient_until.is_none() && is_within_reach(ticket) && !is_stopped
+                }
+                Turn::Waiting if ticket.patient_until.is_none() && saver.is_none_or(|it| ticket.rank() < it.rank()) => {
+                    let is_due = is_short(shares.excesses(&used, ticket.into(), None)) && is_within_reach(ticket);
+                    !(is_due && has_plain_seat(step.after, license, &shares, ticket))
+                }
+                Turn::Ready { .. } => !has_overtaken(step, &shares, ticket),
+                Turn::Waiting | Turn::Missed => true,
+            };
+            require(law, holds, || {
+                format!("ticket {} has the wrong turn in {shares:?}", ticket.no)
+            })?;
+        }
+    }
+    Ok(())
+}
+
+/// NoFittingTicketWaits: after each command, every ticket that fits has its share set aside, and every share fits. No
+/// ticket waits for what can never fit.
+pub(crate) fn no_fitting_ticket_waits(step: Step<'_>) -> Verdict {
+    for (license, shares) in served_queues(step.after) {
+        let (used, alone) = (shares.held_and_aside(|_| true), shares.alone(step.after, license));
+        for ticket in &shares.tickets {
+            let wish = Wish::from(ticket);
+            let holds = match ticket.turn {
+                _ if shares.swaps_reservations(wish) => true,
+                Turn::Waiting | Turn::Saving => {
+                    let saver = binding_saver(&shares, wish, Some(ticket), true);
+                    let fits = shares.excesses(&used, wish, saver).is_empty();
+                    let is_possible = fits || alone.fits_beside(wish, |_| false);
+                    is_possible && !(fits && has_plain_seat(step.after, license, &shares, ticket))
+                }
+                Turn::Ready { .. } => {
+                    let ahead = shares.held_and_aside(|other| other.rank() < ticket.rank());
+                    shares.excesses(&ahead, wish, None).is_empty()
+                }
+                Turn::Missed => true,
+            };
+            require("NoFittingTicketWaits", holds, || {
+                format!("ticket {} has the wrong turn in {shares:?}", ticket.no)
+            })?;
+        }
+    }
+    Ok(())
+}
+
+/// The number of tickets that a step has ended without a session.
+pub(crate) fn tickets_left(step: Step<'_>) -> usize {
+    let tickets = step.before.shares.values().flat_map(|shares| &shares.tickets);
+    let left = tickets.filter(|old| step.after.ticket(old.no).is_none() && !is_taken(step, old));
+    left.count()
+}
+
+/// The ticket whose saving a request must leave. `own` is the request's ticket.
+pub(crate) fn binding_saver<'a>(
+    shares: &'a Shares,
+    wish: Wish<'_>,
+    own: Option<&Ticket>,
+    may_wait: bool,
+) -> Option<&'a Ticket> {
+    let rank = (
+        Reverse(wish.demand.priority),
+        own.map_or(TicketNo::new(u64::MAX), |own| own.no),
+    );
+    shares.saver().filter(|saver| {
+        let is_ahead = (may_wait || own.is_some()) && rank < saver.rank();
+        let has_turn = own.is_some_and(|own| own.no == saver.no || own.is_ready());
+        !is_ahead && !has_turn && !shares.is_exempt(wish, saver)
+    })
+}
+
+/// Whether a step has given a ticket what was saved for an earlier one.
+fn has_overtaken(step: Step<'_>, shares: &Shares, ticket: &Ticket) -> bool {
+    let Some(before) = step.before.shares.get(&ticket.license) else {
+        return false;
+    };
+    let was_ready = |new: &Ticket| before.tickets.iter().any(|old| old.no == new.no && old.is_ready());
+    let saver = shares.saver().filter(|saver| {
+        let was_saving = before.saver().is_some_and(|old| old.no == saver.no);
+        was_saving && saver.rank() < ticket.rank() && !shares.is_exempt(ticket.into(), saver)
+    });
+    let is_served_once = step.proposal.command == Command::Tick || is_quiet(step, ticket.license);
+    is_served_once && saver.is_some() && !was_ready(ticket) && {
+        let used = shares.held_and_aside(|other| other.rank() < ticket.rank());
+        !shares.excesses(&used, ticket.into(), saver).is_empty()
+    }
+}
+
+/// The license before a step's grant, the request, and its ticket; `None` if the step first changed the queue.
+fn grant_beside_queue(step: Step<'_>) -> Option<(&Shares, Wish<'_>, Option<&Ticket>)> {
+    let grant = new_grant(step)?;
+    let (row, shares) = (
+        step.after.holding(grant.session)?,
+        step.before.shares.get(&grant.license)?,
+    );
+    let wish = Wish {
+        holder: row.holder,
+        demand: &row.demand,
+        replaces: replaced(step),
+    };
+    let own = shares.tickets.iter().find(|ticket| is_asked_for(step, ticket));
+    (is_quiet(step, row.license) && !shares.swaps_reservations(wish)).then_some((shares, wish, own))
+}
+
+fn may_wait(step: Step<'_>) -> bool {
+    step.proposal
+        .command
+        .acquire()
+        .is_some_and(|asked| asked.wants.may_wait)
+}
+
+fn is_asked_for(step: Step<'_>, ticket: &Ticket) -> bool {
+    let asked = step.proposal.command.acquire();
+    asked.is_some_and(|asked| asked.ask.session == ticket.hash)
+}
+
+fn is_taken(step: Step<'_>, ticket: &Ticket) -> bool {
+    is_asked_for(step, ticket) && new_grant(step).is_some() && ticket.deadline > step.after.session_time()
+}
+
+/// Whether nothing of a license had reached its time when a step began.
+fn is_quiet(step: Step<'_>, license: LicenseId) -> bool {
+    let (before, at, now) = (step.before, step.after.at(), step.after.session_time());
+    let mut sessions = before.sessions.values().filter(|session| session.license == license);
+    let mut tickets = before
+        .shares
+        .get(&license)
+        .into_iter()
+        .flat_map(|shares| &shares.tickets);
+    sessions.all(|session| session.deadline > now)
+        && tickets.all(|ticket| ticket.due() > now)
+        && before.ends.iter().all(|(own, end)| *own != license || *end > at)
+}
+
+fn is_open(ledger: &Ledger, license: LicenseId) -> bool {
+    is_usable(ledger, license) && !ledger.is_at_site(license) && ledger.activation_terms_of(license).is_none()
+}
+
+/// The open licenses with tickets, except those with an addition or extra seats whose end no command has noticed.
+fn served_queues(ledger: &Ledger) -> impl Iterator<Item = (LicenseId, Shares)> {
+    let is_current = |license: &LicenseId| {
+        let additions = ledger
+            .sharing
+            .licenses
+            .get(*license)
+            .into_iter()
+            .flat_map(|row| &row.additions);
+        let extra = ledger.catalogue.temporary.seats.get(*license).map(|row| row.until);
+        additions
+            .map(|it| it.until)
+            .chain(extra)
+            .all(|until| until > ledger.at())
+    };
+    let licenses = ledger
+        .licenses_with_tickets()
+        .filter(move |license| is_open(ledger, *license));
+    licenses
+        .filter(is_current)
+        .map(|license| (license, Shares::of(ledger, license)))
+}
+
+/// Whether the limits on a holder's sessions, on ghosts and on a site's seats certainly admit a ticket.
+fn has_plain_seat(ledger: &Ledger, license: LicenseId, shares: &Shares, ticket: &Ticket) -> bool {
+    let own = shares.uses.iter().filter(|(no, one)| {
+        (one.holder, one.tenure) == (ticket.holder, Tenure::Session) && Some(**no) != ticket.replaces
+    });
+    let terms = &ledger.catalogue.known_terms(license).plan.terms;
+    let is_placed = !needs_place(shares, ticket.into()) || places_left(ledger, license, false) > seats_aside(shares);
+    own.count() < terms.sessions_per_holder_max as usize && is_placed
+}
+
+pub(crate) fn needs_place(shares: &Shares, wish: Wish<'_>) -> bool {
+    shares.growth(wish).total(&Counter::Seats) > 0
+}
+
+pub(crate) fn seats_aside(shares: &Shares) -> i64 {
+    shares.held_and_aside(|_| true).total(&Counter::Seats) - shares.held().total(&Counter::Seats)
+}
+
+/// How many new holders the limit on ghosts and the seats of a site admit. `forgives` one ghost, as a holder's own.
+pub(crate) fn places_left(ledger: &Ledger, license: LicenseId, forgives: bool) -> i64 {
+    let terms = ledger.catalogue.known_terms(license);
+    let of = |pool| {
+        let seats = ledger.seats(pool);
+        seats.map_or((0, 0), |seats| (i64::from(seats.in_use), i64::from(seats.ghosts)))
+    };
+    let beside_ghosts = |limit: u32, (in_use, ghosts): (i64, i64)| {
+        let most = terms
+            .plan
+            .terms
+            .ghosts_max
+            .map(|most| i64::from(limit) + i64::from(most));
+        most.map_or(i64::MAX, |most| {
+            most - in_use - ghosts + i64::from(forgives && ghosts > 0)
+        })
+    };
+    let allotment = ledger.site().and_then(|site| site.allotment_of(license));
+    let at_site = allotment.map_or(i64::MAX, |allotment| {
+        let pools = allotment.pools.iter().map(|pool| of(*pool));
+        let all = pools.fold((0, 0), |all, pool| (all.0 + pool.0, all.1 + pool.1));
+        beside_ghosts(allotment.limit, all).min(i64::from(allotment.limit) - all.0)
+    });
+    beside_ghosts(terms.limit(), of(license)).min(at_site)
+}

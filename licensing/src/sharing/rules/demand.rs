@@ -1,0 +1,203 @@
+//! Turns a request into a demand: its cost by the plan, and the rules that it meets.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::catalogue::Terms;
+use crate::ledger::Ledger;
+use crate::outcome::Rejection;
+use crate::seat::Wants;
+use crate::sharing::{
+    COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, Requester, Rules, Ruling,
+    UNITS_MAX, UnitTerms, is_name,
+};
+use crate::time::Span;
+use crate::validate::{self, invalid};
+
+/// The longest fact and subject: that of an account at an identity provider.
+pub(crate) const FACT_CHARS_MAX: usize = 255;
+
+impl Ledger {
+    /// The demand of a request; `None` for a plain seat of a license without units, rules and tickets. `loan` is the
+    /// length of a loan.
+    pub(crate) fn demand(
+        &self,
+        terms: Terms<'_>,
+        wants: Wants<'_>,
+        loan: Option<Span>,
+    ) -> Result<Option<Demand>, Rejection> {
+        let (license, units) = (terms.license.id, self.unit_terms(terms.plan.id));
+        let rules = self.rules(license).map(|row| &*row.rules);
+        let is_plain = units.is_none()
+            && rules.is_none()
+            && self.sharing.queues.len(license) == 0
+            && !wants.may_wait
+            && wants.named.is_none()
+            && wants.facts.is_none_or(|facts| facts.project.is_none());
+        if is_plain {
+            return Ok(None);
+        }
+        let unknown = Facts::default();
+        let facts = wants.facts.unwrap_or(&unknown);
+        let charges = charges(units, wants.named)?;
+        let ruling = ruling(rules, facts, &charges);
+        let named = wants.named.cloned().unwrap_or_default();
+        ruled(named, charges, facts, &ruling, loan).map(Some)
+    }
+}
+
+/// The charges of a request before any rule: a seat, and its units.
+pub(crate) fn charges(units: Option<&UnitTerms>, named: Option<&Counts>) -> Result<Vec<Charge>, Rejection> {
+    let charge = |counter, count, counting| Charge {
+        counter,
+        count,
+        counting,
+        reserve: None,
+        maximum: None,
+        each: None,
+    };
+    let mut charges = vec![charge(Counter::Seats, 1, Counting::Largest)];
+    let Some(terms) = units else {
+        return check_no_use(named).map(|()| charges);
+    };
+    let named = named.or(terms.default_use.as_ref()).ok_or(Rejection::UseRequired)?;
+    let cost = terms.cost(named).map_err(|name| {
+        let known: Vec<&str> = terms
+            .units
+            .keys()
+            .chain(terms.features.keys())
+            .map(|name| &**name)
+            .collect();
+        let problem = format!(
+            "the license has no unit or counted feature `{name}`; it has {}",
+            known.join(", ")
+        );
+        invalid("use", problem)
+    })?;
+    for (name, count) in cost {
+        let counting = terms.units[&name].counting;
+        charges.push(charge(Counter::Unit(name), count, counting));
+    }
+    Ok(charges)
+}
+
+/// Rejects a use of a license without units.
+pub(crate) fn check_no_use(named: Option<&Counts>) -> Result<(), Rejection> {
+    match named.and_then(|named| named.keys().next()) {
+        Some(name) => Err(invalid(
+            "use",
+            format!("the license counts only seats, so it has no `{name}`"),
+        )),
+        None => Ok(()),
+    }
+}
+
+pub(crate) fn ruling<'a>(rules: Option<&'a Rules>, facts: &Facts, charges: &[Charge]) -> Ruling<'a> {
+    let uses = |counter: &Counter| charges.iter().any(|charge| charge.counter == *counter);
+    rules.map(|rules| rules.ruling(facts, uses)).unwrap_or_default()
+}
+
+/// Applies the rules that a request meets. Of several priorities, the highest counts.
+pub(crate) fn ruled(
+    named: Counts,
+    charges: Vec<Charge>,
+    facts: &Facts,
+    ruling: &Ruling<'_>,
+    loan: Option<Span>,
+) -> Result<Demand, Rejection> {
+    let mut charges: BTreeMap<Counter, Charge> = charges.into_iter().map(|it| (it.counter.clone(), it)).collect();
+    let mut priority = None;
+    for met in &ruling.met {
+        let (rule, position) = (met.rule, met.position);
+        let Some(charge) = charges.get_mut(&rule.counter) else {
+            continue;
+        };
+        match rule.effect {
+            Effect::Deny => {
+                return Err(Rejection::DeniedByRule {
+                    rule: position,
+                    counter: rule.counter.clone(),
+                });
+            }
+            Effect::Reserve(_) => charge.reserve = Some(rule.key()),
+            Effect::Maximum(_) => charge.maximum = Some(rule.key()),
+            Effect::MaximumEach(_, per) => charge.each = Some((rule.key(), per.of(facts).cloned().unwrap_or_default())),
+            Effect::Priority(own) => priority = priority.max(Some(own)),
+            Effect::Borrow(days) if loan > Some(Span::from_secs(u64::from(days) * 86_400)) => {
+                return Err(loan_too_long(position, days));
+            }
+            Effect::Allow | Effect::Borrow(_) => {}
+        }
+    }
+    Ok(Demand {
+        named,
+        charges: charges.into_values().collect(),
+        priority: priority.unwrap_or(0),
+        requester: Requester {
+            user: facts.user.clone(),
+            system_user: facts.system_user.clone(),
+            host: facts.host.clone(),
+            project: facts.project.clone(),
+            group: ruling.group.map(Arc::clone),
+        },
+    })
+}
+
+fn loan_too_long(rule: u32, days: u32) -> Rejection {
+    let problem = match days {
+        0 => format!("rule {rule} of the license allows this request no loan"),
+        1 => format!("rule {rule} of the license allows this request a loan of at most 1 day"),
+        _ => format!("rule {rule} of the license allows this request a loan of at most {days} days"),
+    };
+    invalid("until", problem)
+}
+
+/// Rejects names or counts that no plan can have.
+pub(crate) fn validate_counts(field: &str, counts: &Counts) -> Result<(), Rejection> {
+    if counts.len() > UNITS_MAX {
+        return Err(invalid(
+            field,
+            format!("name at most {UNITS_MAX}, not {}", counts.len()),
+        ));
+    }
+    for (name, count) in counts {
+        validate_name(field, name)?;
+        if !(1..=COUNT_MAX).contains(count) {
+            return Err(invalid(field, format!("give 1 to {COUNT_MAX} of {name}, not {count}")));
+        }
+    }
+    Ok(())
+}
+
+pub(crate) fn validate_name(field: &str, name: &str) -> Result<(), Rejection> {
+    if is_name(name) {
+        return Ok(());
+    }
+    let problem = "a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`, such as cores";
+    Err(invalid(field, problem.to_owned()))
+}
+
+impl Wants<'_> {
+    /// Rejects values beyond their limits.
+    pub(crate) fn validate(&self) -> Result<(), Rejection> {
+        validate::optional(self.named, |named| validate_counts("use", named))?;
+        let Some(facts) = self.facts else { return Ok(()) };
+        let groups = facts.groups.as_deref().unwrap_or_default();
+        if groups.len() > GROUPS_MAX {
+            return Err(invalid("groups", format!("give at most {GROUPS_MAX}")));
+        }
+        let texts = [
+            ("user", facts.user.as_slice()),
+            ("system_user", facts.system_user.as_slice()),
+            ("host", facts.host.as_slice()),
+            ("project", facts.project.as_slice()),
+            ("groups", groups),
+        ];
+        for (field, texts) in texts {
+            texts
+                .iter()
+                .try_for_each(|text| validate::bounded_text(field, text, FACT_CHARS_MAX))?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,111 @@
+//! Starts and ends what a session holds of a shared license.
+
+use crate::actor::Actor;
+use crate::audit::AuditEvent;
+use crate::id::SessionNo;
+use crate::ledger::Ledger;
+use crate::outcome::Allowance;
+use crate::seat::rules::acquire::Claim;
+use crate::seat::{Acquire, EndCause, Session, Until, Wants};
+use crate::sharing::rules::admit::Shared;
+use crate::sharing::rules::room::Room;
+use crate::sharing::{Counter, Holding, Tenure, UnitUse};
+use crate::time::{At, REMEMBERED_FOR};
+
+impl Ledger {
+    /// Starts a session with its holding. `loan` has the deadlines of a loan.
+    pub(crate) fn take_share(
+        &mut self,
+        actor: Actor,
+        ask: &Acquire,
+        claim: Claim,
+        shared: Shared,
+        loan: Option<Until>,
+    ) -> Box<Allowance> {
+        let (license, holder) = (ask.license, claim.place.holder);
+        let Shared {
+            mut demand,
+            replaces,
+            ticket,
+            ..
+        } = shared;
+        let room = Room::now(self, self.catalogue.known_terms(license));
+        demand.charges = demand
+            .charges
+            .iter()
+            .map(|charge| room.resolved(holder, charge))
+            .collect();
+        let ticket = ticket.and_then(|no| self.sharing.queues.remove(no));
+        if let Some(no) = replaces {
+            self.end_ghost_holding(no);
+        }
+        // A grant can put a saving out of reach, or let its holder's other tickets fit.
+        self.touch_queue(license);
+        let allowance = self.take_seat(actor, ask, claim, loan);
+        let (no, named, requester) = (allowance.session, demand.named.clone(), demand.requester.clone());
+        let charges: Vec<_> = demand.unit_charges().cloned().collect();
+        self.sharing.holdings.put(Holding {
+            session: no,
+            license,
+            holder,
+            demand,
+            tenure: loan.map_or(Tenure::Session, |_| Tenure::Loan),
+            since: self.meta.at,
+        });
+        let units = charges.into_iter().map(|charge| UnitUse {
+            unit: charge.counter.name().into(),
+            count: charge.count,
+            counting: charge.counting,
+            in_use: self.units_in_use(license, &charge.counter),
+            amount: self.amount(license, &charge.counter),
+        });
+        let event = AuditEvent::Charged {
+            license,
+            session: allowance.hash.public(),
+            no,
+            holder,
+            named,
+            units: units.collect(),
+            requester,
+            waited: ticket.map(|ticket| self.meta.session_time.since(ticket.since)),
+        };
+        self.record(actor, event);
+        allowance
+    }
+
+    /// Whether a live session was granted for what a request names.
+    pub(crate) fn was_granted_for(&self, no: SessionNo, wants: Wants<'_>) -> bool {
+        self.holding(no)
+            .map_or(wants.named.is_none(), |holding| wants.names(&holding.demand.named))
+    }
+
+    /// Ends the holding of a session that has ended. Returns until when a ghost keeps its units, if one does.
+    pub(crate) fn end_holding(&mut self, session: &Session, cause: &EndCause) -> Option<At> {
+        self.touch_queue(session.license);
+        let mut holding = self.sharing.holdings.remove(session.no)?;
+        let until = session.grace_until;
+        holding.demand.charges.retain(|charge| charge.counter != Counter::Seats);
+        if *cause != EndCause::Expired || until <= self.meta.at || holding.demand.charges.is_empty() {
+            return None;
+        }
+        holding.tenure = Tenure::Ghost { until };
+        self.sharing.holdings.put(holding);
+        Some(until)
+    }
+
+    /// Frees the units of an expired session, if its ghost keeps any.
+    pub(crate) fn end_ghost_holding(&mut self, no: SessionNo) {
+        let ghost = self
+            .holding(no)
+            .filter(|holding| matches!(holding.tenure, Tenure::Ghost { .. }));
+        let Some((license, holder)) = ghost.map(|ghost| (ghost.license, ghost.holder)) else {
+            return;
+        };
+        self.sharing.holdings.remove(no);
+        self.touch_queue(license);
+        if self.ghosts.get(license, holder).is_none_or(|ghost| ghost.session != no) {
+            self.sessions
+                .forget_by(no, self.meta.session_time.after(REMEMBERED_FOR));
+        }
+    }
+}

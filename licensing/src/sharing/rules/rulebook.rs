@@ -1,0 +1,244 @@
+//! Sets the rules of a license. They apply to new requests: a session stays counted under the rules that it met.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use crate::id::LicenseId;
+use crate::ledger::Ledger;
+use crate::loan::DAYS_MAX;
+use crate::outcome::{Kind, Outcome, Rejection};
+use crate::reject::{check_version, not_allowed};
+use crate::sharing::rules::demand::FACT_CHARS_MAX;
+use crate::sharing::state::tallies::Bucket;
+use crate::sharing::{
+    COUNT_MAX, Counter, Effect, GROUPS_MAX, LicenseRules, PRIORITY_MAX, RULES_MAX, Rule, Rules, SUBJECTS_MAX, Subject,
+    TEXT_BYTES_MAX, Ticket, Turn,
+};
+use crate::time::Span;
+use crate::validate::{self, invalid};
+
+const PATIENCE_MAX: Span = Span::from_secs(7 * 86_400);
+
+type Checked = Result<(), Rejection>;
+
+impl Ledger {
+    pub(crate) fn set_rules(
+        &mut self,
+        license: LicenseId,
+        if_version: Option<u32>,
+        rules: &Arc<Rules>,
+    ) -> Result<Outcome, Rejection> {
+        self.validate_rules(license, rules)?;
+        let version = self.rules(license).map_or(0, |row| row.version);
+        check_version(Kind::Rules, if_version, version)?;
+        let version = version + 1;
+        self.sharing.rulebooks.put(LicenseRules {
+            license,
+            rules: Arc::clone(rules),
+            version,
+        });
+        self.pass_over_outdated_tickets(license);
+        self.touch_queue(license);
+        Ok(Outcome::Changed { version })
+    }
+
+    /// A ticket that met a rule which is gone cannot be judged until its client states its facts again.
+    fn pass_over_outdated_tickets(&mut self, license: LicenseId) {
+        let limits = &self.sharing.rulebooks.of(license).limits;
+        let is_outdated = |ticket: &&Ticket| {
+            let mut buckets = ticket.demand.charges.iter().flat_map(Bucket::of);
+            buckets.any(|bucket| bucket.rule().is_some_and(|rule| !limits.contains_key(&rule)))
+        };
+        let outdated: Vec<_> = self
+            .sharing
+            .queues
+            .of(license)
+            .filter(is_outdated)
+            .map(|it| it.no)
+            .collect();
+        for no in outdated {
+            self.sharing.queues.edit(no, |ticket| ticket.turn = Turn::Missed);
+        }
+    }
+
+    /// Rejects rules that exceed a limit or the license, or of which one can never match.
+    pub fn validate_rules(&self, license: LicenseId, rules: &Rules) -> Checked {
+        let plan = self.standing_license(license)?.plan;
+        if self.activation_terms(plan).is_some() {
+            return Err(not_allowed(
+                "the seats of this license are activations; rules apply only to floating seats",
+            ));
+        }
+        validate::span("patience_seconds", rules.patience, Span::default(), PATIENCE_MAX)?;
+        validate_size(rules)?;
+        let groups = validate_groups(rules)?;
+        let units = self.unit_terms(plan).cloned().unwrap_or_default();
+        let (mut decided, mut reserved) = (BTreeMap::new(), BTreeMap::new());
+        for (place, rule) in rules.rules.iter().enumerate() {
+            let field = format!("rules[{place}]");
+            if let Counter::Unit(name) = &rule.counter {
+                units.check_unit(&format!("{field}.unit"), name)?;
+            }
+            validate_effect(&field, rule.effect)?;
+            validate::optional(rule.subjects.as_deref(), |subjects| {
+                validate_subjects(&format!("{field}.match"), subjects, Some(&groups))
+            })?;
+            let alike = decided.entry((rule.effect.kind(), &rule.counter)).or_default();
+            check_reachable(&field, place + 1, rule, alike)?;
+            if let Effect::Reserve(count) = rule.effect {
+                let (total, amount) = (
+                    reserved.entry(&rule.counter).or_insert(0),
+                    self.amount(license, &rule.counter),
+                );
+                *total += u64::from(count);
+                if *total > amount.into() {
+                    let problem = format!(
+                        "the rules reserve {total} {}, but the license has {amount}",
+                        rule.counter
+                    );
+                    return Err(invalid(&format!("{field}.count"), problem));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn validate_size(rules: &Rules) -> Checked {
+    let members = rules.groups.iter().map(|group| &group.members);
+    let subjects = rules
+        .rules
+        .iter()
+        .map(|rule| &rule.subjects)
+        .chain(members)
+        .flatten()
+        .flatten();
+    let bytes = subjects.clone().filter_map(Subject::text).map(str::len).sum();
+    for (field, what, count, most) in [
+        ("rules", "rules", rules.rules.len(), RULES_MAX),
+        ("groups", "groups", rules.groups.len(), GROUPS_MAX),
+        (
+            "rules",
+            "values in all rules and groups",
+            subjects.count(),
+            SUBJECTS_MAX,
+        ),
+        (
+            "rules",
+            "bytes of values in all rules and groups",
+            bytes,
+            TEXT_BYTES_MAX,
+        ),
+    ] {
+        if count > most {
+            return Err(invalid(field, format!("give at most {most} {what}, not {count}")));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the names of the groups.
+fn validate_groups(rules: &Rules) -> Result<BTreeSet<&str>, Rejection> {
+    let mut names = BTreeSet::new();
+    for (place, group) in rules.groups.iter().enumerate() {
+        let field = |member| format!("groups[{place}].{member}");
+        validate::text(&field("name"), &group.name)?;
+        if !names.insert(&*group.name) {
+            return Err(invalid(
+                &field("name"),
+                format!("another group is named `{}`", group.name),
+            ));
+        }
+        validate::optional(group.members.as_deref(), |members| {
+            validate_subjects(&field("members"), members, None)
+        })?;
+    }
+    Ok(names)
+}
+
+/// `groups` are those that may be named; `None` inside a group.
+fn validate_subjects(field: &str, subjects: &[Subject], groups: Option<&BTreeSet<&str>>) -> Checked {
+    if subjects.is_empty() {
+        return Err(invalid(
+            field,
+            "it names nobody, so it can never match; name at least one".to_owned(),
+        ));
+    }
+    for subject in subjects {
+        let field = format!("{field}.{}", subject.field());
+        validate::optional(subject.text(), |text| {
+            validate::bounded_text(&field, text, FACT_CHARS_MAX)
+        })?;
+        let problem = match (subject, groups) {
+            (Subject::Group(_), None) => "a group cannot contain groups".to_owned(),
+            (Subject::Group(name), Some(groups)) if !groups.contains(&**name) => {
+                format!("there is no group `{name}` for this rule; add or keep that group, or change the rule")
+            }
+            (Subject::Group(_), _) => continue,
+            (Subject::Network(network), _) if network.prefix > 128 => "give a prefix of at most 128 bits".to_owned(),
+            _ if subject.text().is_some_and(|text| text.matches('*').count() > 1) => {
+                "a value can have only one *".to_owned()
+            }
+            _ => continue,
+        };
+        return Err(invalid(&field, problem));
+    }
+    Ok(())
+}
+
+fn validate_effect(field: &str, effect: Effect) -> Checked {
+    match effect {
+        Effect::Reserve(count) | Effect::Maximum(count) | Effect::MaximumEach(count, _) => {
+            validate::count(&format!("{field}.count"), count, 1..=COUNT_MAX)
+        }
+        Effect::Priority(priority) if !(-PRIORITY_MAX..=PRIORITY_MAX).contains(&priority) => Err(invalid(
+            &format!("{field}.priority"),
+            format!("give -{PRIORITY_MAX} to {PRIORITY_MAX}, not {priority}"),
+        )),
+        Effect::Borrow(days) if u64::from(days) > DAYS_MAX => Err(invalid(
+            &format!("{field}.days"),
+            format!("give 0 to {DAYS_MAX}, not {days}"),
+        )),
+        Effect::Allow | Effect::Deny | Effect::Priority(_) | Effect::Borrow(_) => Ok(()),
+    }
+}
+
+/// How many wildcards and networks each later value is compared with. This bounds the time of one command.
+const RANGES_COMPARED_MAX: usize = 100;
+
+/// For whom earlier rules of one kind of effect and one counter decide, with the position of the first such rule.
+#[derive(Default)]
+struct Decided<'a> {
+    /// No subject is everyone.
+    subjects: BTreeMap<Option<&'a Subject>, usize>,
+    ranges: Vec<(&'a Subject, usize)>,
+}
+
+impl<'a> Decided<'a> {
+    /// The position of the first rule that decides for a subject of the rule at `position`.
+    fn first(&mut self, subject: Option<&'a Subject>, position: usize) -> usize {
+        let covers = |(range, _): &&(&Subject, usize)| subject.is_some_and(|subject| range.covers(subject));
+        let by_range = self.ranges.iter().find(covers).map_or(position, |(_, first)| *first);
+        if let Some(range) = subject.filter(|it| it.is_range() && self.ranges.len() < RANGES_COMPARED_MAX) {
+            self.ranges.push((range, position));
+        }
+        by_range.min(*self.subjects.entry(subject).or_insert(position))
+    }
+}
+
+/// Rejects a rule if earlier ones decide for everybody whom it names.
+fn check_reachable<'a>(field: &str, position: usize, rule: &'a Rule, decided: &mut Decided<'a>) -> Checked {
+    let everyone = decided.subjects.get(&None).copied();
+    let subjects = rule
+        .subjects
+        .as_ref()
+        .map_or(vec![None], |subjects| subjects.iter().map(Some).collect());
+    let firsts = subjects.into_iter().map(|subject| decided.first(subject, position));
+    match everyone.or(firsts.max().filter(|latest| *latest < position)) {
+        Some(earlier) => Err(invalid(
+            field,
+            format!("rule {position} can never match, because rule {earlier} decides first; move it up or remove it"),
+        )),
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,144 @@
+//! Serves queues: sets aside the share of each ticket that fits, and chooses the ticket to save for.
+//!
+//! Whatever may let a ticket fit *touches* its queue. Touched queues are served before the command ends, and before a
+//! new request is judged, so nobody passes a ticket that fits.
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use crate::actor::Actor;
+use crate::catalogue::Terms;
+use crate::catalogue::rules::usable::check_usable;
+use crate::id::{LicenseId, PlanId, Seq, TicketNo};
+use crate::ledger::Ledger;
+use crate::outcome::Rejection;
+use crate::seat::rules::acquire::Claim;
+use crate::sharing::rules::room::{Candidate, Room};
+use crate::sharing::{Departure, TURN, Ticket, Turn};
+
+impl Ledger {
+    /// Notes that a license's queue must be served. At a site, all pools of its allotment share the amounts.
+    pub(crate) fn touch_queue(&mut self, license: LicenseId) {
+        let Self { sharing, site, .. } = self;
+        let allotment = site.get(()).and_then(|site| site.allotment_of(license));
+        let pools = allotment.into_iter().flat_map(|allotment| &allotment.pools).copied();
+        let waiting = pools
+            .chain([license])
+            .filter(|license| sharing.queues.len(*license) > 0);
+        sharing.unserved.extend(waiting);
+    }
+
+    /// Touches the queues of a plan's licenses, or of all licenses.
+    pub(crate) fn touch_queues(&mut self, plan: Option<PlanId>) {
+        let is_of_plan = |id: &LicenseId| plan.is_none() || self.license(*id).map(|license| license.plan) == plan;
+        let licenses: Vec<_> = self.sharing.queues.licenses().filter(is_of_plan).collect();
+        self.sharing.unserved.extend(licenses);
+    }
+
+    /// Serves the queues that were touched.
+    pub(crate) fn serve_queues(&mut self) {
+        while let Some(license) = self.sharing.unserved.pop_first() {
+            self.serve(license);
+        }
+    }
+
+    fn serve(&mut self, license: LicenseId) {
+        let terms = self.catalogue.known_terms(license);
+        let is_open = self
+            .check_served_here(license)
+            .and(check_usable(terms, self.meta.at))
+            .is_ok();
+        if !is_open || terms.activation.is_some() {
+            return self.refuse_tickets(Actor::System, license, None);
+        }
+        let seq = self.meta.seq;
+        for (no, turn) in self.next_turns(terms) {
+            let Some(turn) = turn else {
+                self.end_ticket(Actor::System, no, Departure::Refused);
+                continue;
+            };
+            self.sharing.queues.edit(no, |ticket| {
+                ticket.turn = turn;
+                ticket.saved_since = ticket.saved_since.or((turn == Turn::Saving).then_some(seq));
+            });
+        }
+    }
+
+    /// The tickets whose turn changes; `None` for one that can never fit.
+    fn next_turns(&self, terms: Terms<'_>) -> Vec<(TicketNo, Option<Turn>)> {
+        let license = terms.license.id;
+        let (mut room, kept) = self.kept_shares(terms);
+        let empty = LazyCell::new(|| Room::empty(self, terms, self.sharing.rulebooks.of(license)));
+        let most = LazyCell::new(|| empty.spare(None));
+        let reach = LazyCell::new(|| Room::within_reach(self, terms));
+        let mut saver: Option<(Candidate<'_>, Seq)> = None;
+        let (mut spare, mut beside_saver) = (room.spare(None), room.spare(None));
+        let mut changes = Vec::new();
+        let waits = |ticket: &&Ticket| ticket.turn != Turn::Missed && !kept.contains(&ticket.no);
+        for ticket in self.sharing.queues.of(license).filter(waits) {
+            let candidate = Candidate::from(ticket);
+            let binding = saver.filter(|(_, since)| !self.continues_from_before(license, candidate, Some(*since)));
+            let is_next_saver = saver.is_none() && ticket.patient_until.is_none();
+            let may_save = || {
+                is_next_saver && self.check_ticket_holder(terms, ticket).is_ok() && reach.check(candidate, None).is_ok()
+            };
+            let is_short =
+                !is_next_saver && room.lacks(if binding.is_some() { &beside_saver } else { &spare }, candidate);
+            let turn = match (!is_short).then(|| room.check(candidate, binding.map(|(saver, _)| saver))) {
+                Some(Ok(())) if self.check_ticket_seat(terms, &room, ticket).is_ok() => {
+                    room.set_aside(candidate);
+                    Some(Turn::Ready {
+                        until: self.meta.session_time.after(TURN),
+                    })
+                }
+                None | Some(Err(_)) if !empty.is_possible(&most, candidate) => None,
+                Some(Err(Rejection::UnitLimitReached { .. })) if may_save() => {
+                    saver = Some((candidate, ticket.saved_since.unwrap_or(self.meta.seq)));
+                    Some(Turn::Saving)
+                }
+                None | Some(_) => Some(Turn::Waiting),
+            };
+            if matches!(turn, Some(Turn::Ready { .. } | Turn::Saving)) {
+                (spare, beside_saver) = (room.spare(None), room.spare(saver.map(|(saver, _)| saver)));
+            }
+            if turn != Some(ticket.turn) {
+                changes.push((ticket.no, turn));
+            }
+        }
+        changes
+    }
+
+    /// The license with the shares that still fit, and their tickets. After a reduction, the last in order wait again.
+    fn kept_shares<'a>(&'a self, terms: Terms<'a>) -> (Room<'a>, BTreeSet<TicketNo>) {
+        let (mut room, mut kept) = (Room::now(self, terms), BTreeSet::new());
+        for ticket in self.sharing.queues.ready(terms.license.id) {
+            if room.check(ticket.into(), None).is_ok() && self.check_ticket_seat(terms, &room, ticket).is_ok() {
+                room.set_aside(ticket.into());
+                kept.insert(ticket.no);
+            }
+        }
+        (room, kept)
+    }
+
+    /// The checks of a plain seat, for a ticket.
+    fn check_ticket_seat(&self, terms: Terms<'_>, room: &Room<'_>, ticket: &Ticket) -> Result<(), Rejection> {
+        let (claim, sessions) = self.claim_of(ticket);
+        self.check_holder_limit(terms, claim, sessions)?;
+        self.check_room(terms, claim, sessions)?;
+        room.check_places(ticket.holder, || self.places_left(terms, ticket.holder))
+    }
+
+    fn check_ticket_holder(&self, terms: Terms<'_>, ticket: &Ticket) -> Result<(), Rejection> {
+        let (claim, sessions) = self.claim_of(ticket);
+        self.check_holder_limit(terms, claim, sessions)
+    }
+
+    /// A ticket's claim, and the number of its holder's sessions.
+    fn claim_of(&self, ticket: &Ticket) -> (Claim, usize) {
+        let claim = Claim {
+            place: self.place_of_holder(ticket.license, ticket.holder),
+            replaced: ticket.replaces.filter(|no| self.session(*no).is_some()),
+        };
+        (claim, self.sessions.of_holder(ticket.license, ticket.holder).len())
+    }
+}

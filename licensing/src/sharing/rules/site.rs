@@ -1,0 +1,158 @@
+//! Keeps the units of a site's pools within its grant. The granted amounts are those of the allotment's plan, and the
+//! pools divide them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::actor::Actor;
+use crate::catalogue::{LicenseStatus, Terms};
+use crate::command::Command;
+use crate::id::{LicenseId, PlanId};
+use crate::ledger::Ledger;
+use crate::outcome::Rejection;
+use crate::reject::not_allowed;
+use crate::seat::EndCause;
+use crate::sharing::state::tallies::{Bucket, Tallies};
+use crate::sharing::{ChangeUnits, Counter, Tenure, UnitChange, UnitTerms};
+use crate::site::{Allotment, NOT_GRANTED};
+
+impl Ledger {
+    /// What the other pools of an allotment do not use of a unit. A pool that was reduced or revoked keeps its sessions,
+    /// so the amounts of the pools alone are not enough.
+    pub(crate) fn left_by_other_pools(&self, terms: Terms<'_>, counter: &Counter) -> Option<u32> {
+        let Counter::Unit(unit) = counter else { return None };
+        let (own, allotment) = (terms.license.id, self.site()?.allotment_of(terms.license.id)?);
+        let others = allotment.sum(|pool| {
+            if pool == own {
+                0
+            } else {
+                self.units_in_use(pool, counter)
+            }
+        });
+        Some(self.granted(allotment.plan, unit).saturating_sub(others))
+    }
+
+    /// Rejects a change that gives the pools more than the grant.
+    pub(crate) fn check_pool_units(&self, allotment: &Allotment, change: &ChangeUnits) -> Result<(), Rejection> {
+        let UnitChange::Own(amounts) = &change.change else {
+            return Err(not_allowed(
+                "the grant of a site has no additions; change the amount of the pool instead",
+            ));
+        };
+        let terms = self.unit_terms(allotment.plan);
+        for (unit, amount) in amounts
+            .iter()
+            .filter(|(unit, _)| terms.is_some_and(|it| it.units.contains_key(*unit)))
+        {
+            let (granted, others) = (
+                self.granted(allotment.plan, unit),
+                self.pooled_beside(allotment, change.license, unit),
+            );
+            let most = granted.saturating_sub(others);
+            if amount.unwrap_or(granted) > most {
+                return Err(not_allowed(&format!(
+                    "the grant allows {granted} {unit} and other pools have {others}, so this pool can have at most \
+                     {most}; reduce another pool, or ask the vendor for more"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// Limits a new pool to the units that the other pools leave.
+    pub(crate) fn limit_new_pool(&mut self, pool: LicenseId) {
+        let Some(allotment) = self.site().and_then(|site| site.allotment_of(pool)) else {
+            return;
+        };
+        let mut row = self.current_units(pool);
+        for (name, unit) in self
+            .unit_terms(allotment.plan)
+            .into_iter()
+            .flat_map(|terms| &terms.units)
+        {
+            let others = self.pooled_beside(allotment, pool, name);
+            row.own
+                .extend((others > 0).then(|| (Arc::clone(name), unit.amount.saturating_sub(others))));
+        }
+        self.put_units(row);
+    }
+
+    /// Sets the units of an allotment whose pools are known, and fits their amounts and sessions into them.
+    pub(crate) fn fit_units(&mut self, allotment: &Allotment, terms: UnitTerms) {
+        let names: Vec<_> = terms.units.keys().cloned().collect();
+        self.put_unit_terms(allotment.plan, terms);
+        for pool in &allotment.pools {
+            let mut row = self.current_units(*pool);
+            row.additions.clear();
+            self.put_units(row);
+        }
+        for name in &names {
+            let pools = allotment
+                .pools
+                .iter()
+                .map(|pool| (*pool, self.pooled_units(*pool, name)));
+            for (license, share) in Allotment::reduced_shares(pools.collect(), self.granted(allotment.plan, name)) {
+                let change = UnitChange::Own([(Arc::clone(name), Some(share))].into());
+                self.run_for_grant(Command::ChangeUnits(Box::new(ChangeUnits {
+                    license,
+                    if_version: None,
+                    change,
+                })));
+            }
+        }
+        self.end_units_beyond(allotment);
+    }
+
+    /// Ends the sessions and ghosts whose units exceed the grant. Loans stay first, then the oldest sessions. A ghost
+    /// must fit too, because a new session can take over its units.
+    fn end_units_beyond(&mut self, allotment: &Allotment) {
+        let holdings = allotment.pools.iter().flat_map(|pool| self.holdings_of(*pool));
+        let mut holdings: Vec<_> = holdings.collect();
+        holdings.sort_by_key(|it| (it.tenure != Tenure::Loan, it.tenure != Tenure::Session, it.session));
+        let (mut staying, mut beyond) = (BTreeMap::<LicenseId, Tallies>::new(), Vec::new());
+        for holding in holdings {
+            let charges = || holding.demand.unit_charges();
+            let tallies = staying.entry(holding.license).or_default();
+            charges().for_each(|charge| tallies.add(holding.holder, charge));
+            let exceeds = |counter: &Counter| {
+                let used: u64 = staying
+                    .values()
+                    .map(|it| it.used(&Bucket::Total(counter.clone())))
+                    .sum();
+                used > self.granted(allotment.plan, counter.name()).into()
+            };
+            if charges().any(|charge| exceeds(&charge.counter)) {
+                let tallies = staying.entry(holding.license).or_default();
+                charges().for_each(|charge| tallies.remove(holding.holder, charge));
+                beyond.push(holding.session);
+            }
+        }
+        for no in beyond {
+            self.end_ghost_holding(no);
+            self.end_session(
+                Actor::System,
+                no,
+                EndCause::Revoked {
+                    reason: NOT_GRANTED.into(),
+                },
+            );
+        }
+    }
+
+    fn granted(&self, plan: PlanId, unit: &str) -> u32 {
+        let unit = self.unit_terms(plan).and_then(|terms| terms.units.get(unit));
+        unit.map_or(0, |unit| unit.amount)
+    }
+
+    /// What a pool takes of a unit of its allotment.
+    pub fn pooled_units(&self, pool: LicenseId, unit: &Arc<str>) -> u32 {
+        let standing = self
+            .license(pool)
+            .filter(|pool| !matches!(pool.status, LicenseStatus::Revoked { .. }));
+        standing.map_or(0, |_| self.amount(pool, &Counter::Unit(Arc::clone(unit))))
+    }
+
+    fn pooled_beside(&self, allotment: &Allotment, own: LicenseId, unit: &Arc<str>) -> u32 {
+        allotment.sum(|pool| if pool == own { 0 } else { self.pooled_units(pool, unit) })
+    }
+}

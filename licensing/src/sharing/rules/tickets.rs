@@ -1,0 +1,173 @@
+//! The life of a ticket: it joins the queue, is kept by its client, and leaves.
+
+use crate::actor::Actor;
+use crate::audit::AuditEvent;
+use crate::id::{HolderKey, LicenseId, TicketNo};
+use crate::ledger::Ledger;
+use crate::outcome::{Kind, Outcome, Rejection};
+use crate::reject::not_found;
+use crate::seat::Acquire;
+use crate::sharing::rules::admit::Shared;
+use crate::sharing::{Departure, Rules, TURN, Ticket, Turn};
+
+impl Ledger {
+    /// Gives an acquire a ticket, or updates the one that it has.
+    pub(crate) fn join_queue(
+        &mut self,
+        ask: &Acquire,
+        holder: HolderKey,
+        shared: Shared,
+    ) -> Result<Outcome, Rejection> {
+        let (license, now) = (ask.license, self.meta.session_time);
+        let Shared {
+            demand,
+            replaces,
+            ticket,
+            ..
+        } = shared;
+        let patience = self
+            .rules(license)
+            .map_or(Rules::default().patience, |row| row.rules.patience);
+        let deadline = now.after(self.catalogue.known_terms(license).plan.terms.ttl);
+        let new = Ticket {
+            license,
+            no: TicketNo::new(self.meta.seq.get()),
+            hash: ask.session,
+            holder,
+            replaces,
+            demand,
+            turn: Turn::Waiting,
+            joined_at: self.meta.at,
+            since: now,
+            asked_at: now,
+            deadline,
+            patient_until: Some(now.after(patience)).filter(|until| *until > now),
+            saved_since: None,
+        };
+        let ticket = match ticket.and_then(|no| self.ticket(no)) {
+            Some(old) => Ticket {
+                no: old.no,
+                joined_at: old.joined_at,
+                since: old.since,
+                patient_until: old.patient_until,
+                saved_since: old.saved_since,
+                ..new
+            },
+            None => new,
+        };
+        let no = ticket.no;
+        // A new ticket that is still patient changes nothing for the others.
+        let affects_others = ticket.patient_until.is_none() || self.ticket(no).is_some();
+        self.sharing.queues.put(ticket);
+        if affects_others {
+            self.touch_queue(license);
+        }
+        self.place_after_serving(no)
+    }
+
+    /// Notes that a ticket's client still waits.
+    pub(crate) fn keep_ticket(&mut self, no: TicketNo) -> Result<Outcome, Rejection> {
+        let license = self.settled_ticket(no).ok_or(not_found(Kind::Ticket))?.license;
+        let now = self.meta.session_time;
+        let deadline = now.after(self.catalogue.known_terms(license).plan.terms.ttl);
+        // A license ends without a command. One ticket is enough to notice that.
+        let mut is_news = self
+            .sharing
+            .queues
+            .of(license)
+            .find(|it| it.turn != Turn::Missed)
+            .is_some_and(|it| it.no == no);
+        self.sharing.queues.edit(no, |ticket| {
+            (ticket.asked_at, ticket.deadline) = (now, deadline);
+            if ticket.turn == Turn::Missed {
+                (ticket.turn, is_news) = (Turn::Waiting, true);
+            }
+        });
+        if is_news {
+            self.touch_queue(license);
+        }
+        self.place_after_serving(no)
+    }
+
+    /// Ends a ticket for its client. Ending it again changes nothing and is not an error.
+    pub(crate) fn leave_queue(&mut self, actor: Actor, no: TicketNo) -> Outcome {
+        let by_this = self.settled_ticket(no).is_some();
+        self.end_ticket(actor, no, Departure::GaveUp);
+        Outcome::Released { by_this }
+    }
+
+    /// Gives every ticket whose share is set aside a whole turn, because its client may have lost its node.
+    pub(crate) fn restart_turns(&mut self) -> Outcome {
+        let (queues, until) = (&mut self.sharing.queues, self.meta.session_time.after(TURN));
+        let ready: Vec<_> = queues
+            .licenses()
+            .flat_map(|license| queues.ready(license))
+            .map(|it| it.no)
+            .collect();
+        for no in ready {
+            queues.edit(no, |ticket| ticket.turn = Turn::Ready { until });
+        }
+        Outcome::Done
+    }
+
+    /// Makes the change for which a ticket is due: it lapses, misses its turn, or has waited for the patience.
+    pub(crate) fn advance_ticket(&mut self, no: TicketNo) {
+        let now = self.meta.session_time;
+        let Some(mut ticket) = self.ticket(no).cloned() else {
+            return;
+        };
+        if ticket.deadline <= now {
+            return self.end_ticket(Actor::System, no, Departure::Lapsed);
+        }
+        let has_missed = matches!(ticket.turn, Turn::Ready { until } if until <= now);
+        if has_missed {
+            ticket.turn = Turn::Missed;
+        }
+        ticket.patient_until = ticket.patient_until.filter(|until| *until > now);
+        let saver = self.sharing.queues.saving(ticket.license);
+        if has_missed || saver.is_none_or(|saver| ticket.rank() < saver.rank()) {
+            self.touch_queue(ticket.license);
+        }
+        self.sharing.queues.put(ticket);
+    }
+
+    /// Ends the tickets of a license, or of one of its holders.
+    pub(crate) fn refuse_tickets(&mut self, actor: Actor, license: LicenseId, holder: Option<HolderKey>) {
+        let tickets = self.sharing.queues.of(license);
+        let tickets = tickets.filter(|ticket| holder.is_none_or(|holder| holder == ticket.holder));
+        for no in tickets.map(|ticket| ticket.no).collect::<Vec<_>>() {
+            self.end_ticket(actor, no, Departure::Refused);
+        }
+    }
+
+    /// Ends a ticket without a session.
+    pub(crate) fn end_ticket(&mut self, actor: Actor, no: TicketNo, cause: Departure) {
+        let Some(ticket) = self.sharing.queues.remove(no) else {
+            return;
+        };
+        if matches!(ticket.turn, Turn::Ready { .. } | Turn::Saving) {
+            self.touch_queue(ticket.license);
+        }
+        let event = AuditEvent::LeftQueue {
+            license: ticket.license,
+            holder: ticket.holder,
+            units: ticket.demand.units(),
+            requester: ticket.demand.requester,
+            waited: self.meta.session_time.since(ticket.since),
+            cause,
+        };
+        self.record(actor, event);
+    }
+
+    /// A ticket, after everything of its license that has expired was ended.
+    fn settled_ticket(&mut self, no: TicketNo) -> Option<&Ticket> {
+        self.settle(self.ticket(no)?.license);
+        self.ticket(no)
+    }
+
+    fn place_after_serving(&mut self, no: TicketNo) -> Result<Outcome, Rejection> {
+        self.serve_queues();
+        let ticket = self.ticket(no).ok_or(not_found(Kind::Ticket))?;
+        Ok(Outcome::Queued(self.place_in_queue(ticket)))
+    }
+}

@@ -1,0 +1,189 @@
+//! Sets the units of plans and the amounts of licenses. No change ends a session: its cost was fixed at its grant.
+
+use std::sync::Arc;
+
+use crate::actor::Actor;
+use crate::audit::AuditEvent;
+use crate::command::Command;
+use crate::id::{AdditionNo, LicenseId, PlanId};
+use crate::ledger::Ledger;
+use crate::outcome::{Kind, Outcome, Rejection};
+use crate::reject::{check_version, not_allowed};
+use crate::sharing::rules::demand::{validate_counts, validate_name};
+use crate::sharing::{
+    ADDITIONS_MAX, Addition, COUNT_MAX, ChangeUnits, Counts, FEATURES_MAX, LicenseUnits, PlanUnits, SetPlanUnits,
+    UNITS_MAX, UnitChange, UnitTerms,
+};
+use crate::validate::{self, invalid};
+use crate::write::Write;
+
+impl UnitTerms {
+    /// Rejects values beyond their limits, and names that refer to nothing.
+    pub fn validate(&self) -> Result<(), Rejection> {
+        for (field, count, most) in [
+            ("units", self.units.len(), UNITS_MAX),
+            ("counted_features", self.features.len(), FEATURES_MAX),
+        ] {
+            if count > most {
+                return Err(invalid(field, format!("give at most {most}, not {count}")));
+            }
+        }
+        for (name, unit) in &self.units {
+            validate_name("units", name)?;
+            validate::count(&format!("units.{name}.amount"), unit.amount, 0..=COUNT_MAX)?;
+        }
+        for (name, feature) in &self.features {
+            validate_name("counted_features", name)?;
+            let field = format!("counted_features.{name}");
+            if self.units.contains_key(name) {
+                return Err(invalid(&field, "a unit has this name; choose another".to_owned()));
+            }
+            self.check_unit(&format!("{field}.unit"), &feature.unit)?;
+            validate::count(&format!("{field}.cost"), feature.cost, 1..=COUNT_MAX)?;
+        }
+        validate::optional(self.default_use.as_ref(), |named| self.validate_default(named))
+    }
+
+    fn validate_default(&self, named: &Counts) -> Result<(), Rejection> {
+        let refuse = |problem| invalid("default_use", problem);
+        validate_counts("default_use", named)?;
+        if self.units.is_empty() {
+            return Err(refuse("only a plan with units has a default use".to_owned()));
+        }
+        let cost = self
+            .cost(named)
+            .map_err(|name| refuse(format!("the plan has no unit or counted feature `{name}`")))?;
+        // An amount of 0 leaves the amount to each license.
+        match cost
+            .iter()
+            .find(|(unit, count)| (1..**count).contains(&self.units[*unit].amount))
+        {
+            Some((unit, count)) => Err(refuse(format!(
+                "it costs {count} {unit}, but the plan has {}",
+                self.units[unit].amount
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// Rejects a name that is no unit of the plan.
+    pub(crate) fn check_unit(&self, field: &str, name: &str) -> Result<(), Rejection> {
+        if self.units.contains_key(name) {
+            return Ok(());
+        }
+        validate_name(field, name)?;
+        let known: Vec<&str> = self.units.keys().map(|name| &**name).collect();
+        let known = if known.is_empty() {
+            "none".to_owned()
+        } else {
+            known.join(", ")
+        };
+        Err(invalid(field, format!("the plan has no unit `{name}`; it has {known}")))
+    }
+}
+
+impl Ledger {
+    pub(crate) fn set_plan_units(&mut self, actor: Actor, set: &SetPlanUnits) -> Result<Outcome, Rejection> {
+        set.units.validate()?;
+        if self.activation_terms(set.id()).is_some() {
+            return Err(Self::units_with_activations());
+        }
+        let (outcome, command) = match &set.plan {
+            Write::Create(create) => (self.create_plan(create)?, Command::CreatePlan(create.clone())),
+            Write::Update(update) => (self.change_plan(update)?, Command::UpdatePlan(update.clone())),
+        };
+        self.put_unit_terms(set.id(), set.units.clone());
+        self.record(actor, AuditEvent::Changed { command });
+        Ok(outcome)
+    }
+
+    /// The rejection of a plan with both.
+    pub fn units_with_activations() -> Rejection {
+        invalid("units", "only a plan with floating seats can have units".to_owned())
+    }
+
+    pub(crate) fn put_unit_terms(&mut self, plan: PlanId, terms: UnitTerms) {
+        if terms.units.is_empty() {
+            self.sharing.plans.remove(plan);
+        } else {
+            self.sharing.plans.put(PlanUnits { plan, terms });
+        }
+    }
+
+    pub(crate) fn change_units(&mut self, change: &ChangeUnits) -> Result<Outcome, Rejection> {
+        let license = self.standing_license(change.license)?;
+        check_version(Kind::License, change.if_version, license.version)?;
+        let terms = self.unit_terms(license.plan).cloned().unwrap_or_default();
+        let mut row = self.current_units(license.id);
+        match &change.change {
+            UnitChange::Own(amounts) => {
+                row.own.retain(|name, _| terms.units.contains_key(name));
+                for (name, amount) in amounts {
+                    terms.check_unit("own", name)?;
+                    validate::count(&format!("own.{name}"), amount.unwrap_or(0), 0..=COUNT_MAX)?;
+                    row.own.remove(name);
+                    row.own.extend(amount.map(|amount| (Arc::clone(name), amount)));
+                }
+            }
+            UnitChange::Add { unit, count, until } => {
+                terms.check_unit("unit", unit)?;
+                validate::count("count", *count, 1..=COUNT_MAX)?;
+                validate::future("until", *until, self.meta.at)?;
+                if row.additions.len() >= ADDITIONS_MAX {
+                    return Err(not_allowed(&format!(
+                        "the license has {ADDITIONS_MAX} additions, which is the maximum; end one first"
+                    )));
+                }
+                let no = AdditionNo::new(self.meta.seq.get());
+                row.additions.push(Addition {
+                    no,
+                    unit: Arc::clone(unit),
+                    count: *count,
+                    until: *until,
+                });
+            }
+            UnitChange::EndAddition(no) => {
+                let place = row.additions.iter().position(|addition| addition.no == *no);
+                let place = place
+                    .ok_or_else(|| invalid("id", "the license has no such addition, or it has ended".to_owned()))?;
+                row.additions.remove(place);
+            }
+        }
+        self.put_units(row);
+        Ok(self.change_license(license))
+    }
+
+    /// A license's own amounts, and its additions that have not ended.
+    pub fn current_units(&self, license: LicenseId) -> LicenseUnits {
+        let none = || LicenseUnits {
+            license,
+            own: Counts::new(),
+            additions: Vec::new(),
+        };
+        let mut row = self.sharing.licenses.get(license).cloned().unwrap_or_else(none);
+        row.additions.retain(|addition| addition.until > self.meta.at);
+        row
+    }
+
+    /// Whether a license with tickets has an addition whose end its queue has not seen.
+    pub(crate) fn has_ended_addition(&self, license: LicenseId) -> bool {
+        let row = self.sharing.licenses.get(license).filter(|_| self.waiting(license) > 0);
+        row.is_some_and(|row| row.additions.iter().any(|addition| addition.until <= self.meta.at))
+    }
+
+    /// Removes such additions, so that the queue is served once with the smaller amounts.
+    pub(crate) fn end_additions(&mut self, license: LicenseId) {
+        if self.has_ended_addition(license) {
+            self.put_units(self.current_units(license));
+            self.touch_queue(license);
+        }
+    }
+
+    pub(crate) fn put_units(&mut self, row: LicenseUnits) {
+        if row.own.is_empty() && row.additions.is_empty() {
+            self.sharing.licenses.remove(row.license);
+        } else {
+            self.sharing.licenses.put(row);
+        }
+    }
+}

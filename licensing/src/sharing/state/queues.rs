@@ -1,0 +1,181 @@
+//! Tickets, with indexes by secret, by rank and by the time of their next change.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::id::{HolderKey, LicenseId, SessionHash, TicketNo};
+use crate::row::rows::Rows;
+use crate::sharing::{Rank, Ticket, Turn};
+use crate::time::SessionTime;
+
+/// The queues of all licenses.
+#[derive(Debug, Default)]
+pub(crate) struct Queues {
+    pub(crate) rows: Rows<Ticket>,
+    index: Index,
+    /// How often this process has seen a ticket become ready or end. It is no part of the replicated state.
+    calls: u64,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Index {
+    by_hash: BTreeMap<SessionHash, TicketNo>,
+    due: BTreeSet<(SessionTime, TicketNo)>,
+    /// The licenses with tickets.
+    licenses: BTreeMap<LicenseId, Queue>,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Queue {
+    /// Sorted. A vector, so that a position is found without counting.
+    order: Vec<Rank>,
+    by_holder: BTreeSet<(HolderKey, TicketNo)>,
+    due: BTreeSet<(SessionTime, TicketNo)>,
+    ready: BTreeSet<Rank>,
+    saving: BTreeSet<TicketNo>,
+}
+
+impl Queues {
+    pub(crate) const fn calls(&self) -> u64 {
+        self.calls
+    }
+
+    /// The licenses with tickets.
+    pub(crate) fn licenses(&self) -> impl Iterator<Item = LicenseId> {
+        self.index.licenses.keys().copied()
+    }
+
+    /// The number of tickets of a license.
+    pub(crate) fn len(&self, license: LicenseId) -> u32 {
+        count(self.queue(license).map_or(0, |queue| queue.order.len()))
+    }
+
+    /// The tickets of a license in the order in which they are served.
+    pub(crate) fn of(&self, license: LicenseId) -> impl Iterator<Item = &Ticket> {
+        let ranks = self.queue(license).into_iter().flat_map(|queue| &queue.order);
+        ranks.filter_map(|(_, no)| self.rows.get(*no))
+    }
+
+    pub(crate) fn of_holder(&self, license: LicenseId, holder: HolderKey) -> impl Iterator<Item = TicketNo> {
+        let range = (holder, TicketNo::default())..=(holder, TicketNo::new(u64::MAX));
+        let found = self.queue(license).map(|queue| queue.by_holder.range(range));
+        found.into_iter().flatten().map(|(_, no)| *no)
+    }
+
+    /// The tickets of a license whose share is set aside, in their order.
+    pub(crate) fn ready(&self, license: LicenseId) -> impl Iterator<Item = &Ticket> {
+        let ready = self.queue(license).into_iter().flat_map(|queue| &queue.ready);
+        ready.filter_map(|(_, no)| self.rows.get(*no))
+    }
+
+    /// The ticket of a license for which what is freed is saved.
+    pub(crate) fn saving(&self, license: LicenseId) -> Option<&Ticket> {
+        self.rows.get(*self.queue(license)?.saving.first()?)
+    }
+
+    pub(crate) fn by_hash(&self, hash: &SessionHash) -> Option<&Ticket> {
+        self.rows.get(*self.index.by_hash.get(hash)?)
+    }
+
+    /// A ticket's position, from 1.
+    pub(crate) fn position(&self, ticket: &Ticket) -> u32 {
+        let ahead = |queue: &Queue| queue.order.partition_point(|rank| *rank < ticket.rank());
+        count(self.queue(ticket.license).map_or(0, ahead) + 1)
+    }
+
+    /// The ticket of all licenses that has been due the longest.
+    pub(crate) fn due(&self, now: SessionTime) -> Option<TicketNo> {
+        first_due(&self.index.due, now)
+    }
+
+    /// A ticket of a license that is due.
+    pub(crate) fn due_of(&self, license: LicenseId, now: SessionTime) -> Option<TicketNo> {
+        self.due(now)?;
+        first_due(&self.queue(license)?.due, now)
+    }
+
+    /// Adds a ticket, or replaces the one with its number.
+    pub(crate) fn put(&mut self, ticket: Ticket) {
+        if let Some(before) = self.rows.get(ticket.no) {
+            self.index.remove(before);
+        }
+        self.calls += u64::from(ticket.is_ready());
+        self.index.add(&ticket);
+        self.rows.put(ticket);
+    }
+
+    /// Changes a ticket, if it exists.
+    pub(crate) fn edit(&mut self, no: TicketNo, edit: impl FnOnce(&mut Ticket)) {
+        if let Some(mut ticket) = self.rows.get(no).cloned() {
+            edit(&mut ticket);
+            self.put(ticket);
+        }
+    }
+
+    pub(crate) fn remove(&mut self, no: TicketNo) -> Option<Ticket> {
+        let ticket = self.rows.remove(no)?;
+        self.calls += 1;
+        self.index.remove(&ticket);
+        Some(ticket)
+    }
+
+    pub(crate) fn build_index(&mut self) {
+        self.index = self.index_of_rows();
+    }
+
+    pub(crate) fn index_follows_rows(&self) -> bool {
+        self.index == self.index_of_rows()
+    }
+
+    fn index_of_rows(&self) -> Index {
+        let mut index = Index::default();
+        self.rows.iter().for_each(|ticket| index.add(ticket));
+        index
+    }
+
+    fn queue(&self, license: LicenseId) -> Option<&Queue> {
+        self.index.licenses.get(&license)
+    }
+}
+
+fn first_due(due: &BTreeSet<(SessionTime, TicketNo)>, now: SessionTime) -> Option<TicketNo> {
+    due.first().filter(|(due, _)| *due <= now).map(|(_, no)| *no)
+}
+
+fn count(tickets: usize) -> u32 {
+    u32::try_from(tickets).unwrap_or(u32::MAX)
+}
+
+impl Index {
+    fn add(&mut self, ticket: &Ticket) {
+        let (no, rank) = (ticket.no, ticket.rank());
+        self.by_hash.insert(ticket.hash, no);
+        self.due.insert((ticket.due(), no));
+        let queue = self.licenses.entry(ticket.license).or_default();
+        queue
+            .order
+            .insert(queue.order.partition_point(|other| *other < rank), rank);
+        queue.by_holder.insert((ticket.holder, no));
+        queue.due.insert((ticket.due(), no));
+        queue.ready.extend(ticket.is_ready().then_some(rank));
+        queue.saving.extend((ticket.turn == Turn::Saving).then_some(no));
+    }
+
+    fn remove(&mut self, ticket: &Ticket) {
+        let no = ticket.no;
+        self.by_hash.remove(&ticket.hash);
+        self.due.remove(&(ticket.due(), no));
+        let Some(queue) = self.licenses.get_mut(&ticket.license) else {
+            return;
+        };
+        if let Ok(place) = queue.order.binary_search(&ticket.rank()) {
+            queue.order.remove(place);
+        }
+        queue.by_holder.remove(&(ticket.holder, no));
+        queue.due.remove(&(ticket.due(), no));
+        queue.ready.remove(&ticket.rank());
+        queue.saving.remove(&no);
+        if queue.order.is_empty() {
+            self.licenses.remove(&ticket.license);
+        }
+    }
+}

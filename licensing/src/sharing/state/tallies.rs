@@ -1,0 +1,117 @@
+//! How much of each counter is used: in total, and under each rule.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::id::HolderKey;
+use crate::sharing::{Charge, Counter, Counting, RuleKey};
+
+/// A part of a counter's use.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Bucket {
+    Total(Counter),
+    /// The use under a reservation or a maximum.
+    Rule(RuleKey),
+    /// The use of one user, host or project under a maximum for each.
+    Each(RuleKey, Arc<str>),
+}
+
+impl Bucket {
+    /// The buckets that count a charge.
+    pub(crate) fn of(charge: &Charge) -> impl Iterator<Item = Self> {
+        let total = Self::Total(charge.counter.clone());
+        let reserve = charge.reserve.map(Self::Rule);
+        std::iter::once(total).chain(reserve).chain(Self::maxima_of(charge))
+    }
+
+    /// Those of them that a maximum limits.
+    pub(crate) fn maxima_of(charge: &Charge) -> impl Iterator<Item = Self> {
+        let each = charge.each.clone().map(|(rule, value)| Self::Each(rule, value));
+        charge.maximum.map(Self::Rule).into_iter().chain(each)
+    }
+
+    pub(crate) const fn rule(&self) -> Option<RuleKey> {
+        match self {
+            Self::Total(_) => None,
+            Self::Rule(rule) | Self::Each(rule, _) => Some(*rule),
+        }
+    }
+}
+
+/// The charges of one holder of which only the largest counts, in ascending order, each with its reservation.
+type Share = Vec<(u32, Option<RuleKey>)>;
+
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Tally {
+    used: u64,
+    shares: BTreeMap<HolderKey, Share>,
+}
+
+/// The use of all buckets of a license.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Tallies(BTreeMap<Bucket, Tally>);
+
+impl Tallies {
+    pub(crate) const NONE: &Self = &Self(BTreeMap::new());
+
+    pub(crate) fn used(&self, bucket: &Bucket) -> u64 {
+        self.0.get(bucket).map_or(0, |tally| tally.used)
+    }
+
+    /// A holder's charges in a bucket of which only the largest counts.
+    pub(crate) fn share(&self, bucket: &Bucket, holder: HolderKey) -> &[(u32, Option<RuleKey>)] {
+        let share = self.0.get(bucket).and_then(|tally| tally.shares.get(&holder));
+        share.map_or(&[], Vec::as_slice)
+    }
+
+    pub(crate) fn add(&mut self, holder: HolderKey, charge: &Charge) {
+        for bucket in Bucket::of(charge) {
+            let tally = self.0.entry(bucket).or_default();
+            tally.used += u64::from(match charge.counting {
+                Counting::Sum => charge.count,
+                Counting::Largest => {
+                    let (share, entry) = (tally.shares.entry(holder).or_default(), (charge.count, charge.reserve));
+                    let before = largest(share);
+                    share.insert(share.partition_point(|other| *other < entry), entry);
+                    largest(share) - before
+                }
+            });
+        }
+    }
+
+    /// Removes a charge that was added.
+    pub(crate) fn remove(&mut self, holder: HolderKey, charge: &Charge) {
+        for bucket in Bucket::of(charge) {
+            let Some(tally) = self.0.get_mut(&bucket) else { continue };
+            tally.used -= u64::from(match charge.counting {
+                Counting::Sum => charge.count,
+                Counting::Largest => tally.remove_share(holder, charge),
+            });
+            if tally.used == 0 {
+                self.0.remove(&bucket);
+            }
+        }
+    }
+}
+
+impl Tally {
+    /// Returns by how much the holder's use falls.
+    fn remove_share(&mut self, holder: HolderKey, charge: &Charge) -> u32 {
+        let Some(share) = self.shares.get_mut(&holder) else {
+            return 0;
+        };
+        let before = largest(share);
+        if let Ok(place) = share.binary_search(&(charge.count, charge.reserve)) {
+            share.remove(place);
+        }
+        let after = largest(share);
+        if share.is_empty() {
+            self.shares.remove(&holder);
+        }
+        before - after
+    }
+}
+
+fn largest(share: &Share) -> u32 {
+    share.last().map_or(0, |(count, _)| *count)
+}

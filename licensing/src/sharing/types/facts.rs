@@ -1,0 +1,157 @@
+//! What is known about a request, and the subjects that rules compare it with.
+//!
+//! The API node resolves the facts, and writes them and the subjects in lower case.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+/// What is known about a request. `None` is a missing fact.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Facts {
+    /// Proven: the verified address in the user's token, or else its account.
+    pub user: Option<Arc<str>>,
+    /// Proven: those groups in the token's claim that the license's rules define.
+    pub groups: Option<Vec<Arc<str>>>,
+    /// Proven: the client's IPv6 address, or its IPv4 address mapped to one.
+    pub address: Option<u128>,
+    /// Claimed by the client.
+    pub system_user: Option<Arc<str>>,
+    /// Claimed by the client.
+    pub host: Option<Arc<str>>,
+    /// Claimed by the client.
+    pub project: Option<Arc<str>>,
+}
+
+/// A range of addresses, written like [`Facts::address`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Network {
+    pub address: u128,
+    /// The number of leading bits that its addresses share.
+    pub prefix: u8,
+}
+
+impl Network {
+    pub fn contains(self, address: u128) -> bool {
+        (self.address ^ address).leading_zeros() >= u32::from(self.prefix)
+    }
+}
+
+/// Somebody whom a rule or a group names. The texts, except that of a group, can have one `*` for any characters.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Subject {
+    User(Arc<str>),
+    Group(Arc<str>),
+    Network(Network),
+    SystemUser(Arc<str>),
+    Host(Arc<str>),
+    Project(Arc<str>),
+}
+
+/// Whether a request is one of some subjects. Several answers combine to the greatest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Match {
+    No,
+    /// A fact is missing.
+    Unknown,
+    Yes,
+}
+
+impl Match {
+    /// The answer for a fact that may be missing.
+    pub(crate) fn of<T>(fact: Option<T>, matches: impl FnOnce(T) -> bool) -> Self {
+        fact.map_or(Self::Unknown, |fact| if matches(fact) { Self::Yes } else { Self::No })
+    }
+}
+
+impl Subject {
+    /// The name of its list in the API.
+    pub const fn field(&self) -> &'static str {
+        match self {
+            Self::User(_) => "users",
+            Self::Group(_) => "groups",
+            Self::Network(_) => "networks",
+            Self::SystemUser(_) => "system_users",
+            Self::Host(_) => "hosts",
+            Self::Project(_) => "projects",
+        }
+    }
+
+    /// Whether it names more than one value: with a `*`, or as a network.
+    pub fn is_range(&self) -> bool {
+        match self {
+            Self::Network(network) => network.prefix < 128,
+            Self::Group(_) => false,
+            _ => self.text().is_some_and(|text| text.contains('*')),
+        }
+    }
+
+    /// Whether it matches every request that `other` matches.
+    pub fn covers(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Network(wide), Self::Network(narrow)) => {
+                wide.prefix <= narrow.prefix && wide.contains(narrow.address)
+            }
+            // The other's `*` can only fall into the part that this one's stands for.
+            (Self::User(wide), Self::User(narrow))
+            | (Self::SystemUser(wide), Self::SystemUser(narrow))
+            | (Self::Host(wide), Self::Host(narrow))
+            | (Self::Project(wide), Self::Project(narrow)) => is_like(narrow, wide),
+            _ => self == other,
+        }
+    }
+
+    /// Its text, unless it is a network.
+    pub fn text(&self) -> Option<&str> {
+        match self {
+            Self::User(text) | Self::Group(text) | Self::SystemUser(text) | Self::Host(text) | Self::Project(text) => {
+                Some(text)
+            }
+            Self::Network(_) => None,
+        }
+    }
+}
+
+impl Facts {
+    /// Whether the request is any of these subjects. `in_group` answers for groups.
+    pub(crate) fn is_any(&self, subjects: &[Subject], in_group: impl Fn(&str) -> Match) -> Match {
+        let like = |fact: &Option<Arc<str>>, pattern| Match::of(fact.as_deref(), |text| is_like(text, pattern));
+        let answers = subjects.iter().map(|subject| match subject {
+            Subject::User(pattern) => like(&self.user, pattern),
+            Subject::Group(name) => in_group(name),
+            Subject::Network(network) => Match::of(self.address, |address| network.contains(address)),
+            Subject::SystemUser(pattern) => like(&self.system_user, pattern),
+            Subject::Host(pattern) => like(&self.host, pattern),
+            Subject::Project(pattern) => like(&self.project, pattern),
+        });
+        answers.max().unwrap_or(Match::No)
+    }
+}
+
+fn is_like(text: &str, pattern: &str) -> bool {
+    match pattern.split_once('*') {
+        Some((start, end)) => text.strip_prefix(start).is_some_and(|rest| rest.ends_with(end)),
+        None => text == pattern,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_star_stands_for_any_characters_and_the_rest_must_not_overlap() {
+        assert!(is_like("lab-7", "lab-*") && is_like("lab-", "lab-*") && is_like("ann@acme.com", "*@acme.com"));
+        assert!(!is_like("aba", "ab*ba") && !is_like("my-lab-7", "lab-*") && !is_like("lab-7", "lab"));
+    }
+
+    #[test]
+    fn a_network_contains_the_addresses_with_its_prefix() {
+        let network = |prefix| Network {
+            address: 0xff00,
+            prefix,
+        };
+        assert!(network(120).contains(0xffff) && !network(121).contains(0xff80));
+        assert!(network(128).contains(0xff00) && !network(128).contains(0xff01) && network(0).contains(u128::MAX));
+    }
+}

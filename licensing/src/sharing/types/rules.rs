@@ -1,0 +1,203 @@
+//! The rules of a license's administrator. For each counter and kind of effect, the first matching rule decides.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+use crate::encoding::encode;
+use crate::id::LicenseId;
+use crate::sharing::{Counter, Facts, Match, Subject};
+use crate::time::Span;
+
+/// The maximum number of rules of a license.
+pub const RULES_MAX: usize = 1_000;
+/// The maximum number of groups of a license.
+pub const GROUPS_MAX: usize = 200;
+/// The maximum number of subjects in all rules and groups of a license.
+pub const SUBJECTS_MAX: usize = 5_000;
+/// The maximum size of their texts.
+pub const TEXT_BYTES_MAX: usize = 128 << 10;
+/// The highest priority. The lowest is its negative.
+pub const PRIORITY_MAX: i8 = 100;
+
+/// The rules of a license, with its groups and the patience of its queue.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rules {
+    /// How long smaller requests may pass a ticket.
+    pub patience: Span,
+    pub groups: Vec<Group>,
+    pub rules: Vec<Rule>,
+}
+
+impl Default for Rules {
+    fn default() -> Self {
+        Self {
+            patience: Span::from_secs(600),
+            groups: Vec::new(),
+            rules: Vec::new(),
+        }
+    }
+}
+
+/// A name for some subjects.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Group {
+    pub name: Arc<str>,
+    /// `None` if an identity provider's claim says who belongs to it.
+    pub members: Option<Vec<Subject>>,
+}
+
+/// A rule for the requests that use a counter. Every request uses seats.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rule {
+    pub effect: Effect,
+    pub counter: Counter,
+    /// It matches any of these; `None`: everyone.
+    pub subjects: Option<Vec<Subject>>,
+}
+
+/// What a rule does.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Effect {
+    /// Exempts from later rules that deny.
+    Allow,
+    Deny,
+    /// Keeps so many from everybody else.
+    Reserve(u32),
+    /// Limits all who match together.
+    Maximum(u32),
+    /// Limits each user, host or project.
+    MaximumEach(u32, Per),
+    Priority(i8),
+    /// Limits loans to so many days; 0 allows none.
+    Borrow(u32),
+}
+
+/// What a maximum for each counts by.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Per {
+    User,
+    SystemUser,
+    Host,
+    Project,
+}
+
+impl Per {
+    pub(crate) const fn of(self, facts: &Facts) -> Option<&Arc<str>> {
+        match self {
+            Self::User => facts.user.as_ref(),
+            Self::SystemUser => facts.system_user.as_ref(),
+            Self::Host => facts.host.as_ref(),
+            Self::Project => facts.project.as_ref(),
+        }
+    }
+}
+
+impl Effect {
+    /// A number that effects share if only the first of them decides. It is part of a [`RuleKey`].
+    pub(crate) const fn kind(self) -> u8 {
+        match self {
+            Self::Allow | Self::Deny => 0,
+            Self::Reserve(_) => 1,
+            Self::Maximum(_) => 2,
+            Self::MaximumEach(..) => 3,
+            Self::Priority(_) => 4,
+            Self::Borrow(_) => 5,
+        }
+    }
+
+    /// The count of a reservation or a maximum.
+    pub const fn count(self) -> Option<u32> {
+        match self {
+            Self::Reserve(count) | Self::Maximum(count) | Self::MaximumEach(count, _) => Some(count),
+            Self::Allow | Self::Deny | Self::Priority(_) | Self::Borrow(_) => None,
+        }
+    }
+
+    /// Whether its rule matches a request that lacks a fact, so that withholding one gains nothing.
+    const fn applies_in_doubt(self) -> bool {
+        matches!(self, Self::Deny | Self::Maximum(_) | Self::MaximumEach(..))
+    }
+}
+
+/// Identifies a rule by everything except its count and its position. Sessions stay counted under a rule while those
+/// change.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct RuleKey([u8; 12]);
+
+impl Rule {
+    pub fn key(&self) -> RuleKey {
+        let per = match self.effect {
+            Effect::MaximumEach(_, per) => Some(per),
+            _ => None,
+        };
+        let hash = Sha256::digest(encode(&(self.effect.kind(), per, &self.counter, &self.subjects)));
+        RuleKey(std::array::from_fn(|place| hash[place]))
+    }
+}
+
+/// A rule that decides for a request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Met<'a> {
+    /// Its position in the list, from 1.
+    pub position: u32,
+    pub rule: &'a Rule,
+    /// Whether it matches only because a fact is missing.
+    pub is_by_missing_fact: bool,
+}
+
+/// What the rules of a license say about a request.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Ruling<'a> {
+    /// The deciding rules, in their order.
+    pub met: Vec<Met<'a>>,
+    /// The first group that the request belongs to.
+    pub group: Option<&'a Arc<str>>,
+}
+
+impl Rules {
+    /// The rules that decide for a request. `uses` says whether it uses a counter.
+    pub fn ruling(&self, facts: &Facts, uses: impl Fn(&Counter) -> bool) -> Ruling<'_> {
+        let in_group = |group: &Group| match &group.members {
+            Some(members) => facts.is_any(members, |_| Match::No),
+            None => Match::of(facts.groups.as_ref(), |claimed| claimed.contains(&group.name)),
+        };
+        let groups: BTreeMap<&str, Match> = self.groups.iter().map(|it| (&*it.name, in_group(it))).collect();
+        let in_group = |name: &str| groups.get(name).copied().unwrap_or(Match::No);
+        let mut met: Vec<Met<'_>> = Vec::new();
+        for (position, rule) in (1..).zip(&self.rules).filter(|(_, rule)| uses(&rule.counter)) {
+            let decides = |earlier: &Met<'_>| {
+                earlier.rule.effect.kind() == rule.effect.kind() && earlier.rule.counter == rule.counter
+            };
+            let answer = match &rule.subjects {
+                _ if met.iter().any(decides) => continue,
+                Some(subjects) => facts.is_any(subjects, in_group),
+                None => Match::Yes,
+            };
+            let is_by_missing_fact = answer == Match::Unknown && rule.effect.applies_in_doubt();
+            if answer == Match::Yes || is_by_missing_fact {
+                met.push(Met {
+                    position,
+                    rule,
+                    is_by_missing_fact,
+                });
+            }
+        }
+        let mut names = self.groups.iter().map(|group| &group.name);
+        Ruling {
+            met,
+            group: names.find(|name| in_group(name) == Match::Yes),
+        }
+    }
+}
+
+/// The row of a license whose rules were set.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LicenseRules {
+    pub license: LicenseId,
+    pub rules: Arc<Rules>,
+    /// Starts at 1 and increases with each change.
+    pub version: u32,
+}

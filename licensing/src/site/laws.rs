@@ -1,0 +1,110 @@
+//! The invariants of sites.
+
+use std::collections::BTreeMap;
+
+use crate::catalogue::{License, LicenseStatus};
+use crate::id::LicenseId;
+use crate::laws::broken::{Verdict, require};
+use crate::ledger::Ledger;
+use crate::outcome::Rejection;
+use crate::sharing::laws::holdings::units_within_grant;
+use crate::site::AT_SITE;
+use crate::version::ClusterVersion;
+
+/// WithinGrant: at a site, every license that is active or holds a seat is a pool of an allotment, with its plan and
+/// entitlements and no later end. The pools together neither have nor use more seats or units than the allotment.
+///
+/// Activations outlast a smaller grant. NeverOversold and SignedWithinTerms keep those within it.
+pub(crate) fn within_grant(ledger: &Ledger) -> Verdict {
+    let Some(site) = ledger.site() else { return Ok(()) };
+    let is_revoked = |license: &License| matches!(license.status, LicenseStatus::Revoked { .. });
+    for license in ledger.licenses(None) {
+        let holds = match site.allotment_of(license.id) {
+            None => license.status != LicenseStatus::Active && holders(ledger, license.id) == 0,
+            Some(_) if is_revoked(license) => true,
+            Some(allotment) => {
+                license.plan == allotment.plan
+                    && license.entitlements.is_empty()
+                    && license.expires_at.is_some_and(|end| end <= allotment.ends_at)
+            }
+        };
+        require("WithinGrant", holds, || format!("{license:?} is not covered"))?;
+    }
+    let floating = |pool: &License| match ledger.activation_terms(pool.plan) {
+        Some(_) => 0,
+        None => ledger.seats_in_use(pool.id),
+    };
+    for allotment in &site.allotments {
+        let (mut offered, mut in_use) = (0, 0);
+        for license in ledger
+            .licenses(None)
+            .filter(|license| allotment.pools.contains(&license.id))
+        {
+            let standing = ledger.seats_of(license).filter(|_| !is_revoked(license));
+            offered += standing.map_or(0, |seats| u64::from(seats.limit));
+            in_use += u64::from(floating(license));
+        }
+        require("WithinGrant", offered.max(in_use) <= u64::from(allotment.limit), || {
+            format!("the pools have {offered} and use {in_use} seats of {allotment:?}")
+        })?;
+    }
+    units_within_grant(ledger)
+}
+
+/// The holders of a license that have a live session.
+pub(crate) fn holders(ledger: &Ledger, license: LicenseId) -> u32 {
+    ledger.sessions.seats(license)
+}
+
+/// ServedInOnePlace: from version 3, no step leaves a license that is granted to a site with more seats or ghosts on the
+/// vendor's cluster than it had there as such a license before.
+pub(crate) fn served_in_one_place(ledger: &Ledger, before: &BTreeMap<LicenseId, u32>) -> Verdict {
+    for (license, used) in used_at_sites(ledger) {
+        let holds = !ledger.has_reached(ClusterVersion::V3) || used <= before.get(&license).copied().unwrap_or(0);
+        require("ServedInOnePlace", holds, || {
+            format!("{license} is at a site, and {used} machines use it here")
+        })?;
+    }
+    Ok(())
+}
+
+/// The seats in use and ghosts of the licenses that are granted to sites.
+pub(crate) fn used_at_sites(ledger: &Ledger) -> BTreeMap<LicenseId, u32> {
+    let marked = ledger.documents(AT_SITE, None);
+    let licenses = marked.map(|mark| LicenseId::from_bytes(*mark.key.id.as_bytes()));
+    let used = |license| Some((license, ledger.seats(license).map(|seats| seats.in_use + seats.ghosts)?));
+    licenses.filter_map(used).collect()
+}
+
+/// Whether a refusal is true for all pools of an allotment together.
+pub(crate) fn is_true_of_allotment(ledger: &Ledger, pool: LicenseId, rejection: &Rejection) -> bool {
+    let Some(allotment) = ledger.site().and_then(|site| site.allotment_of(pool)) else {
+        return false;
+    };
+    let held = allotment.sum(|pool| ledger.seats_in_use(pool));
+    match *rejection {
+        Rejection::SeatLimitReached { limit, in_use, .. } => {
+            (limit, in_use) == (allotment.limit, held) && held >= limit
+        }
+        Rejection::GhostLimitReached {
+            limit, in_use, ghosts, ..
+        } => {
+            in_use == held
+                && ghosts <= allotment.sum(|pool| ledger.ghosts.count(pool))
+                && (allotment.limit..=held + ghosts).contains(&limit)
+        }
+        _ => false,
+    }
+}
+
+/// How often products, plans and licenses were created or changed.
+pub(crate) fn catalogue_changes(ledger: &Ledger) -> usize {
+    let products = ledger.products(None).map(|product| product.version);
+    let plans = ledger.plans(None).map(|plan| plan.version);
+    let licenses = ledger.licenses(None).map(|license| license.version);
+    products
+        .chain(plans)
+        .chain(licenses)
+        .map(|version| version as usize)
+        .sum()
+}

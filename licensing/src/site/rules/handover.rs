@@ -1,0 +1,46 @@
+//! Licenses that a vendor has granted to a site. The site hands out their seats, so this cluster must not.
+
+use crate::document::{DocumentKey, WriteDocuments};
+use crate::id::{DocumentId, LicenseId};
+use crate::ledger::Ledger;
+use crate::outcome::{Kind, Rejection};
+use crate::reject::{not_allowed, not_found};
+use crate::site::AT_SITE;
+use crate::version::ClusterVersion;
+
+impl Ledger {
+    /// Whether a license is granted to a site.
+    pub fn is_at_site(&self, license: LicenseId) -> bool {
+        self.documents.contains(DocumentKey {
+            collection: AT_SITE,
+            id: DocumentId::from_bytes(*license.as_bytes()),
+        })
+    }
+
+    /// Rejects a new session of a license that is unknown or granted to a site.
+    pub(crate) fn check_served_here(&self, license: LicenseId) -> Result<(), Rejection> {
+        let is_away = self.has_reached(ClusterVersion::V3) && self.is_at_site(license);
+        if is_away || !self.catalogue.licenses.contains(license) {
+            return Err(not_found(Kind::License));
+        }
+        Ok(())
+    }
+
+    /// Whether machines may run on a license's seats or units.
+    pub(crate) fn may_be_running(&self, license: LicenseId) -> bool {
+        self.seats_in_use(license) > 0 || self.ghosts.count(license) > 0 || self.sharing.holdings.count(license) > 0
+    }
+
+    /// Rejects granting a license to a site while machines may run on its seats.
+    pub(crate) fn check_handovers(&self, command: &WriteDocuments) -> Result<(), Rejection> {
+        let marks = command.writes.iter().filter(|write| write.key.collection == AT_SITE);
+        let new = marks.filter(|write| write.if_revision.is_none() && write.body.is_some());
+        let mut licenses = new.map(|write| LicenseId::from_bytes(*write.key.id.as_bytes()));
+        if self.has_reached(ClusterVersion::V3) && licenses.any(|license| self.may_be_running(license)) {
+            return Err(not_allowed(
+                "a license of the grant has seats in use on this cluster; revoke its sessions and try again",
+            ));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,356 @@
+//! Installs a grant, and fits the catalogue and the sessions into it.
+//!
+//! The audit log shows each consequence like the command with the same effect, so its readers need no rules for grants.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use crate::activation::PlanExtras;
+use crate::activation::rules::kind::validate_terms;
+use crate::actor::Actor;
+use crate::audit::AuditEvent;
+use crate::catalogue::{
+    CreatePlan, CreateProduct, Dates, Entitlements, License, LicenseStatus, Plan, PlanTerms, TokenRoom, UpdateLicense,
+    UpdatePlan,
+};
+use crate::command::Command;
+use crate::id::{LicenseId, PlanId, ProductId};
+use crate::ledger::Ledger;
+use crate::outcome::{Outcome, Rejection};
+use crate::reject::not_allowed;
+use crate::seat::EndCause;
+use crate::sharing::UnitTerms;
+use crate::site::{Allotment, GrantedExtras, GrantedTerms, InstallGrant, NOT_GRANTED, Named, Site};
+use crate::time::At;
+use crate::validate;
+
+impl GrantedTerms {
+    /// Rejects terms that a site could not install.
+    pub fn validate(&self) -> Result<(), Rejection> {
+        let Self {
+            product, plan, terms, ..
+        } = self;
+        validate::code(&product.code)?;
+        validate::text("name", &product.name)?;
+        validate::key_prefix(&self.key_prefix)?;
+        validate::code(&plan.code)?;
+        validate::text("name", &plan.name)?;
+        validate::terms(terms, TokenRoom::SMALL)?;
+        validate::license_dates(At::default(), Some(self.ends_at))?;
+        validate::token_text(
+            TokenRoom::SMALL,
+            product.code.len() + plan.code.len(),
+            validate::plan_bytes(&terms.entitlements),
+            0,
+        )
+    }
+}
+
+impl GrantedExtras {
+    /// Rejects further terms that a site could not install.
+    pub fn validate(&self, terms: &PlanTerms) -> Result<(), Rejection> {
+        validate::optional(self.updates_until.as_ref(), |until| {
+            validate::date("updates_until", *until)
+        })?;
+        let Some(activation) = &self.activation else {
+            return Ok(());
+        };
+        if activation.trial.is_some() || activation.offline_for.is_none() {
+            return Err(not_allowed("trials and endless permits cannot be granted to a site"));
+        }
+        validate_terms(activation, terms)
+    }
+}
+
+impl Ledger {
+    pub(crate) fn install_grant(
+        &mut self,
+        grant: &InstallGrant,
+        extras: &[GrantedExtras],
+        units: &BTreeMap<LicenseId, UnitTerms>,
+    ) -> Result<Outcome, Rejection> {
+        let extras_of = |id| extras.iter().find(|extras| extras.id == id);
+        self.check_installable(grant)?;
+        for granted in &grant.licenses {
+            self.check_granted_kind(granted, extras_of(granted.id))?;
+            validate::optional(units.get(&granted.id), UnitTerms::validate)?;
+            if units.contains_key(&granted.id) && extras_of(granted.id).is_some_and(|it| it.activation.is_some()) {
+                return Err(Self::units_with_activations());
+            }
+        }
+        // Nothing is rejected from here on. Without the row, the old grant does not restrict the changes.
+        let old = self.site.remove(());
+        let mut allotments: Vec<Allotment> = grant.licenses.iter().map(|granted| self.allot(granted)).collect();
+        for allotment in &allotments {
+            let extras = extras_of(allotment.id);
+            self.catalogue.put_extras(PlanExtras {
+                plan: allotment.plan,
+                activation: extras.and_then(|extras| extras.activation),
+                updates_until: extras.and_then(|extras| extras.updates_until),
+            });
+        }
+        let licenses: Vec<License> = self.licenses(None).cloned().collect();
+        for license in licenses {
+            self.run_for_grant(Command::EndExtraSeats { license: license.id });
+            let former = old.as_ref().and_then(|old| old.allotment_of(license.id));
+            match self.place_of(&license, former, &allotments) {
+                Some(place) => {
+                    // An end before that of the old grant was chosen by the site. A pool that the old grant left out
+                    // has the end of a still older one.
+                    let is_chosen = |end: &At| old.is_none() || former.is_some_and(|former| *end < former.ends_at);
+                    self.fit_pool(&license, license.expires_at.filter(is_chosen), &mut allotments[place]);
+                }
+                None => self.exclude(license.id),
+            }
+        }
+        for allotment in &allotments {
+            self.shrink_pools(allotment);
+            // Units come first, because the sessions that they end free seats.
+            self.fit_units(allotment, units.get(&allotment.id).cloned().unwrap_or_default());
+            self.end_seats_beyond(allotment.limit, &allotment.pools);
+        }
+        self.touch_queues(None);
+        self.site.put(Site {
+            serial: grant.serial,
+            file: Arc::clone(&grant.file),
+            allotments,
+        });
+        Ok(Outcome::Changed { version: grant.serial })
+    }
+
+    fn check_installable(&self, grant: &InstallGrant) -> Result<(), Rejection> {
+        if let Some(site) = self.site().filter(|site| site.serial >= grant.serial) {
+            return Err(not_allowed(&format!(
+                "the grant has serial {}, but serial {} is installed; only a newer grant can replace it",
+                grant.serial, site.serial
+            )));
+        }
+        for (place, granted) in grant.licenses.iter().enumerate() {
+            granted.validate()?;
+            let GrantedTerms { id, product, plan, .. } = granted;
+            let repeats = |other: &GrantedTerms| {
+                other.id == *id
+                    || other.product.new_id == product.new_id
+                    || other.plan.new_id == plan.new_id
+                    || (other.product.code == product.code && other.plan.code == plan.code)
+            };
+            let is_taken = self.product(product.new_id).is_some() || self.plan(plan.new_id).is_some();
+            if is_taken || grant.licenses[..place].iter().any(repeats) {
+                return Err(not_allowed("the licenses of a grant must have different ids and plans"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Rejects a kind of seat that the site's plan or loans do not allow.
+    fn check_granted_kind(&self, granted: &GrantedTerms, extras: Option<&GrantedExtras>) -> Result<(), Rejection> {
+        validate::optional(extras, |extras| extras.validate(&granted.terms))?;
+        let activation = extras.and_then(|extras| extras.activation.as_ref());
+        let product = self.product_by_code(&granted.product.code);
+        let plan = product.and_then(|product| self.plan_by_code(product.id, &granted.plan.code));
+        if plan.is_some_and(|plan| self.changes_kind(plan.id, activation)) {
+            return Err(not_allowed(&format!(
+                "the plan {} has another kind of seat here; ask the vendor for a grant with another plan",
+                granted.plan.code
+            )));
+        }
+        let former = self.site().into_iter().flat_map(|site| &site.allotments);
+        let former = former.filter(|old| old.id == granted.id && activation.is_some());
+        let mut pools = former.flat_map(|old| &old.pools);
+        if pools.clone().any(|pool| self.loan_count(*pool) > 0) {
+            return Err(not_allowed(
+                "the grant has activations, which cannot be borrowed; return all loans first",
+            ));
+        }
+        let stands = |pool: &LicenseId| !self.license(*pool).is_some_and(is_revoked);
+        if pools.any(|pool| stands(pool) && self.rules(*pool).is_some_and(|row| !row.rules.rules.is_empty())) {
+            return Err(not_allowed(
+                "the grant has activations, to which rules do not apply; remove the rules of its pools first",
+            ));
+        }
+        Ok(())
+    }
+
+    /// Runs and records a command. It is rejected only if there is nothing to do.
+    pub(crate) fn run_for_grant(&mut self, command: Command) {
+        if self.run(Actor::System, &command).is_ok() {
+            self.record_for_grant(command);
+        }
+    }
+
+    fn record_for_grant(&mut self, command: Command) {
+        self.record(Actor::System, AuditEvent::Changed { command });
+    }
+
+    fn allot(&mut self, granted: &GrantedTerms) -> Allotment {
+        let Named { new_id: id, code, name } = granted.product.clone();
+        let product = self.product_by_code(&code).map_or(id, |product| product.id);
+        let key_prefix = Arc::clone(&granted.key_prefix);
+        self.run_for_grant(Command::CreateProduct(CreateProduct {
+            id,
+            code,
+            name,
+            key_prefix,
+            renewal_url: None,
+        }));
+        Allotment {
+            id: granted.id,
+            plan: self.put_granted_plan(product, granted),
+            limit: granted.terms.seats.saturating_add(granted.terms.overage_max),
+            ends_at: granted.ends_at,
+            pools: BTreeSet::new(),
+        }
+    }
+
+    fn put_granted_plan(&mut self, product: ProductId, granted: &GrantedTerms) -> PlanId {
+        let Named { new_id: id, code, name } = granted.plan.clone();
+        let terms = PlanTerms {
+            overage_max: 0,
+            ..granted.terms.clone()
+        };
+        let Some(plan) = self.plan_by_code(product, &code).cloned() else {
+            self.run_for_grant(Command::CreatePlan(CreatePlan {
+                id,
+                product,
+                code,
+                name,
+                terms,
+            }));
+            return id;
+        };
+        let (id, version) = (plan.id, plan.version + 1);
+        if plan.terms != terms {
+            // Running the command could fail because of entitlements that the licenses are about to lose.
+            self.catalogue.put_plan(Plan {
+                terms: terms.clone(),
+                version,
+                ..plan
+            });
+            self.record_for_grant(Command::UpdatePlan(UpdatePlan {
+                id,
+                if_version: None,
+                name: None,
+                terms: Some(terms),
+            }));
+        }
+        id
+    }
+
+    /// A pool follows the vendor's license, even to another plan of its product. Other licenses are placed by their plan.
+    fn place_of(&self, license: &License, former: Option<&Allotment>, allotments: &[Allotment]) -> Option<usize> {
+        // A revoked pool counts as long as machines may run on its seats.
+        if is_revoked(license) && !self.may_be_running(license.id) {
+            return None;
+        }
+        let product = |plan| self.plan(plan).map(|plan| plan.product);
+        let follows =
+            |new: &Allotment| former.is_some_and(|old| old.id == new.id && product(old.plan) == product(new.plan));
+        let by_plan = || allotments.iter().position(|new| new.plan == license.plan);
+        allotments.iter().position(follows).or_else(by_plan)
+    }
+
+    fn exclude(&mut self, license: LicenseId) {
+        self.run_for_grant(Command::SuspendLicense {
+            license,
+            reason: NOT_GRANTED.into(),
+        });
+        self.end_seats_beyond(0, &[license].into());
+    }
+
+    /// The pool keeps `chosen_end` if it is before the end of the allotment.
+    fn fit_pool(&mut self, pool: &License, chosen_end: Option<At>, allotment: &mut Allotment) {
+        let license = pool.id;
+        allotment.pools.insert(license);
+        if is_revoked(pool) {
+            return;
+        }
+        self.put_dates(license, Dates::default());
+        if pool.plan != allotment.plan || !pool.entitlements.is_empty() {
+            self.run_for_grant(Command::UpdateLicense(UpdateLicense {
+                plan: Some(allotment.plan),
+                entitlements: Some(Entitlements::new()),
+                ..unchanged(license)
+            }));
+        }
+        if pool.status.is_suspended_for(NOT_GRANTED) {
+            self.run_for_grant(Command::ReinstateLicense { license });
+        }
+        self.set_pool_end(
+            license,
+            chosen_end.map_or(allotment.ends_at, |end| end.min(allotment.ends_at)),
+        );
+    }
+
+    /// Unlike the command, this accepts an end before the pool's start.
+    fn set_pool_end(&mut self, license: LicenseId, end: At) {
+        let (pool, expires_at) = (self.catalogue.known_terms(license).license.clone(), Some(end));
+        if pool.expires_at != expires_at {
+            self.sessions.move_license_end(license, expires_at);
+            self.change_license(License { expires_at, ..pool });
+            self.record_for_grant(Command::ExtendLicense { license, expires_at });
+        }
+    }
+
+    /// Reduces the pools in proportion to their seats, if they have more than the allotment.
+    fn shrink_pools(&mut self, allotment: &Allotment) {
+        let seats_of = |pool: &LicenseId| (*pool, self.catalogue.known_terms(*pool).seats());
+        let stands = |pool: &&LicenseId| !self.license(**pool).is_some_and(is_revoked);
+        let pools = allotment.pools.iter().filter(stands).map(seats_of).collect();
+        for (pool, share) in Allotment::reduced_shares(pools, allotment.limit) {
+            self.run_for_grant(Command::UpdateLicense(UpdateLicense {
+                seats: Some(Some(share)),
+                ..unchanged(pool)
+            }));
+        }
+    }
+
+    /// Ends the sessions of all holders except the `limit` who came first. Heartbeats would keep them forever.
+    /// Loans have priority, because their machines cannot be stopped. So have the activations that keep their seats.
+    fn end_seats_beyond(&mut self, limit: u32, pools: &BTreeSet<LicenseId>) {
+        let within_seats = |pool: &LicenseId| {
+            let terms = self.catalogue.known_terms(*pool);
+            let seats = if is_revoked(terms.license) { 0 } else { terms.limit() };
+            self.activations.of(*pool, None).take(seats as usize)
+        };
+        let activated: BTreeSet<_> = pools.iter().flat_map(within_seats).map(|row| row.no.holder()).collect();
+        let sessions = pools.iter().flat_map(|pool| self.sessions_of(*pool, None));
+        let sessions: BTreeSet<_> = sessions
+            .map(|session| {
+                (
+                    self.loan(session.no).is_none() && !activated.contains(&session.holder),
+                    session.no,
+                    (session.license, session.holder),
+                )
+            })
+            .collect();
+        let mut staying = BTreeSet::new();
+        for (_, no, seat) in sessions {
+            if staying.len() < limit as usize {
+                staying.insert(seat);
+            } else if !staying.contains(&seat) {
+                self.end_session(
+                    Actor::System,
+                    no,
+                    EndCause::Revoked {
+                        reason: NOT_GRANTED.into(),
+                    },
+                );
+            }
+        }
+    }
+}
+
+const fn is_revoked(license: &License) -> bool {
+    matches!(license.status, LicenseStatus::Revoked { .. })
+}
+
+const fn unchanged(id: LicenseId) -> UpdateLicense {
+    UpdateLicense {
+        id,
+        if_version: None,
+        plan: None,
+        seats: None,
+        entitlements: None,
+        key: None,
+    }
+}
