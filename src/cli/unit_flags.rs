@@ -1,7 +1,7 @@
 //! The flags for the units of a plan, and the counts that commands take and show.
 
 use clap::Args;
-use licensing::sharing::is_name;
+use licensing::sharing::is_unit_name;
 use serde_json::{Map, Value, json};
 
 use super::Answered;
@@ -14,7 +14,7 @@ pub(super) fn named<'a>(text: &'a str, example: &str) -> Result<(String, &'a str
     let (name, value) = pasted::name(text)
         .split_once('=')
         .ok_or_else(|| format!("expected a name and a value, such as {example}"))?;
-    if !is_name(name.trim()) {
+    if !is_unit_name(name.trim()) {
         return Err("a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`".to_owned());
     }
     Ok((name.trim().to_owned(), value.trim()))

@@ -37,7 +37,8 @@ pub(crate) fn one_activation_per_machine(ledger: &Ledger) -> Verdict {
     ledger.sessions(None).try_for_each(|session| {
         let holds = match ledger.activation_terms_of(session.license) {
             Some(_) => {
-                ledger.activations.below(session.license, session.holder).is_some() && ledger.loan(session.no).is_none()
+                ledger.activations.of_holder(session.license, session.holder).is_some()
+                    && ledger.loan(session.no).is_none()
             }
             None => ActivationNo::of_holder(session.holder).is_none(),
         };

@@ -36,7 +36,7 @@ impl Activations {
     }
 
     /// The activation that carries the sessions of a holder.
-    pub(crate) fn below(&self, license: LicenseId, holder: HolderKey) -> Option<&Activation> {
+    pub(crate) fn of_holder(&self, license: LicenseId, holder: HolderKey) -> Option<&Activation> {
         self.get(license, ActivationNo::of_holder(holder)?)
     }
 

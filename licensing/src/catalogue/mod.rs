@@ -9,7 +9,7 @@ mod types {
     pub(super) mod seat_limit;
     pub(super) mod temporary;
     pub(super) mod terms;
-    pub(super) mod token_room;
+    pub(super) mod token_limits;
 }
 
 pub(crate) mod state {
@@ -44,7 +44,7 @@ pub use types::rows::{
 };
 pub use types::seat_limit::SeatLimit;
 pub use types::temporary::{ExtraSeats, KEY_REPLACED, OldKey, PreviousKey, ReplaceKey};
-pub use types::token_room::TokenRoom;
+pub use types::token_limits::TokenLimits;
 
 pub(crate) use types::entitlements::{json_bytes, merge};
 pub(crate) use types::terms::Terms;

@@ -16,7 +16,7 @@ pub(crate) mod rules {
 pub(crate) mod laws;
 
 pub use types::retention::{
-    CLOCK_STEP_MAX, DAYS_MAX, DROPS_AFTER, History, KeptFrom, Retention, SESSION_DAYS_MIN, SetRetention,
+    CLOCK_STEP_MAX, DROPS_AFTER, History, KeptFrom, RETENTION_DAYS_MAX, Retention, SESSION_DAYS_MIN, SetRetention,
     USAGE_DAYS_MIN, days_before,
 };
 pub use types::usage::{Refusal, UsageHour};

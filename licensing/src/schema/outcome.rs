@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::activation::Permit;
 use crate::catalogue::{Entitlements, OfflineMode};
 use crate::id::{CustomerId, FingerprintHash, LicenseId, NodeId, Seq, SessionHash, SessionNo};
-use crate::sharing::{Counter, Place};
+use crate::sharing::{Counter, QueuePosition};
 use crate::time::{At, Span};
 
 /// The result of a command, with its position in the log.
@@ -49,7 +49,7 @@ pub enum Outcome {
     /// The seat of this activated machine.
     Permitted(Box<Permit>),
     /// The request waits.
-    Queued(Place),
+    Queued(QueuePosition),
 }
 
 /// What a session may use, and until when: the data for the response to a client and for its token.

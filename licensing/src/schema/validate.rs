@@ -3,8 +3,8 @@
 
 use std::ops::RangeInclusive;
 
-use crate::catalogue::{Entitlement, Entitlements, PlanTerms, TokenRoom, json_bytes};
-use crate::history::{DAYS_MAX, History};
+use crate::catalogue::{Entitlement, Entitlements, PlanTerms, TokenLimits, json_bytes};
+use crate::history::{History, RETENTION_DAYS_MAX};
 use crate::outcome::Rejection;
 use crate::people::{EMAIL_CHARS_MAX, ProviderTerms, User, is_email};
 use crate::seat::{ClientInfo, token_life};
@@ -243,7 +243,7 @@ pub(crate) fn account(account: &str) -> Checked {
 /// The number of days that history is kept.
 pub(crate) fn days_kept(history: History, days: Option<u32>) -> Checked {
     days.map_or(Ok(()), |days| {
-        count(history.field(), days, history.days_min()..=DAYS_MAX)
+        count(history.field(), days, history.days_min()..=RETENTION_DAYS_MAX)
     })
 }
 
@@ -315,7 +315,7 @@ pub(crate) fn client(client: Option<&ClientInfo>) -> Checked {
 }
 
 /// A plan's terms, without relations to other rows.
-pub(crate) fn terms(terms: &PlanTerms, room: TokenRoom) -> Checked {
+pub(crate) fn terms(terms: &PlanTerms, limits: TokenLimits) -> Checked {
     seats("seats", terms.seats)?;
     seats("overage_max", terms.overage_max)?;
     seats("ghosts_max", terms.ghosts_max.unwrap_or(0))?;
@@ -330,7 +330,7 @@ pub(crate) fn terms(terms: &PlanTerms, room: TokenRoom) -> Checked {
     // is still in time.
     let heartbeat_max = Span::from_ms(token_life(terms.ttl).ms() / 7 * 6);
     span("heartbeat_seconds", terms.heartbeat, HEARTBEAT_MIN, heartbeat_max)?;
-    entitlements(&terms.entitlements, room)
+    entitlements(&terms.entitlements, limits)
 }
 
 /// A duration.
@@ -355,9 +355,9 @@ fn seconds(span: Span) -> String {
 }
 
 /// Entitlements, each checked separately.
-pub(crate) fn entitlements(entitlements: &Entitlements, room: TokenRoom) -> Checked {
-    check(entitlements.len() <= room.entitlements, "entitlements", || {
-        format!("give at most {}, not {}", room.entitlements, entitlements.len())
+pub(crate) fn entitlements(entitlements: &Entitlements, limits: TokenLimits) -> Checked {
+    check(entitlements.len() <= limits.entitlements, "entitlements", || {
+        format!("give at most {}, not {}", limits.entitlements, entitlements.len())
     })?;
     for (name, value) in entitlements {
         check(Entitlement::is_name(name), "entitlements", || {
@@ -377,11 +377,11 @@ pub(crate) fn entitlements(entitlements: &Entitlements, room: TokenRoom) -> Chec
 
 /// The size of the variable texts in a token: the codes of product and plan, the plan's entitlements, and those that a
 /// license adds.
-pub(crate) fn token_text(room: TokenRoom, codes: usize, plan: usize, own: usize) -> Checked {
-    let (room, bytes) = (room.bytes, codes + plan + own);
-    check(bytes <= room, "entitlements", || {
+pub(crate) fn token_text(limits: TokenLimits, codes: usize, plan: usize, own: usize) -> Checked {
+    let (most, bytes) = (limits.bytes, codes + plan + own);
+    check(bytes <= most, "entitlements", || {
         format!(
-            "a session token has room for {room} bytes of codes and entitlements; the codes take \
+            "a session token has room for {most} bytes of codes and entitlements; the codes take \
              {codes}, the plan's entitlements {plan} and the most that a license adds {own}"
         )
     })

@@ -1,6 +1,6 @@
 //! How the users of a floating license share it: counted units, the queue, and the administrator's rules.
 //!
-//! Read the rules in this order: `demand` (what a request costs), `room` (whether it fits), `admit` (grant, ticket or
+//! Read the rules in this order: `demand` (what a request costs), `capacity` (whether it fits), `admit` (grant, ticket or
 //! refusal), `holding` (its start and end), `tickets` and `serve` (the queue), then the commands of operators: `units`,
 //! `rulebook` and `site`.
 
@@ -23,10 +23,10 @@ pub(crate) mod state {
 
 pub(crate) mod rules {
     pub(crate) mod admit;
+    pub(crate) mod capacity;
     pub(crate) mod demand;
     pub(crate) mod holding;
     pub(crate) mod read;
-    pub(crate) mod room;
     pub(crate) mod rulebook;
     pub(crate) mod serve;
     pub(crate) mod site;
@@ -46,12 +46,14 @@ pub use rules::read::RuleTest;
 pub use types::commands::{ChangeUnits, SetPlanUnits, UnitChange};
 pub use types::demand::{Charge, Counter, Counts, Demand, Holding, Level, Requester, Tenure, UnitUse};
 pub use types::facts::{Facts, Match, Network, Subject};
-pub use types::queue::{Departure, Obstacle, Place, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN, Ticket, Turn};
+pub use types::queue::{
+    Departure, Obstacle, QueuePosition, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN, Ticket, Turn,
+};
 pub use types::rules::{
     Effect, GROUPS_MAX, Group, LicenseRules, Met, PRIORITY_MAX, Per, RULES_MAX, Rule, RuleKey, Rules, Ruling,
     SUBJECTS_MAX, TEXT_BYTES_MAX,
 };
 pub use types::units::{
-    ADDITIONS_MAX, Addition, COUNT_MAX, Counting, FEATURES_MAX, Feature, LicenseUnits, NAME_CHARS_MAX, PlanUnits,
-    UNITS_MAX, Unit, UnitTerms, is_name,
+    ADDITIONS_MAX, Addition, COUNT_MAX, CountedFeature, Counting, FEATURES_MAX, LicenseUnits, NAME_CHARS_MAX,
+    PlanUnits, UNITS_MAX, Unit, UnitTerms, is_unit_name,
 };

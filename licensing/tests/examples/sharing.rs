@@ -12,9 +12,9 @@ use licensing::people::{ProviderScope, SetProvider, UpdateIdentityProvider};
 use licensing::row::Row;
 use licensing::seat::Detail;
 use licensing::sharing::{
-    Addition, ChangeUnits, Charge, Counter, Counting, Counts, Demand, Departure, Effect, Facts, Feature, Group,
-    Holding, LicenseRules, LicenseUnits, Network, Per, Place, PlanUnits, Requester, Rule, Rules, SetPlanUnits, Subject,
-    Tenure, Ticket, Turn, Unit, UnitChange, UnitTerms, UnitUse,
+    Addition, ChangeUnits, Charge, CountedFeature, Counter, Counting, Counts, Demand, Departure, Effect, Facts, Group,
+    Holding, LicenseRules, LicenseUnits, Network, Per, PlanUnits, QueuePosition, Requester, Rule, Rules, SetPlanUnits,
+    Subject, Tenure, Ticket, Turn, Unit, UnitChange, UnitTerms, UnitUse,
 };
 use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
 use licensing::time::{SessionTime, Span};
@@ -37,7 +37,7 @@ fn named() -> Counts {
 
 fn unit_terms() -> UnitTerms {
     let unit = |amount, counting| Unit { amount, counting };
-    let solver = Feature {
+    let solver = CountedFeature {
         unit: text("credits"),
         cost: 25,
     };
@@ -168,7 +168,7 @@ pub(super) fn details() -> [Detail; 3] {
     [Detail::Use(named()), Detail::Facts(facts().into()), Detail::MayWait]
 }
 
-pub(super) const QUEUED: Outcome = Outcome::Queued(Place {
+pub(super) const QUEUED: Outcome = Outcome::Queued(QueuePosition {
     ticket: TICKET,
     position: 3,
     is_ready: true,

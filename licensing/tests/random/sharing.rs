@@ -10,8 +10,8 @@ use licensing::ledger::Ledger;
 use licensing::loan::BorrowWith;
 use licensing::seat::{Acquire, Detail};
 use licensing::sharing::{
-    ChangeUnits, Counter, Counting, Counts, Effect, Facts, Feature, Group, Network, Per, Rule, Rules, SetPlanUnits,
-    Subject, Ticket, Turn, Unit, UnitChange, UnitTerms,
+    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Group, Network, Per, Rule, Rules,
+    SetPlanUnits, Subject, Ticket, Turn, Unit, UnitChange, UnitTerms,
 };
 use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
 use licensing::time::Span;
@@ -258,7 +258,7 @@ pub(crate) fn unit_terms(dice: &mut Dice<'_>) -> UnitTerms {
         (name.into(), Unit { amount, counting })
     };
     let units = [unit("cores", 3), unit("credits", 2)].into();
-    let solver = Feature {
+    let solver = CountedFeature {
         unit: "credits".into(),
         cost: 2,
     };

@@ -9,7 +9,7 @@ use licensing::command::{Command, Proposal};
 use licensing::id::SessionHash;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
-use licensing::sharing::{Place, Turn};
+use licensing::sharing::{QueuePosition, Turn};
 use licensing::time::Span;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep_until};
@@ -46,7 +46,7 @@ pub(crate) struct Queued {
 }
 
 impl Queued {
-    pub(crate) fn of(secret: &SessionId, place: Place) -> Self {
+    pub(crate) fn of(secret: &SessionId, place: QueuePosition) -> Self {
         Self {
             ticket: secret.reveal(),
             place: place.into(),
@@ -66,8 +66,8 @@ pub(crate) struct QueuePlace {
     retry_after: Option<u64>,
 }
 
-impl From<Place> for QueuePlace {
-    fn from(place: Place) -> Self {
+impl From<QueuePosition> for QueuePlace {
+    fn from(place: QueuePosition) -> Self {
         Self {
             position: place.position,
             ready: place.is_ready,
@@ -91,7 +91,7 @@ pub(crate) struct WaitRequest {
 
 /// A ticket as this node's ledger shows it.
 struct Seen {
-    place: Place,
+    place: QueuePosition,
     /// The time until the log must note that its client still waits: as often as for a heartbeat.
     keep_in: Span,
     /// The time from then until it lapses.
@@ -187,10 +187,10 @@ async fn keep(api: &Api, hash: &SessionHash) -> Result<Seen, ApiError> {
 async fn hold(
     api: &Api,
     hash: &SessionHash,
-    mut place: Place,
+    mut place: QueuePosition,
     known: Option<u32>,
     end: Instant,
-) -> Result<Place, ApiError> {
+) -> Result<QueuePosition, ApiError> {
     let (known, mut stopping) = (known.unwrap_or(place.position), api.config().stopping.clone());
     loop {
         let look_at = end.min(Instant::now() + REPORT_AFTER_MIN.max(REPORT_PER_PLACE * place.position));

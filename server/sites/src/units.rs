@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use licensing::catalogue::License;
 use licensing::ledger::Ledger;
-use licensing::sharing::{Counting, Feature, Unit, UnitTerms};
+use licensing::sharing::{CountedFeature, Counting, Unit, UnitTerms};
 use trust::{GrantedFeature, GrantedUnit, GrantedUnits};
 
 /// The units of a vendor's license, with its own amounts. Additions are not part of them: a site could not end them.
@@ -23,7 +23,7 @@ pub(crate) fn to_claims(terms: &UnitTerms) -> Option<GrantedUnits> {
         amount: unit.amount,
         adds_up: unit.counting == Counting::Sum,
     };
-    let feature = |feature: &Feature| GrantedFeature {
+    let feature = |feature: &CountedFeature| GrantedFeature {
         unit: feature.unit.to_string(),
         cost: feature.cost,
     };
@@ -39,7 +39,7 @@ pub(crate) fn from_claims(granted: &GrantedUnits) -> UnitTerms {
         amount: unit.amount,
         counting: if unit.adds_up { Counting::Sum } else { Counting::Largest },
     };
-    let feature = |feature: &GrantedFeature| Feature {
+    let feature = |feature: &GrantedFeature| CountedFeature {
         unit: feature.unit.as_str().into(),
         cost: feature.cost,
     };

@@ -139,7 +139,7 @@ impl Ledger {
         if terms.trial().is_some() || terms.dates.waiting_term().is_some() {
             self.check_trial(terms, presented.ends_at.map(|end| end.after(terms.dates.late)))?;
         }
-        self.check_free_seat(terms, None)
+        self.find_free_activation(terms, None)
     }
 
     /// Whether an activation was made in a part of the history that an epoch has lost. Any other missing one has ended.

@@ -140,7 +140,7 @@ impl Ledger {
     }
 
     /// Stores a contact of an activated machine, if anything must be stored.
-    pub(crate) fn hear(&mut self, license: LicenseId, no: ActivationNo, contact: Contact<'_>) {
+    pub(crate) fn record_contact(&mut self, license: LicenseId, no: ActivationNo, contact: Contact<'_>) {
         let terms = self.catalogue.known_terms(license);
         let is_trial = terms.trial().is_some();
         let row = self.activations.get(license, no);
@@ -183,7 +183,7 @@ impl Ledger {
 
     /// Stores a contact and returns the permit for it.
     pub(crate) fn renew_permit(&mut self, license: LicenseId, no: ActivationNo, contact: Contact<'_>) -> Box<Permit> {
-        self.hear(license, no, contact);
+        self.record_contact(license, no, contact);
         let row = self
             .activations
             .get(license, no)

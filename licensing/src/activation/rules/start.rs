@@ -10,7 +10,7 @@ use crate::id::{ActivationNo, LicenseId, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
 use crate::seat::rules::acquire::Claim;
-use crate::seat::rules::machine::Place;
+use crate::seat::rules::machine::Placement;
 use crate::seat::{Asked, EndCause};
 use crate::time::{At, SessionTime};
 
@@ -44,7 +44,7 @@ impl Ledger {
             return Err(Rejection::FingerprintNotAllowed);
         }
         let Some(own) = self.activation_of(terms.license.id, asked.into()) else {
-            return self.check_free_seat(terms, asked.permit.and_then(|permit| permit.replaces));
+            return self.find_free_activation(terms, asked.permit.and_then(|permit| permit.replaces));
         };
         self.check_may_run(terms, own)?;
         if asked.permit.is_none() {
@@ -80,7 +80,11 @@ impl Ledger {
     }
 
     /// Finds a seat for a machine that holds none.
-    pub(crate) fn check_free_seat(&self, terms: Terms<'_>, replaces: Option<ActivationNo>) -> Result<Seat, Rejection> {
+    pub(crate) fn find_free_activation(
+        &self,
+        terms: Terms<'_>,
+        replaces: Option<ActivationNo>,
+    ) -> Result<Seat, Rejection> {
         let license = terms.license.id;
         let (in_use, limit) = (self.activations.count(license), terms.limit());
         if terms.trial().is_some() && in_use >= limit {
@@ -115,7 +119,7 @@ impl Ledger {
         if asked.permit.is_some() {
             return Outcome::Permitted(self.renew_permit(license, no, contact));
         }
-        self.hear(license, no, contact);
+        self.record_contact(license, no, contact);
         let claim = self.claim_on(no, asked);
         Outcome::Granted(self.take_seat(actor, asked.ask, claim, None))
     }
@@ -164,15 +168,15 @@ impl Ledger {
     fn claim_on(&self, no: ActivationNo, asked: Asked<'_>) -> Claim {
         let own = self.sessions.of_holder(asked.ask.license, no.holder());
         Claim {
-            place: Place::of(no.holder()),
+            place: Placement::of(no.holder()),
             replaced: asked.ask.replaces.filter(|session| own.contains(session)),
         }
     }
 
     /// A heartbeat is a contact of the session's machine. The session ends if that may not run.
-    pub(crate) fn hear_session(&mut self, actor: Actor, session: SessionNo) -> Result<(), Rejection> {
+    pub(crate) fn record_heartbeat_contact(&mut self, actor: Actor, session: SessionNo) -> Result<(), Rejection> {
         let live = self.sessions.live.get(session);
-        let Some(row) = live.and_then(|live| self.activations.below(live.license, live.holder)) else {
+        let Some(row) = live.and_then(|live| self.activations.of_holder(live.license, live.holder)) else {
             return Ok(());
         };
         let (license, no, fingerprint) = (row.license, row.no, row.fingerprint);
@@ -184,7 +188,7 @@ impl Ledger {
                     client: None,
                     return_hash: None,
                 };
-                self.hear(license, no, contact);
+                self.record_contact(license, no, contact);
                 Ok(())
             }
             Err(expired @ Rejection::LicenseExpired { .. }) => {

@@ -182,7 +182,7 @@ pub enum Deactivation {
     KeyReplaced,
     /// The license moved to a plan with floating seats.
     PlanChanged,
-    /// Its trial had ended, and a new one needed the room.
+    /// Its trial had ended, and a new one needed its seat.
     TrialDropped,
 }
 

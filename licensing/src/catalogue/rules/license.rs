@@ -19,7 +19,7 @@ impl Ledger {
         validate::key_hint(&create.key_hint)?;
         validate::optional(create.seats.as_ref(), |seats| validate::seats("seats", *seats))?;
         validate::license_dates(starts_at, create.expires_at)?;
-        validate::entitlements(&create.entitlements, self.token_room())?;
+        validate::entitlements(&create.entitlements, self.token_limits())?;
         let plan = self.catalogue.plans.get(create.plan).ok_or(not_found(Kind::Plan))?;
         if !self.catalogue.customers.contains(create.customer) {
             return Err(not_found(Kind::Customer));
@@ -67,7 +67,7 @@ impl Ledger {
             validate::seats("seats", *seats)
         })?;
         validate::optional(update.entitlements.as_ref(), |own| {
-            validate::entitlements(own, self.token_room())
+            validate::entitlements(own, self.token_limits())
         })?;
         let mut license = self.standing_license(update.id)?;
         check_version(Kind::License, update.if_version, license.version)?;
@@ -223,7 +223,7 @@ impl Ledger {
             .ok_or(not_found(Kind::Product))?;
         let codes = product.code.len() + plan.code.len();
         validate::token_text(
-            self.token_room(),
+            self.token_limits(),
             codes,
             validate::plan_bytes(&plan.terms.entitlements),
             validate::own_bytes(own),

@@ -11,7 +11,7 @@ impl Ledger {
     pub(crate) fn create_plan(&mut self, create: &CreatePlan) -> Result<Outcome, Rejection> {
         validate::code(&create.code)?;
         validate::text("name", &create.name)?;
-        validate::terms(&create.terms, self.token_room())?;
+        validate::terms(&create.terms, self.token_limits())?;
         let product = self
             .catalogue
             .products
@@ -19,7 +19,7 @@ impl Ledger {
             .ok_or(not_found(Kind::Product))?;
         let codes = product.code.len() + create.code.len();
         validate::token_text(
-            self.token_room(),
+            self.token_limits(),
             codes,
             validate::plan_bytes(&create.terms.entitlements),
             0,
@@ -59,7 +59,9 @@ impl Ledger {
     /// New terms end no session and free no seat: they apply from each session's next heartbeat.
     pub(crate) fn change_plan(&mut self, update: &UpdatePlan) -> Result<Outcome, Rejection> {
         validate::optional(update.name.as_deref(), |name| validate::text("name", name))?;
-        validate::optional(update.terms.as_ref(), |terms| validate::terms(terms, self.token_room()))?;
+        validate::optional(update.terms.as_ref(), |terms| {
+            validate::terms(terms, self.token_limits())
+        })?;
         let mut plan = self
             .catalogue
             .plans
@@ -75,7 +77,12 @@ impl Ledger {
                 .ok_or(not_found(Kind::Product))?;
             let codes = product.code.len() + plan.code.len();
             let own = self.catalogue.own_entitlement_bytes_max(plan.id);
-            validate::token_text(self.token_room(), codes, validate::plan_bytes(&terms.entitlements), own)?;
+            validate::token_text(
+                self.token_limits(),
+                codes,
+                validate::plan_bytes(&terms.entitlements),
+                own,
+            )?;
             plan.terms = terms.clone();
         }
         plan.name = update.name.clone().unwrap_or(plan.name);

@@ -1,7 +1,7 @@
 //! Reading the catalogue. Lists are in key order and start after a given key, for pagination.
 
 use crate::catalogue::{
-    Branding, Customer, Dates, ExtraSeats, License, Plan, PreviousKey, Product, SeatLimit, TokenRoom,
+    Branding, Customer, Dates, ExtraSeats, License, Plan, PreviousKey, Product, SeatLimit, TokenLimits,
 };
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::ledger::Ledger;
@@ -126,15 +126,15 @@ impl Ledger {
     /// Whether clients without permits accept the token of a license.
     pub fn fits_small_token(&self, license: LicenseId) -> bool {
         let terms = self.catalogue.terms(license);
-        terms.is_none_or(|terms| TokenRoom::SMALL.holds(&terms.product.code, &terms.plan.code, terms.entitlements))
+        terms.is_none_or(|terms| TokenLimits::SMALL.holds(&terms.product.code, &terms.plan.code, terms.entitlements))
     }
 
-    /// The room that the cluster version allows.
-    pub fn token_room(&self) -> TokenRoom {
+    /// The limits of the cluster version.
+    pub fn token_limits(&self) -> TokenLimits {
         if self.has_reached(ClusterVersion::V3) {
-            TokenRoom::LARGE
+            TokenLimits::LARGE
         } else {
-            TokenRoom::SMALL
+            TokenLimits::SMALL
         }
     }
 }

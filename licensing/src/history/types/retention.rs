@@ -12,7 +12,7 @@ pub const SESSION_DAYS_MIN: u32 = 7;
 pub const USAGE_DAYS_MIN: u32 = 31;
 
 /// The maximum retention in days, if it is not forever.
-pub const DAYS_MAX: u32 = 36_500;
+pub const RETENTION_DAYS_MAX: u32 = 36_500;
 
 /// How long nothing is deleted after the setting was changed, and after the clock went forward by more than
 /// [`CLOCK_STEP_MAX`]. Deletion is permanent, so there must be time to notice a mistake.

@@ -56,7 +56,7 @@ impl Ledger {
         };
         self.check_other_loans(borrow, claim.place.holder)?;
         let demand = self.demand(terms, wants, Some(borrow.until.since(self.meta.at)))?;
-        self.check_room(
+        self.check_free_seat(
             terms,
             claim,
             self.sessions.of_holder(borrow.license, claim.place.holder).len(),

@@ -37,7 +37,7 @@ const fn is_within_limit(before: u32, after: u32, limit: u32) -> bool {
 }
 
 /// NeverExpiredEarly: a session ends only by a release or replacement, by an operator, by its license, by unassigning
-/// its seat, together with its key or its activation, by a grant without room for it, by a change of its license's
+/// its seat, together with its key or its activation, by a grant without a seat for it, by a change of its license's
 /// kind, or at its deadline.
 pub(crate) fn never_expired_early(step: Step<'_>) -> Verdict {
     for (no, session) in &step.before.sessions {
@@ -45,13 +45,13 @@ pub(crate) fn never_expired_early(step: Step<'_>) -> Verdict {
             continue;
         }
         let cause = step.after.ended_session(*no).map(|ended| &ended.cause);
-        let below = step.after.activations.below(session.license, session.holder);
+        let activation = step.after.activations.of_holder(session.license, session.holder);
         let is_floating = step.after.activation_terms_of(session.license).is_none();
         let was_floating = step.before.licenses[&session.license].is_floating;
         let is_lawful = match (cause, &step.proposal.command) {
             (Some(EndCause::Replaced), _) if is_floating != was_floating => true,
             (Some(EndCause::Revoked { .. }), _)
-                if !is_floating && below.is_none_or(|row| is_stopped(step.after, row)) =>
+                if !is_floating && activation.is_none_or(|row| is_stopped(step.after, row)) =>
             {
                 true
             }
@@ -80,7 +80,7 @@ pub(crate) fn never_expired_early(step: Step<'_>) -> Verdict {
             }
             (Some(EndCause::Revoked { .. }), command) if command.installs_grant() => {
                 let allotment = step.after.site().and_then(|site| site.allotment_of(session.license));
-                let has_seat = below.is_some_and(|row| !is_beyond_seats(step.after, row))
+                let has_seat = activation.is_some_and(|row| !is_beyond_seats(step.after, row))
                     && is_usable(step.after, session.license);
                 allotment.is_none_or(|full| !has_seat && full.sum(|pool| holders(step.after, pool)) == full.limit)
                     || is_beyond_granted_units(step, session.license, *no)
@@ -89,7 +89,7 @@ pub(crate) fn never_expired_early(step: Step<'_>) -> Verdict {
                 command.acquire().is_some_and(|asked| asked.ask.replaces == Some(*no))
             }
             (Some(EndCause::LicenseEnded), _) => {
-                let trial_end = below.and_then(|row| row.trial_ends_at);
+                let trial_end = activation.and_then(|row| row.trial_ends_at);
                 !is_usable(step.after, session.license) || trial_end.is_some_and(|end| end <= step.after.at())
             }
             _ => false,

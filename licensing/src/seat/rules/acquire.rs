@@ -15,7 +15,7 @@ use crate::id::{HolderKey, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Allowance, Outcome, Rejection};
 use crate::people::SessionUser;
-use crate::seat::rules::machine::Place;
+use crate::seat::rules::machine::Placement;
 use crate::seat::{Acquire, AcquireByUser, Asked, ClientInfo, EndCause, Session, SessionState, Until};
 use crate::sharing::rules::admit::Shared;
 use crate::validate;
@@ -23,7 +23,7 @@ use crate::validate;
 /// Where an acquire is counted, and the session that it replaces.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Claim {
-    pub(crate) place: Place,
+    pub(crate) place: Placement,
     pub(crate) replaced: Option<SessionNo>,
 }
 
@@ -92,7 +92,7 @@ impl Ledger {
             mark,
             ..
         } = asked;
-        if self.activations.below(session.license, session.holder).is_some() {
+        if self.activations.of_holder(session.license, session.holder).is_some() {
             return (session.license, session.fingerprint) == (ask.license, ask.fingerprint);
         }
         let holders = [
@@ -127,7 +127,7 @@ impl Ledger {
         let sessions = self.sessions.of_holder(license, claim.place.holder).len();
         let seats = self
             .check_holder_limit(terms, claim, sessions)
-            .and_then(|()| self.check_room(terms, claim, sessions));
+            .and_then(|()| self.check_free_seat(terms, claim, sessions));
         match self.demand(terms, asked.wants, None)? {
             Some(demand) => Ok(Admitted::Shared(
                 claim,
@@ -138,7 +138,7 @@ impl Ledger {
     }
 
     /// Rejects a holder with this many sessions if it needs a seat and none is free.
-    pub(crate) fn check_room(&self, terms: Terms<'_>, claim: Claim, sessions: usize) -> Result<(), Rejection> {
+    pub(crate) fn check_free_seat(&self, terms: Terms<'_>, claim: Claim, sessions: usize) -> Result<(), Rejection> {
         // All sessions of a holder share its seat, and a replaced session passes its seat on to the new one.
         if sessions == 0 {
             self.check_seat_limit(terms)?;
@@ -169,7 +169,7 @@ impl Ledger {
     }
 
     /// Where a plan counts an acquire; `None` if it counts by something that no token verified.
-    fn place(&self, policy: HolderPolicy, asked: Asked<'_>) -> Option<Place> {
+    fn place(&self, policy: HolderPolicy, asked: Asked<'_>) -> Option<Placement> {
         let (ask, hardware) = (asked.ask, asked.holder(policy)?);
         Some(match asked.mark.and_then(|mark| mark.counted(policy)) {
             Some(mark) => self.place_with_mark(ask.license, hardware, mark),
@@ -281,8 +281,8 @@ impl Ledger {
         self.end_ghost(license, claim.place.ghost);
         let terms = self.catalogue.known_terms(license);
         let ends_at = terms.usable_until();
-        let below = self.activations.below(license, claim.place.holder);
-        let until = until.unwrap_or_else(|| Until::of_session(terms, below, self.meta.at, self.meta.session_time));
+        let activation = self.activations.of_holder(license, claim.place.holder);
+        let until = until.unwrap_or_else(|| Until::of_session(terms, activation, self.meta.at, self.meta.session_time));
         let session = Session {
             no: SessionNo::new(self.meta.seq.get()),
             hash: ask.session,
@@ -299,9 +299,9 @@ impl Ledger {
         self.keep_mark(license, claim.place);
         let in_use = self.sessions.seats(license);
         let terms = self.catalogue.known_terms(license);
-        let below = self.activations.below(license, claim.place.holder);
+        let activation = self.activations.of_holder(license, claim.place.holder);
         debug_assert!(in_use <= held_before.max(terms.limit()), "NeverOversold");
-        let allowance = allowance(&session, terms, below, until, self.seats_in_use(license));
+        let allowance = allowance(&session, terms, activation, until, self.seats_in_use(license));
         self.hours.raise_peak(license, hour, in_use);
         self.hours.count(license, hour, Counted::Allowance);
         let (no, session) = (allowance.session, allowance.hash.public());
@@ -348,7 +348,7 @@ impl Ledger {
 pub(crate) fn allowance(
     session: &Session,
     terms: Terms<'_>,
-    below: Option<&Activation>,
+    activation: Option<&Activation>,
     until: Until,
     in_use: u32,
 ) -> Box<Allowance> {
@@ -367,7 +367,7 @@ pub(crate) fn allowance(
         grace: plan.terms.grace,
         offline: plan.terms.offline,
         heartbeat: plan.terms.heartbeat,
-        license_until: below.map_or(terms.license.expires_at, |row| terms.ends_for(row)),
+        license_until: activation.map_or(terms.license.expires_at, |row| terms.ends_for(row)),
         seats: terms.seats(),
         in_use,
         entitlements: Arc::clone(terms.entitlements),

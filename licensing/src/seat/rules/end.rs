@@ -25,7 +25,7 @@ impl Ledger {
             forget_at = forget_at.max(now.after(until.since(at)));
         }
         let is_last = self.sessions.of_holder(license, session.holder).is_empty();
-        let keeps_seat = self.activations.below(license, session.holder).is_some();
+        let keeps_seat = self.activations.of_holder(license, session.holder).is_some();
         if cause == EndCause::Expired && session.grace_until > at && is_last && !keeps_seat {
             let grace_until = session.grace_until;
             self.ghosts.add(Ghost {

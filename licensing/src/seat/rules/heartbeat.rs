@@ -45,20 +45,20 @@ impl Ledger {
             self.end_session(actor, no, EndCause::LicenseEnded);
             return Err(rejection);
         }
-        let mut below = None;
+        let mut activation = None;
         if terms.activation.is_some() {
-            self.hear_session(actor, no)?;
+            self.record_heartbeat_contact(actor, no)?;
             terms = self.catalogue.known_terms(license);
             let holder = self.sessions.live.get(no).map(|session| session.holder);
-            below = holder.and_then(|holder| self.activations.below(license, holder));
+            activation = holder.and_then(|holder| self.activations.of_holder(license, holder));
         }
-        let until = Until::of_session(terms, below, at, self.meta.session_time);
+        let until = Until::of_session(terms, activation, at, self.meta.session_time);
         let session = self
             .sessions
             .renew(no, at, until)
             .expect("the caller has seen that it is live");
-        let in_use = below.map_or(in_use, |_| self.activations.count(license));
-        let allowance = allowance(session, terms, below, until, in_use);
+        let in_use = activation.map_or(in_use, |_| self.activations.count(license));
+        let allowance = allowance(session, terms, activation, until, in_use);
         self.count(license, Counted::Renewal);
         Ok(allowance)
     }

@@ -8,7 +8,7 @@ use crate::seat::SessionMachine;
 
 /// Where a request belongs.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Place {
+pub(crate) struct Placement {
     /// The holder that it is counted for.
     pub(crate) holder: HolderKey,
     /// The holder whose ghost, if it has one, is this machine.
@@ -19,7 +19,7 @@ pub(crate) struct Place {
     mark: Option<HolderKey>,
 }
 
-impl Place {
+impl Placement {
     /// The place of a holder that needs no mark.
     pub(crate) const fn of(holder: HolderKey) -> Self {
         Self {
@@ -33,7 +33,7 @@ impl Place {
 
 impl Ledger {
     /// The place of a request with a mark.
-    pub(crate) fn place_with_mark(&self, license: LicenseId, hardware: HolderKey, mark: HolderKey) -> Place {
+    pub(crate) fn place_with_mark(&self, license: LicenseId, hardware: HolderKey, mark: HolderKey) -> Placement {
         let newest = self.machines.live(license, mark).next();
         let holder = newest.and_then(|no| self.session(no)).map(|session| session.holder);
         let unmarked = || self.is_live_without_mark(license, hardware).then_some(hardware);
@@ -42,7 +42,7 @@ impl Ledger {
             let ghost = self.ghosts.get(license, hardware)?;
             (!self.machines.rows.contains(ghost.session)).then_some(hardware)
         };
-        Place {
+        Placement {
             holder,
             ghost: self.ghost_with(license, mark).or_else(unmarked_ghost).unwrap_or(holder),
             hardware,
@@ -57,7 +57,7 @@ impl Ledger {
         license: LicenseId,
         hardware: HolderKey,
         continues: Option<SessionNo>,
-    ) -> Place {
+    ) -> Placement {
         let previous = continues
             .and_then(|no| self.machines.rows.get(no))
             .filter(|machine| (machine.license, machine.hardware) == (license, hardware))
@@ -71,7 +71,7 @@ impl Ledger {
         // A request that joins a seat is no sign that the ghost of a clone has returned.
         let is_new =
             || self.sessions.of_holder(license, holder).is_empty() && self.ghosts.get(license, holder).is_none();
-        Place {
+        Placement {
             holder,
             ghost: self
                 .ghost_with(license, hardware)
@@ -83,16 +83,16 @@ impl Ledger {
     }
 
     /// The place of a request of which only the holder is known.
-    pub(crate) fn place_of_holder(&self, license: LicenseId, holder: HolderKey) -> Place {
-        Place {
+    pub(crate) fn place_of_holder(&self, license: LicenseId, holder: HolderKey) -> Placement {
+        Placement {
             ghost: self.ghost_with(license, holder).unwrap_or(holder),
-            ..Place::of(holder)
+            ..Placement::of(holder)
         }
     }
 
     /// Stores the machine of a new session. If its holder had no mark, the other sessions get the mark too, so that it
     /// outlasts this one.
-    pub(crate) fn keep_mark(&mut self, license: LicenseId, place: Place) {
+    pub(crate) fn keep_mark(&mut self, license: LicenseId, place: Placement) {
         let Some(mark) = place.mark else { return };
         for &session in self.sessions.of_holder(license, place.holder).iter().rev() {
             if self.machines.rows.contains(session) {

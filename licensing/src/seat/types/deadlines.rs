@@ -47,8 +47,8 @@ impl Until {
     }
 
     /// Like [`Self::of`], for a license. On top of an activation, they never outlast what a permit would allow.
-    pub(crate) fn of_session(terms: Terms<'_>, below: Option<&Activation>, at: At, now: SessionTime) -> Self {
-        let end = below.map_or(terms.usable_until(), |row| terms.runs_until(row, at));
+    pub(crate) fn of_session(terms: Terms<'_>, activation: Option<&Activation>, at: At, now: SessionTime) -> Self {
+        let end = activation.map_or(terms.usable_until(), |row| terms.runs_until(row, at));
         Self::of(&terms.plan.terms, end, at, now)
     }
 

@@ -161,7 +161,7 @@ impl Shares {
         }
     }
 
-    pub(crate) fn saver(&self) -> Option<&Ticket> {
+    pub(crate) fn blocking_ticket(&self) -> Option<&Ticket> {
         self.tickets.iter().find(|ticket| ticket.turn == Turn::Saving)
     }
 
@@ -194,13 +194,15 @@ impl Shares {
     }
 
     /// The limits that a wish exceeds on top of `used`, and beside what is saved for a ticket.
-    pub(crate) fn excesses(&self, used: &Sums, wish: Wish<'_>, saver: Option<&Ticket>) -> Vec<Excess> {
+    pub(crate) fn excesses(&self, used: &Sums, wish: Wish<'_>, blocking_ticket: Option<&Ticket>) -> Vec<Excess> {
         let growth = self.growth(wish);
         let change = |before: &Sums| self.exceeded(before, &before.clone().with(&growth, |count| count));
-        let Some(saver) = saver else { return change(used) };
+        let Some(blocking_ticket) = blocking_ticket else {
+            return change(used);
+        };
         // What is saved keeps nobody from their own reservation.
         let is_use = |excess: &Excess| matches!(excess, Excess::Use(_));
-        let beside = change(&self.with_share(used.clone(), saver)).into_iter();
+        let beside = change(&self.with_share(used.clone(), blocking_ticket)).into_iter();
         let real = change(used).into_iter().filter(is_use);
         beside.filter(|excess| !is_use(excess)).chain(real).collect()
     }
@@ -262,10 +264,10 @@ impl Shares {
     }
 
     /// Whether a wish extends or replaces a session from before the saving for a ticket.
-    pub(crate) fn is_exempt(&self, wish: Wish<'_>, saver: &Ticket) -> bool {
+    pub(crate) fn is_exempt(&self, wish: Wish<'_>, blocking_ticket: &Ticket) -> bool {
         self.uses.iter().any(|(no, one)| {
             let is_continued = Some(*no) == wish.replaces || (one.holder, one.tenure) == (wish.holder, Tenure::Session);
-            is_continued && saver.saved_since.is_some_and(|since| no.get() < since.get())
+            is_continued && blocking_ticket.saved_since.is_some_and(|since| no.get() < since.get())
         })
     }
 }

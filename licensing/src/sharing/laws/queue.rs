@@ -89,15 +89,15 @@ pub(crate) fn set_aside_is_kept(step: Step<'_>) -> Verdict {
 pub(crate) fn first_ticket_not_overtaken(step: Step<'_>) -> Verdict {
     let law = "FirstTicketNotOvertaken";
     if let Some((shares, wish, own)) = grant_beside_queue(step).filter(|(.., own)| !own.is_some_and(Ticket::is_ready)) {
-        let saver = binding_saver(shares, wish, own, may_wait(step));
-        let holds = saver.is_none()
+        let blocking_ticket = binding_saver(shares, wish, own, may_wait(step));
+        let holds = blocking_ticket.is_none()
             || shares
-                .excesses(&shares.held_and_aside(|_| true), wish, saver)
+                .excesses(&shares.held_and_aside(|_| true), wish, blocking_ticket)
                 .is_empty();
         require(law, holds, || format!("{wish:?} was granted of {shares:?}"))?;
     }
     for (license, shares) in served_queues(step.after) {
-        let (used, saver) = (shares.held_and_aside(|_| true), shares.saver());
+        let (used, blocking_ticket) = (shares.held_and_aside(|_| true), shares.blocking_ticket());
         let alone = shares.alone(step.after, license);
         let is_within_reach = |ticket: &Ticket| alone.fits_beside(ticket.into(), |one| one.tenure != Tenure::Session);
         let is_short = |excesses: Vec<Excess>| {
@@ -109,9 +109,14 @@ pub(crate) fn first_ticket_not_overtaken(step: Step<'_>) -> Verdict {
                 Turn::Saving => {
                     let at_once = shares.excesses(&shares.held(), ticket.into(), None);
                     let is_stopped = at_once.iter().any(|excess| matches!(excess, Excess::Maximum(_)));
-                    saver == Some(ticket) && ticket.patient_until.is_none() && is_within_reach(ticket) && !is_stopped
+                    blocking_ticket == Some(ticket)
+                        && ticket.patient_until.is_none()
+                        && is_within_reach(ticket)
+                        && !is_stopped
                 }
-                Turn::Waiting if ticket.patient_until.is_none() && saver.is_none_or(|it| ticket.rank() < it.rank()) => {
+                Turn::Waiting
+                    if ticket.patient_until.is_none() && blocking_ticket.is_none_or(|it| ticket.rank() < it.rank()) =>
+                {
                     let is_due = is_short(shares.excesses(&used, ticket.into(), None)) && is_within_reach(ticket);
                     !(is_due && has_plain_seat(step.after, license, &shares, ticket))
                 }
@@ -136,8 +141,8 @@ pub(crate) fn no_fitting_ticket_waits(step: Step<'_>) -> Verdict {
             let holds = match ticket.turn {
                 _ if shares.swaps_reservations(wish) => true,
                 Turn::Waiting | Turn::Saving => {
-                    let saver = binding_saver(&shares, wish, Some(ticket), true);
-                    let fits = shares.excesses(&used, wish, saver).is_empty();
+                    let blocking_ticket = binding_saver(&shares, wish, Some(ticket), true);
+                    let fits = shares.excesses(&used, wish, blocking_ticket).is_empty();
                     let is_possible = fits || alone.fits_beside(wish, |_| false);
                     is_possible && !(fits && has_plain_seat(step.after, license, &shares, ticket))
                 }
@@ -173,10 +178,10 @@ pub(crate) fn binding_saver<'a>(
         Reverse(wish.demand.priority),
         own.map_or(TicketNo::new(u64::MAX), |own| own.no),
     );
-    shares.saver().filter(|saver| {
-        let is_ahead = (may_wait || own.is_some()) && rank < saver.rank();
-        let has_turn = own.is_some_and(|own| own.no == saver.no || own.is_ready());
-        !is_ahead && !has_turn && !shares.is_exempt(wish, saver)
+    shares.blocking_ticket().filter(|blocking_ticket| {
+        let is_ahead = (may_wait || own.is_some()) && rank < blocking_ticket.rank();
+        let has_turn = own.is_some_and(|own| own.no == blocking_ticket.no || own.is_ready());
+        !is_ahead && !has_turn && !shares.is_exempt(wish, blocking_ticket)
     })
 }
 
@@ -186,14 +191,14 @@ fn has_overtaken(step: Step<'_>, shares: &Shares, ticket: &Ticket) -> bool {
         return false;
     };
     let was_ready = |new: &Ticket| before.tickets.iter().any(|old| old.no == new.no && old.is_ready());
-    let saver = shares.saver().filter(|saver| {
-        let was_saving = before.saver().is_some_and(|old| old.no == saver.no);
-        was_saving && saver.rank() < ticket.rank() && !shares.is_exempt(ticket.into(), saver)
+    let blocking_ticket = shares.blocking_ticket().filter(|blocking_ticket| {
+        let was_saving = before.blocking_ticket().is_some_and(|old| old.no == blocking_ticket.no);
+        was_saving && blocking_ticket.rank() < ticket.rank() && !shares.is_exempt(ticket.into(), blocking_ticket)
     });
     let is_served_once = step.proposal.command == Command::Tick || is_quiet(step, ticket.license);
-    is_served_once && saver.is_some() && !was_ready(ticket) && {
+    is_served_once && blocking_ticket.is_some() && !was_ready(ticket) && {
         let used = shares.held_and_aside(|other| other.rank() < ticket.rank());
-        !shares.excesses(&used, ticket.into(), saver).is_empty()
+        !shares.excesses(&used, ticket.into(), blocking_ticket).is_empty()
     }
 }
 

@@ -9,9 +9,9 @@ use crate::outcome::{Kind, Rejection};
 use crate::reject::not_found;
 use crate::seat::rules::acquire::Claim;
 use crate::seat::{Asked, Wants};
+use crate::sharing::rules::capacity::{Candidate, Capacity};
 use crate::sharing::rules::demand::{charges, check_no_use, ruled, ruling};
 use crate::sharing::rules::read::RuleTest;
-use crate::sharing::rules::room::{Candidate, Room};
 use crate::sharing::state::rulebooks::Rulebook;
 use crate::sharing::{Counter, Counts, Demand, Facts, Rules, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, Tenure, Ticket};
 
@@ -97,13 +97,13 @@ impl Ledger {
     }
 
     /// The license with all that is set aside, except for one ticket.
-    pub(crate) fn room<'a>(&'a self, terms: Terms<'a>, except: Option<TicketNo>) -> Room<'a> {
-        let mut room = Room::now(self, terms);
+    pub(crate) fn capacity<'a>(&'a self, terms: Terms<'a>, except: Option<TicketNo>) -> Capacity<'a> {
+        let mut capacity = Capacity::now(self, terms);
         let ready = self.sharing.queues.ready(terms.license.id);
         for ticket in ready.filter(|ticket| Some(ticket.no) != except) {
-            room.set_aside(ticket.into());
+            capacity.set_aside(ticket.into());
         }
-        room
+        capacity
     }
 
     /// Rejects a request that does not fit beside the queue. Only a request that waits has a place in its order.
@@ -119,15 +119,15 @@ impl Ledger {
             Reverse(candidate.demand.priority),
             no.unwrap_or(TicketNo::new(u64::MAX)),
         );
-        let is_bound_by = |saver: &&Ticket| {
-            let is_ahead = (may_wait || ticket.is_some()) && rank < saver.rank();
-            let has_turn = Some(saver.no) == no || ticket.is_some_and(Ticket::is_ready);
-            !is_ahead && !has_turn && !self.continues_from_before(license, candidate, saver.saved_since)
+        let is_bound_by = |blocking_ticket: &&Ticket| {
+            let is_ahead = (may_wait || ticket.is_some()) && rank < blocking_ticket.rank();
+            let has_turn = Some(blocking_ticket.no) == no || ticket.is_some_and(Ticket::is_ready);
+            !is_ahead && !has_turn && !self.continues_from_before(license, candidate, blocking_ticket.saved_since)
         };
-        let saver = self.sharing.queues.saving(license).filter(is_bound_by);
-        let room = self.room(terms, no);
-        room.check(candidate, saver.map(Into::into))?;
-        room.check_places(candidate.holder, || self.places_left(terms, candidate.holder))
+        let blocking_ticket = self.sharing.queues.saving(license).filter(is_bound_by);
+        let capacity = self.capacity(terms, no);
+        capacity.check(candidate, blocking_ticket.map(Into::into))?;
+        capacity.check_places(candidate.holder, || self.places_left(terms, candidate.holder))
     }
 
     /// How many new holders the seats and the limit on ghosts admit, of the license and of its site. A holder's own
@@ -182,7 +182,7 @@ impl Ledger {
         if let Rejection::SeatLimitReached { limit: 0, .. } = rejection {
             return Err(rejection.clone());
         }
-        let empty = Room::empty(self, terms, self.sharing.rulebooks.of(terms.license.id));
+        let empty = Capacity::empty(self, terms, self.sharing.rulebooks.of(terms.license.id));
         empty.check(candidate, None).map_err(too_large)
     }
 
@@ -239,7 +239,7 @@ impl Ledger {
                 demand: &demand,
                 replaces: None,
             };
-            Room::empty(self, terms, &Rulebook::of(rules))
+            Capacity::empty(self, terms, &Rulebook::of(rules))
                 .check(candidate, None)
                 .map_err(too_large)?;
             Ok(demand)

@@ -9,7 +9,7 @@ use crate::outcome::Rejection;
 use crate::seat::Wants;
 use crate::sharing::{
     COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, Requester, Rules, Ruling,
-    UNITS_MAX, UnitTerms, is_name,
+    UNITS_MAX, UnitTerms, is_unit_name,
 };
 use crate::time::Span;
 use crate::validate::{self, invalid};
@@ -170,7 +170,7 @@ pub(crate) fn validate_counts(field: &str, counts: &Counts) -> Result<(), Reject
 }
 
 pub(crate) fn validate_name(field: &str, name: &str) -> Result<(), Rejection> {
-    if is_name(name) {
+    if is_unit_name(name) {
         return Ok(());
     }
     let problem = "a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`, such as cores";

@@ -8,7 +8,7 @@ use crate::outcome::Allowance;
 use crate::seat::rules::acquire::Claim;
 use crate::seat::{Acquire, EndCause, Session, Until, Wants};
 use crate::sharing::rules::admit::Shared;
-use crate::sharing::rules::room::Room;
+use crate::sharing::rules::capacity::Capacity;
 use crate::sharing::{Counter, Holding, Tenure, UnitUse};
 use crate::time::{At, REMEMBERED_FOR};
 
@@ -29,11 +29,11 @@ impl Ledger {
             ticket,
             ..
         } = shared;
-        let room = Room::now(self, self.catalogue.known_terms(license));
+        let capacity = Capacity::now(self, self.catalogue.known_terms(license));
         demand.charges = demand
             .charges
             .iter()
-            .map(|charge| room.resolved(holder, charge))
+            .map(|charge| capacity.resolved(holder, charge))
             .collect();
         let ticket = ticket.and_then(|no| self.sharing.queues.remove(no));
         if let Some(no) = replaces {

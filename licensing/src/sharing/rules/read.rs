@@ -8,7 +8,9 @@ use crate::id::{LicenseId, PlanId, SessionHash, SessionNo, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::sharing::state::tallies::Bucket;
-use crate::sharing::{Counter, Demand, Holding, Level, LicenseRules, Met, Obstacle, Place, Ticket, Turn, UnitTerms};
+use crate::sharing::{
+    Counter, Demand, Holding, Level, LicenseRules, Met, Obstacle, QueuePosition, Ticket, Turn, UnitTerms,
+};
 
 /// What some rules say about a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -82,12 +84,12 @@ impl Ledger {
         let Some(terms) = self.catalogue.terms(license) else {
             return Vec::new();
         };
-        let (room, saver) = (
-            self.room(terms, None),
+        let (capacity, blocking_ticket) = (
+            self.capacity(terms, None),
             self.sharing.queues.saving(license).map(Into::into),
         );
         let level = |(counter, _)| {
-            let level = room.level(&counter, saver);
+            let level = capacity.level(&counter, blocking_ticket);
             (counter, level)
         };
         self.amounts_of(terms).map(level).collect()
@@ -130,8 +132,8 @@ impl Ledger {
         self.sharing.queues.licenses()
     }
 
-    pub fn place_in_queue(&self, ticket: &Ticket) -> Place {
-        Place {
+    pub fn place_in_queue(&self, ticket: &Ticket) -> QueuePosition {
+        QueuePosition {
             ticket: ticket.no,
             position: self.sharing.queues.position(ticket),
             is_ready: ticket.is_ready(),
@@ -143,10 +145,10 @@ impl Ledger {
         let Some(terms) = self.catalogue.terms(license) else {
             return Vec::new();
         };
-        let (room, saver) = (self.room(terms, None), self.sharing.queues.saving(license));
+        let (capacity, blocking_ticket) = (self.capacity(terms, None), self.sharing.queues.saving(license));
         let obstacle = |ticket: &Ticket| {
-            let saver = saver.filter(|saver| saver.rank() < ticket.rank());
-            match room.check(ticket.into(), saver.map(Into::into)) {
+            let blocking_ticket = blocking_ticket.filter(|blocking_ticket| blocking_ticket.rank() < ticket.rank());
+            match capacity.check(ticket.into(), blocking_ticket.map(Into::into)) {
                 _ if matches!(ticket.turn, Turn::Ready { .. } | Turn::Missed) => None,
                 Err(Rejection::UnitLimitReached { counter, .. }) => Some(Obstacle { counter, rule: None }),
                 Err(Rejection::RuleLimitReached { counter, rule, .. }) => Some(Obstacle {

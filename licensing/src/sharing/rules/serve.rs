@@ -13,7 +13,7 @@ use crate::id::{LicenseId, PlanId, Seq, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::seat::rules::acquire::Claim;
-use crate::sharing::rules::room::{Candidate, Room};
+use crate::sharing::rules::capacity::{Candidate, Capacity};
 use crate::sharing::{Departure, TURN, Ticket, Turn};
 
 impl Ledger {
@@ -67,39 +67,45 @@ impl Ledger {
     /// The tickets whose turn changes; `None` for one that can never fit.
     fn next_turns(&self, terms: Terms<'_>) -> Vec<(TicketNo, Option<Turn>)> {
         let license = terms.license.id;
-        let (mut room, kept) = self.kept_shares(terms);
-        let empty = LazyCell::new(|| Room::empty(self, terms, self.sharing.rulebooks.of(license)));
+        let (mut capacity, kept) = self.kept_shares(terms);
+        let empty = LazyCell::new(|| Capacity::empty(self, terms, self.sharing.rulebooks.of(license)));
         let most = LazyCell::new(|| empty.spare(None));
-        let reach = LazyCell::new(|| Room::within_reach(self, terms));
-        let mut saver: Option<(Candidate<'_>, Seq)> = None;
-        let (mut spare, mut beside_saver) = (room.spare(None), room.spare(None));
+        let reach = LazyCell::new(|| Capacity::within_reach(self, terms));
+        let mut blocking_ticket: Option<(Candidate<'_>, Seq)> = None;
+        let (mut spare, mut beside_blocking) = (capacity.spare(None), capacity.spare(None));
         let mut changes = Vec::new();
         let waits = |ticket: &&Ticket| ticket.turn != Turn::Missed && !kept.contains(&ticket.no);
         for ticket in self.sharing.queues.of(license).filter(waits) {
             let candidate = Candidate::from(ticket);
-            let binding = saver.filter(|(_, since)| !self.continues_from_before(license, candidate, Some(*since)));
-            let is_next_saver = saver.is_none() && ticket.patient_until.is_none();
+            let binding =
+                blocking_ticket.filter(|(_, since)| !self.continues_from_before(license, candidate, Some(*since)));
+            let blocks_next = blocking_ticket.is_none() && ticket.patient_until.is_none();
             let may_save = || {
-                is_next_saver && self.check_ticket_holder(terms, ticket).is_ok() && reach.check(candidate, None).is_ok()
+                blocks_next && self.check_ticket_holder(terms, ticket).is_ok() && reach.check(candidate, None).is_ok()
             };
             let is_short =
-                !is_next_saver && room.lacks(if binding.is_some() { &beside_saver } else { &spare }, candidate);
-            let turn = match (!is_short).then(|| room.check(candidate, binding.map(|(saver, _)| saver))) {
-                Some(Ok(())) if self.check_ticket_seat(terms, &room, ticket).is_ok() => {
-                    room.set_aside(candidate);
+                !blocks_next && capacity.lacks(if binding.is_some() { &beside_blocking } else { &spare }, candidate);
+            let turn = match (!is_short)
+                .then(|| capacity.check(candidate, binding.map(|(blocking_ticket, _)| blocking_ticket)))
+            {
+                Some(Ok(())) if self.check_ticket_seat(terms, &capacity, ticket).is_ok() => {
+                    capacity.set_aside(candidate);
                     Some(Turn::Ready {
                         until: self.meta.session_time.after(TURN),
                     })
                 }
                 None | Some(Err(_)) if !empty.is_possible(&most, candidate) => None,
                 Some(Err(Rejection::UnitLimitReached { .. })) if may_save() => {
-                    saver = Some((candidate, ticket.saved_since.unwrap_or(self.meta.seq)));
+                    blocking_ticket = Some((candidate, ticket.saved_since.unwrap_or(self.meta.seq)));
                     Some(Turn::Saving)
                 }
                 None | Some(_) => Some(Turn::Waiting),
             };
             if matches!(turn, Some(Turn::Ready { .. } | Turn::Saving)) {
-                (spare, beside_saver) = (room.spare(None), room.spare(saver.map(|(saver, _)| saver)));
+                (spare, beside_blocking) = (
+                    capacity.spare(None),
+                    capacity.spare(blocking_ticket.map(|(blocking_ticket, _)| blocking_ticket)),
+                );
             }
             if turn != Some(ticket.turn) {
                 changes.push((ticket.no, turn));
@@ -109,23 +115,23 @@ impl Ledger {
     }
 
     /// The license with the shares that still fit, and their tickets. After a reduction, the last in order wait again.
-    fn kept_shares<'a>(&'a self, terms: Terms<'a>) -> (Room<'a>, BTreeSet<TicketNo>) {
-        let (mut room, mut kept) = (Room::now(self, terms), BTreeSet::new());
+    fn kept_shares<'a>(&'a self, terms: Terms<'a>) -> (Capacity<'a>, BTreeSet<TicketNo>) {
+        let (mut capacity, mut kept) = (Capacity::now(self, terms), BTreeSet::new());
         for ticket in self.sharing.queues.ready(terms.license.id) {
-            if room.check(ticket.into(), None).is_ok() && self.check_ticket_seat(terms, &room, ticket).is_ok() {
-                room.set_aside(ticket.into());
+            if capacity.check(ticket.into(), None).is_ok() && self.check_ticket_seat(terms, &capacity, ticket).is_ok() {
+                capacity.set_aside(ticket.into());
                 kept.insert(ticket.no);
             }
         }
-        (room, kept)
+        (capacity, kept)
     }
 
     /// The checks of a plain seat, for a ticket.
-    fn check_ticket_seat(&self, terms: Terms<'_>, room: &Room<'_>, ticket: &Ticket) -> Result<(), Rejection> {
+    fn check_ticket_seat(&self, terms: Terms<'_>, capacity: &Capacity<'_>, ticket: &Ticket) -> Result<(), Rejection> {
         let (claim, sessions) = self.claim_of(ticket);
         self.check_holder_limit(terms, claim, sessions)?;
-        self.check_room(terms, claim, sessions)?;
-        room.check_places(ticket.holder, || self.places_left(terms, ticket.holder))
+        self.check_free_seat(terms, claim, sessions)?;
+        capacity.check_places(ticket.holder, || self.places_left(terms, ticket.holder))
     }
 
     fn check_ticket_holder(&self, terms: Terms<'_>, ticket: &Ticket) -> Result<(), Rejection> {

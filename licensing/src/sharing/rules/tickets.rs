@@ -124,8 +124,8 @@ impl Ledger {
             ticket.turn = Turn::Missed;
         }
         ticket.patient_until = ticket.patient_until.filter(|until| *until > now);
-        let saver = self.sharing.queues.saving(ticket.license);
-        if has_missed || saver.is_none_or(|saver| ticket.rank() < saver.rank()) {
+        let blocking_ticket = self.sharing.queues.saving(ticket.license);
+        if has_missed || blocking_ticket.is_none_or(|blocking_ticket| ticket.rank() < blocking_ticket.rank()) {
             self.touch_queue(ticket.license);
         }
         self.sharing.queues.put(ticket);

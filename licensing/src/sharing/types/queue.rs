@@ -84,7 +84,7 @@ impl Ticket {
 
 /// The answer to a client that waits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Place {
+pub struct QueuePosition {
     pub ticket: TicketNo,
     /// Its position, from 1.
     pub position: u32,

@@ -21,7 +21,7 @@ pub const COUNT_MAX: u32 = 1_000_000_000;
 pub const NAME_CHARS_MAX: usize = 32;
 
 /// Whether a unit or a counted feature can have this name.
-pub fn is_name(name: &str) -> bool {
+pub fn is_unit_name(name: &str) -> bool {
     let is_name_byte = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'_' | b'-');
     name.starts_with(|first: char| first.is_ascii_lowercase())
         && name.len() <= NAME_CHARS_MAX
@@ -49,7 +49,7 @@ pub struct Unit {
 
 /// A counted feature: a name for so many of a unit.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Feature {
+pub struct CountedFeature {
     pub unit: Arc<str>,
     pub cost: u32,
 }
@@ -58,7 +58,7 @@ pub struct Feature {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnitTerms {
     pub units: BTreeMap<Arc<str>, Unit>,
-    pub features: BTreeMap<Arc<str>, Feature>,
+    pub features: BTreeMap<Arc<str>, CountedFeature>,
     /// What a request is charged if it names nothing; `None` if it is refused.
     pub default_use: Option<Counts>,
 }

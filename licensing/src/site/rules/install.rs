@@ -10,8 +10,8 @@ use crate::activation::rules::kind::validate_terms;
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
 use crate::catalogue::{
-    CreatePlan, CreateProduct, Dates, Entitlements, License, LicenseStatus, Plan, PlanTerms, TokenRoom, UpdateLicense,
-    UpdatePlan,
+    CreatePlan, CreateProduct, Dates, Entitlements, License, LicenseStatus, Plan, PlanTerms, TokenLimits,
+    UpdateLicense, UpdatePlan,
 };
 use crate::command::Command;
 use crate::id::{LicenseId, PlanId, ProductId};
@@ -35,10 +35,10 @@ impl GrantedTerms {
         validate::key_prefix(&self.key_prefix)?;
         validate::code(&plan.code)?;
         validate::text("name", &plan.name)?;
-        validate::terms(terms, TokenRoom::SMALL)?;
+        validate::terms(terms, TokenLimits::SMALL)?;
         validate::license_dates(At::default(), Some(self.ends_at))?;
         validate::token_text(
-            TokenRoom::SMALL,
+            TokenLimits::SMALL,
             product.code.len() + plan.code.len(),
             validate::plan_bytes(&terms.entitlements),
             0,

@@ -9,7 +9,7 @@ use licensing::id::{AdditionNo, TicketNo};
 use licensing::loan::BorrowWith;
 use licensing::outcome::Outcome;
 use licensing::seat::{Acquirer, Detail};
-use licensing::sharing::{ChangeUnits, Counter, Counting, Counts, Effect, Facts, Feature, Group, Network, Per, Rule, Rules, SetPlanUnits, Subject, Unit, UnitChange, UnitTerms};
+use licensing::sharing::{ChangeUnits, Counter, Counting, Counts, Effect, Facts, CountedFeature, Group, Network, Per, Rule, Rules, SetPlanUnits, Subject, Unit, UnitChange, UnitTerms};
 use licensing::site::InstallGrantWithUnits;
 use licensing::time::Span;
 use licensing::write::Write;
@@ -36,9 +36,9 @@ fn unit(amount: u32) -> Unit {
     Unit { amount, counting }
 }
 
-fn feature(unit: &str, cost: u32) -> Feature {
+fn feature(unit: &str, cost: u32) -> CountedFeature {
     let unit = unit.into();
-    Feature { unit, cost }
+    CountedFeature { unit, cost }
 }
 
 /// Eight cores, of which a solver takes two.

@@ -10,8 +10,8 @@ use licensing::loan::BorrowWith;
 use licensing::outcome::Outcome;
 use licensing::seat::Detail;
 use licensing::sharing::{
-    ChangeUnits, Counter, Counting, Counts, Effect, Facts, Feature, Level, Per, Rule, SetPlanUnits, Subject, Turn,
-    Unit, UnitChange, UnitTerms,
+    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Level, Per, Rule, SetPlanUnits, Subject,
+    Turn, Unit, UnitChange, UnitTerms,
 };
 use licensing::write::Write;
 
@@ -189,7 +189,7 @@ pub(super) fn unit_terms(words: &Words) -> Option<UnitTerms> {
     let unit = units.keys().next()?.clone();
     let feature = |(name, cost)| {
         let unit = unit.clone();
-        (name, Feature { unit, cost })
+        (name, CountedFeature { unit, cost })
     };
     Some(UnitTerms {
         units,

@@ -6,7 +6,7 @@ use std::fmt;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-use licensing::sharing::{COUNT_MAX, Counts, FEATURES_MAX, UNITS_MAX, is_name};
+use licensing::sharing::{COUNT_MAX, Counts, FEATURES_MAX, UNITS_MAX, is_unit_name};
 use serde::de::{Error, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
@@ -30,7 +30,7 @@ where
         fn visit_map<A: MapAccess<'de>>(self, mut members: A) -> Result<Self::Value, A::Error> {
             let mut read = BTreeMap::new();
             while let Some(name) = members.next_key::<String>()? {
-                if !is_name(&name) {
+                if !is_unit_name(&name) {
                     return Err(A::Error::custom(
                         "a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`, such as cores",
                     ));

@@ -1,6 +1,6 @@
 //! Changes to the entitlements of a plan or a license.
 
-use licensing::catalogue::{Entitlement, Entitlements, TokenRoom};
+use licensing::catalogue::{Entitlement, Entitlements, TokenLimits};
 use licensing::ledger::Ledger;
 use licensing::loan::DAYS_ENTITLEMENT;
 use usher_api::Api;
@@ -30,7 +30,7 @@ impl Edits<'_> {
             check_reserved(&set.0, stored).map_err(|problem| ApiError::field("set_entitlements", problem))?;
             after = merged(&after, &set.0);
         }
-        let (names, most) = (self.remove, TokenRoom::LARGE.entitlements);
+        let (names, most) = (self.remove, TokenLimits::LARGE.entitlements);
         let refuse = |problem: String| Err(ApiError::field("remove_entitlements", problem));
         if names.len() > most {
             return refuse(format!("give at most {most} names"));
@@ -63,7 +63,7 @@ pub(crate) fn with_borrow_days(mut entitlements: Entitlements, days: Option<u64>
 /// Rejects an unconfirmed change after which this many licenses would refuse released SDKs.
 pub(crate) fn check_confirmed(api: &Api, licenses: usize, is_confirmed: bool) -> Result<(), ApiError> {
     // Before the upgrade is finished, the ledger refuses such entitlements itself.
-    if licenses == 0 || is_confirmed || api.cluster().ledger(Ledger::token_room) == TokenRoom::SMALL {
+    if licenses == 0 || is_confirmed || api.cluster().ledger(Ledger::token_limits) == TokenLimits::SMALL {
         return Ok(());
     }
     let which = if licenses == 1 {
@@ -76,7 +76,7 @@ pub(crate) fn check_confirmed(api: &Api, licenses: usize, is_confirmed: bool) ->
         format!(
             "the entitlements of {which} would exceed {} bytes, so applications with an SDK before 0.3.0 would be \
              refused; confirm this, or shorten the entitlements",
-            TokenRoom::SMALL.bytes
+            TokenLimits::SMALL.bytes
         ),
     ))
 }

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
 
-use licensing::catalogue::{Entitlement, Entitlements, TokenRoom};
+use licensing::catalogue::{Entitlement, Entitlements, TokenLimits};
 use licensing::loan::DAYS_ENTITLEMENT;
 use serde::de::{Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -106,10 +106,10 @@ impl<'de> Deserialize<'de> for EntitlementsBody {
                     if read.insert(name.into(), value).is_some() {
                         return Err(A::Error::custom("this entitlement is given twice; send it once"));
                     }
-                    if read.len() > TokenRoom::LARGE.entitlements {
+                    if read.len() > TokenLimits::LARGE.entitlements {
                         let problem = format!(
                             "too many entitlements; the maximum is {}",
-                            TokenRoom::LARGE.entitlements
+                            TokenLimits::LARGE.entitlements
                         );
                         return Err(A::Error::custom(problem));
                     }
@@ -176,7 +176,7 @@ impl PartialSchema for EntitlementsBody {
                 "The entitlements of a plan or license, by name. To disable one, leave it out. Names that start \
                  with `usher.` are reserved.",
             ))
-            .max_properties(Some(TokenRoom::LARGE.entitlements))
+            .max_properties(Some(TokenLimits::LARGE.entitlements))
             .property_names(Some(name))
             .additional_properties(Some(AdditionalProperties::RefOr(RefOr::T(value.into()))))
             .into()

@@ -60,7 +60,7 @@ pub struct CountedFeature {
 
 /// The counted features of a plan by name.
 pub fn counted_features(terms: &UnitTerms) -> BTreeMap<String, CountedFeature> {
-    let shown = |(name, feature): (&Arc<str>, &sharing::Feature)| {
+    let shown = |(name, feature): (&Arc<str>, &sharing::CountedFeature)| {
         (
             name.to_string(),
             CountedFeature {
@@ -140,7 +140,7 @@ impl UnitsChange<'_> {
                 Counting::Largest => sharing::Counting::Largest,
             },
         };
-        let feature = |it: &NewCountedFeature| sharing::Feature {
+        let feature = |it: &NewCountedFeature| sharing::CountedFeature {
             unit: it.unit.clone().into(),
             cost: it.cost,
         };

@@ -3,7 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::activation::{ActivationTerms, SetPlan};
-use licensing::catalogue::{CreatePlan, Entitlements, OfflineMode, Plan as Row, TokenRoom, UpdatePlan};
+use licensing::catalogue::{CreatePlan, Entitlements, OfflineMode, Plan as Row, TokenLimits, UpdatePlan};
 use licensing::command::Command;
 use licensing::id::{PlanId, ProductId};
 use licensing::ledger::Ledger;
@@ -471,7 +471,7 @@ fn outgrowing(ledger: &Ledger, plan: &Row, after: &Entitlements) -> usize {
     else {
         return 0;
     };
-    let fits = |own| TokenRoom::SMALL.holds(&product.code, &plan.code, &merged(after, own));
+    let fits = |own| TokenLimits::SMALL.holds(&product.code, &plan.code, &merged(after, own));
     let none = Entitlements::new();
     let plain_fits = fits(&none);
     let licenses = ledger.licenses(None).filter(|license| license.plan == plan.id);

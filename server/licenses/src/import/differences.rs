@@ -1,7 +1,7 @@
 //! Compares rows with the stored customers and licenses, and makes the commands that apply the differences.
 
 use licensing::catalogue::{
-    self, Dates, Entitlements, LicenseStatus, SetLicense, TokenRoom, UpdateCustomer, UpdateLicense,
+    self, Dates, Entitlements, LicenseStatus, SetLicense, TokenLimits, UpdateCustomer, UpdateLicense,
 };
 use licensing::command::Command;
 use licensing::id::{PlanId, SecretHash};
@@ -254,7 +254,7 @@ impl<'a> Comparison<'a> {
     fn outgrows(&self, plan: PlanId, own: &Entitlements) -> Option<&'static str> {
         let plan = self.ledger.plan(plan)?;
         let after = merged(&plan.terms.entitlements, own);
-        let fits = TokenRoom::SMALL.holds(&self.ledger.product(plan.product)?.code, &plan.code, &after);
+        let fits = TokenLimits::SMALL.holds(&self.ledger.product(plan.product)?.code, &plan.code, &after);
         (!fits && self.ledger.fits_small_token(self.stored.id))
             .then_some("SDKs before 0.3.0 would be refused; confirm this with `usher license update`")
     }

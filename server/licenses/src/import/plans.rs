@@ -43,7 +43,7 @@ impl Plans {
                 is_trial: ledger
                     .activation_terms(plan.id)
                     .is_some_and(|terms| terms.trial.is_some()),
-                entitlement_bytes_max: ledger.token_room().bytes.saturating_sub(used),
+                entitlement_bytes_max: ledger.token_limits().bytes.saturating_sub(used),
                 names: [plan.id.to_string(), plan.code.to_string(), plan.name.to_lowercase()],
                 product_names: [
                     product.id.to_string(),

@@ -1,7 +1,7 @@
 //! Changes to licenses.
 
 use axum::extract::State;
-use licensing::catalogue::{Dates, SetLicense, TokenRoom, UpdateLicense};
+use licensing::catalogue::{Dates, SetLicense, TokenLimits, UpdateLicense};
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
@@ -127,7 +127,7 @@ impl LicenseChange {
         let outgrows = api.cluster().ledger(|ledger| {
             let plan = ledger.plan(plan.unwrap_or(license.plan))?;
             let after = merged(&plan.terms.entitlements, &own);
-            let fits = TokenRoom::SMALL.holds(&ledger.product(plan.product)?.code, &plan.code, &after);
+            let fits = TokenLimits::SMALL.holds(&ledger.product(plan.product)?.code, &plan.code, &after);
             Some(!fits && ledger.fits_small_token(id))
         });
         check_confirmed(

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use licensing::command::Command;
-use licensing::history::{DAYS_MAX, SESSION_DAYS_MIN, SetRetention, USAGE_DAYS_MIN};
+use licensing::history::{RETENTION_DAYS_MAX, SESSION_DAYS_MIN, SetRetention, USAGE_DAYS_MIN};
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -55,7 +55,7 @@ pub(crate) struct NewRetention {
 }
 
 // The OpenAPI schema above repeats these limits.
-const _: () = assert!(SESSION_DAYS_MIN == 7 && USAGE_DAYS_MIN == 31 && DAYS_MAX == 36_500);
+const _: () = assert!(SESSION_DAYS_MIN == 7 && USAGE_DAYS_MIN == 31 && RETENTION_DAYS_MAX == 36_500);
 
 async fn shown(api: &Api) -> Result<Resource<Retention>, ApiError> {
     let history = api.cluster().latest_history().await.map_err(ApiError::internal)?;

@@ -1,17 +1,17 @@
-//! How much room tokens have for entitlements.
+//! How many entitlements a token can carry.
 
 use crate::catalogue::{Entitlements, json_bytes};
 
 /// The limits of the variable part of a token.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct TokenRoom {
+pub struct TokenLimits {
     /// The size of product code, plan code and entitlements together.
     pub bytes: usize,
     /// The number of entitlements of a plan, and of a license.
     pub entitlements: usize,
 }
 
-impl TokenRoom {
+impl TokenLimits {
     /// A session token of at most 1 KiB, which every client accepts. All its other parts have a fixed length.
     pub const SMALL: Self = Self {
         bytes: 256,
@@ -24,7 +24,7 @@ impl TokenRoom {
         entitlements: 256,
     };
 
-    /// Whether it has room for these codes and entitlements.
+    /// Whether these codes and entitlements are within the limits.
     pub fn holds(self, product: &str, plan: &str, entitlements: &Entitlements) -> bool {
         product.len() + plan.len() + json_bytes(entitlements) <= self.bytes
     }

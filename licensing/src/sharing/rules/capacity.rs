@@ -48,7 +48,7 @@ enum Seated {
 
 /// The counters of a license, with some or all of their use.
 #[derive(Debug)]
-pub(crate) struct Room<'a> {
+pub(crate) struct Capacity<'a> {
     ledger: &'a Ledger,
     terms: Terms<'a>,
     book: &'a Rulebook,
@@ -79,23 +79,23 @@ impl Spare {
     }
 }
 
-impl<'a> Room<'a> {
+impl<'a> Capacity<'a> {
     /// The license as it is, without what is set aside. At a site, other pools may use more than their part.
     pub(crate) fn now(ledger: &'a Ledger, terms: Terms<'a>) -> Self {
         let held = ledger.sharing.holdings.tallies(terms.license.id);
-        let mut room = Self::new(
+        let mut capacity = Self::new(
             ledger,
             terms,
             ledger.sharing.rulebooks.of(terms.license.id),
             held,
             Seated::Live,
         );
-        for (counter, amount) in &mut room.amounts {
+        for (counter, amount) in &mut capacity.amounts {
             *amount = ledger
                 .left_by_other_pools(terms, counter)
                 .map_or(*amount, |left| (*amount).min(left.into()));
         }
-        room
+        capacity
     }
 
     /// The license after all sessions have ended, except loans and ghosts.
@@ -124,7 +124,7 @@ impl<'a> Room<'a> {
         let amounts = ledger
             .amounts_of(terms)
             .map(|(counter, amount)| (counter, amount.into()));
-        let mut room = Self {
+        let mut capacity = Self {
             ledger,
             terms,
             book,
@@ -135,17 +135,17 @@ impl<'a> Room<'a> {
             unused: BTreeMap::new(),
         };
         for (counter, rules) in &book.reservations {
-            let unused = rules.iter().map(|rule| room.unused_of(*rule, 0)).sum();
-            room.unused.insert(counter.clone(), unused);
+            let unused = rules.iter().map(|rule| capacity.unused_of(*rule, 0)).sum();
+            capacity.unused.insert(counter.clone(), unused);
         }
-        room
+        capacity
     }
 
     /// Sets aside a share. The session that it replaces still runs, so nothing is freed.
     pub(crate) fn set_aside(&mut self, candidate: Candidate<'_>) {
         for charge in &candidate.demand.charges {
             let charge = self.resolved(candidate.holder, charge);
-            let unused = |room: &Self| charge.reserve.map_or(0, |rule| room.unused_of(rule, 0));
+            let unused = |capacity: &Self| charge.reserve.map_or(0, |rule| capacity.unused_of(rule, 0));
             let before = unused(self);
             let total = self.growth(candidate, &charge, &Bucket::Total(charge.counter.clone()));
             for bucket in Bucket::of(&charge) {
