@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   # Includes the pod of "helm test", which must work where everything else is denied.
   podSelector:
@@ -58,7 +58,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -76,7 +76,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -87,7 +87,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   type: ClusterIP
   selector:
@@ -105,7 +105,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   clusterIP: None
   # Pods must find each other to become ready.
@@ -127,7 +127,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   replicas: 3
   serviceName: usher-peers
@@ -186,7 +186,7 @@ spec:
               topologyKey: kubernetes.io/hostname
       containers:
         - name: usher
-          image: localhost/usher:0.3.0
+          image: localhost/usher:0.4.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
