@@ -6,7 +6,6 @@ Redirects are not followed: a license key is sent only to the address that was c
 
 from __future__ import annotations
 
-import contextlib
 import http.client
 import json
 import re
@@ -22,6 +21,7 @@ from ._address import Server
 from ._errors import ConfigurationError, ConnectionFailed, UsherError, web_address
 from ._log import log
 from ._proxies import Proxy, proxy_for, unused_setting
+from ._receiver import Receiver
 from ._tls import Authorities
 from ._version import __version__
 
@@ -68,7 +68,7 @@ class Transport:
         self._kept: Dict[int, http.client.HTTPConnection] = {}
         # The servers whose last failure will not end without a person's help.
         self._hopeless: Set[int] = set()
-        self._last_socket: Optional[socket.socket] = None
+        self._last_receiver: Optional[Receiver] = None
 
     def server(self, index: int) -> Server:
         """Return the address of the server `index`."""
@@ -169,7 +169,7 @@ class Transport:
         headers: Mapping[str, str],
     ) -> Response:
         server = self._servers[index]
-        self._last_socket = connection.sock
+        receiver = self._last_receiver = Receiver(connection.sock, deadline)
         if may_send is not None and not may_send():
             connection.close()
             raise CallFailed(ConnectionFailed("The call was cancelled before it was sent."), maybe_sent=False)
@@ -179,12 +179,12 @@ class Transport:
             target = (server.origin if proxy else "") + server.path + path
             connection.request(method, target, body, {**self._headers(proxy), **headers})
             # Reading a whole line would fail first if the server resets the connection after its alert.
-            if server.scheme == "http" and connection.sock.recv(len(_TLS_ALERT), socket.MSG_PEEK) == _TLS_ALERT:
+            if server.scheme == "http" and receiver.peek(len(_TLS_ALERT)) == _TLS_ALERT:
                 raise _speaks_tls(server)
-            answer = connection.getresponse()
+            answer = receiver.answer(connection)
             if proxy is not None:
                 proxy.check_admitted(answer)
-            response = _read(connection, answer, deadline)
+            response = _read(answer, deadline)
         except UsherError as error:
             # The proxy or the port has refused the request.
             connection.close()
@@ -217,10 +217,8 @@ class Transport:
 
     def interrupt(self) -> None:
         """End the call for which `may_send` was asked last. Another thread may call this."""
-        if self._last_socket is not None:
-            with contextlib.suppress(OSError):
-                # The method of a TLS socket would also change the state that the calling thread is using.
-                socket.socket.shutdown(self._last_socket, socket.SHUT_RDWR)
+        if self._last_receiver is not None:
+            self._last_receiver.interrupt()
 
     def close(self) -> None:
         """Close the kept connections."""
@@ -281,13 +279,12 @@ def _set_deadline(connection: http.client.HTTPConnection, deadline: float) -> No
         connection.sock.settimeout(max(deadline - time.monotonic(), 0.05))
 
 
-def _read(connection: http.client.HTTPConnection, answer: http.client.HTTPResponse, deadline: float) -> Response:
+def _read(answer: http.client.HTTPResponse, deadline: float) -> Response:
     """Read a body of limited size within the deadline, even if the server sends it byte by byte."""
     body = b""
     while True:
         if time.monotonic() > deadline:
             raise socket.timeout("timed out while reading the answer")
-        _set_deadline(connection, deadline)
         part = answer.read1(16 * 1024)
         if not part:
             break
