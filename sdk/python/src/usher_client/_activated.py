@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import List, Optional
 
-from ._allowance import parse_time
+from ._dates import parse_time
 
 
 @dataclass(frozen=True)

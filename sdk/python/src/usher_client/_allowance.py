@@ -7,7 +7,6 @@ signed, so they are only displayed.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from datetime import datetime, timezone
 from typing import Any, Dict, Mapping, Optional, Tuple
 
 from ._claims import PermitClaims, SessionClaims
@@ -117,16 +116,3 @@ def _object(value: object) -> Mapping[str, Any]:
 
 def _typed(value: object, kind: type) -> Any:
     return value if isinstance(value, kind) else None
-
-
-def utc(seconds: float) -> datetime:
-    """Return seconds since 1970 as a datetime in UTC."""
-    return datetime.fromtimestamp(seconds, timezone.utc)
-
-
-def parse_time(text: Optional[str]) -> Optional[datetime]:
-    """Return an RFC 3339 time as a datetime; None if there is none or it is invalid."""
-    try:
-        return datetime.fromisoformat(text.replace("Z", "+00:00")) if text else None
-    except ValueError:
-        return None

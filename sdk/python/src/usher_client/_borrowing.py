@@ -13,9 +13,10 @@ from datetime import datetime
 from typing import Any, Dict, List, Optional, Union
 
 from . import _pasted
-from ._allowance import BORROWED, Allowance, Verifier, utc
+from ._allowance import BORROWED, Allowance, Verifier
 from ._api import PathArgument
 from ._clock import Clock, SystemClock
+from ._dates import utc
 from ._ed25519 import encode
 from ._errors import ClockTampered, ConfigurationError, UsherError
 from ._fingerprint import Grade

@@ -19,9 +19,10 @@ from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional
 
 from . import _pasted
 from ._address import Server
-from ._allowance import Verifier, parse_time, utc
+from ._allowance import Verifier
 from ._api import PathArgument
 from ._clock import SystemClock
+from ._dates import parse_time, utc
 from ._errors import ConnectionFailed, UpdatesEnded, UsherError, for_user, from_problem, is_frozen
 from ._fingerprint import Fingerprint, Grade
 from ._http import CallFailed, Response, Transport

@@ -499,7 +499,7 @@ def from_problem(status: int, problem: Mapping[str, object], retry_after: Option
 def _add_details(error: UsherError, problem: Mapping[str, object]) -> None:
     # `import usher_client` loads this module, and must not load these.
     from ._activated import read_machines
-    from ._allowance import parse_time
+    from ._dates import parse_time
 
     if isinstance(error, Explained):
         error.unit = _text(problem.get("unit"))

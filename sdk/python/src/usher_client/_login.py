@@ -25,7 +25,7 @@ from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Sequence, U
 from urllib.parse import parse_qs, urlsplit
 
 from ._address import Server
-from ._allowance import parse_time
+from ._dates import parse_time
 from ._ed25519 import encode
 from ._errors import ConfigurationError, ConnectionFailed, UserRequired, UsherError, from_problem
 from ._http import CallFailed, Transport

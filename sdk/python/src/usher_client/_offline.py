@@ -5,9 +5,9 @@ from __future__ import annotations
 import copy
 from typing import Optional
 
-from ._allowance import utc
 from ._claims import Dated
 from ._clock import Reading
+from ._dates import utc
 from ._errors import ClockTampered, ConnectionFailed, Refused, UpdatesEnded, UsherError
 from ._mark import Mark
 from ._messages import Kept

@@ -7,9 +7,10 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any, Mapping, Optional, Tuple
 
-from ._allowance import Display, Verifier, read_chain, read_display, utc
+from ._allowance import Display, Verifier, read_chain, read_display
 from ._claims import EPOCH_SHIFT, PermitClaims
 from ._clock import Reading
+from ._dates import utc
 from ._errors import LicenseExpired, PermitExpired, SignatureInvalid, UsherError, web_address
 from ._mark import Mark
 

@@ -13,11 +13,11 @@ from typing import Iterator, List, Mapping, Optional, Type
 
 from . import _exit
 from ._activated import ActivatedMachine
-from ._allowance import parse_time, utc
 from ._announcer import Announcer, Callback, Callbacks, PositionCallback
 from ._checks import Checks
 from ._claims import Entitlement
 from ._clock import Clock, SystemClock
+from ._dates import parse_time, utc
 from ._engine import Engine, chance, new_request_id
 from ._errors import SeatLost, UsherError
 from ._exchange import Exchange, Identity

@@ -6,7 +6,7 @@ import secrets
 from dataclasses import dataclass
 from typing import Any, Callable, Dict, List, Mapping, Optional
 
-from .._allowance import utc
+from .._dates import utc
 from .._parts import Parts, is_same_machine
 from ._answers import misunderstood, rfc3339
 from ._ledger import Ledger, Plan, Problem

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .._allowance import utc
+from .._dates import utc
 from ._ledger import Problem
 from ._node import Answer
 

@@ -8,7 +8,7 @@ import secrets
 from typing import Any, Callable, Dict, Mapping
 from urllib.parse import parse_qs, urlencode, urlsplit
 
-from .._allowance import utc
+from .._dates import utc
 from .._ed25519 import encode
 from ._ledger import Problem
 

@@ -1,0 +1,19 @@
+"""Times of tokens and answers as datetimes."""
+
+from __future__ import annotations
+
+from datetime import datetime, timezone
+from typing import Optional
+
+
+def utc(seconds: float) -> datetime:
+    """Return seconds since 1970 as a datetime in UTC."""
+    return datetime.fromtimestamp(seconds, timezone.utc)
+
+
+def parse_time(text: Optional[str]) -> Optional[datetime]:
+    """Return an RFC 3339 time as a datetime; None if there is none or it is invalid."""
+    try:
+        return datetime.fromisoformat(text.replace("Z", "+00:00")) if text else None
+    except ValueError:
+        return None
