@@ -47,7 +47,7 @@ internal static class Bridge
             var result = Call("result", job, ("within", SliceSeconds));
             if (result["position"].Integer is { } position)
             {
-                Subscriptions.Guarded("SeatOptions.Positions", () => positions?.Report((int)position));
+                Callback.Guarded("SeatOptions.Positions", () => positions?.Report((int)position));
             }
             else if (result.Value is not null)
             {

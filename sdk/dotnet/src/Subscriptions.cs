@@ -1,6 +1,4 @@
-using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Threading;
 using Handler = System.EventHandler<Usher.StateChangedEventArgs>;
 
@@ -42,19 +40,6 @@ internal sealed class Subscriptions(Seat seat, object? seatHandle)
         }
     }
 
-    /// <summary>Runs the application's code, and traces what it throws.</summary>
-    public static void Guarded(string source, Action work)
-    {
-        try
-        {
-            work();
-        }
-        catch (Exception error)
-        {
-            Trace.TraceError($"A handler of {source} has failed: {error}");
-        }
-    }
-
     private void Pull(object events)
     {
         // A domain cannot be unloaded while one of its threads is in native code, so each wait ends.
@@ -76,9 +61,9 @@ internal sealed class Subscriptions(Seat seat, object? seatHandle)
         }
         foreach (var (handler, context) in current)
         {
-            void Run() => Guarded(Source, () => handler(seat, change));
+            void Run() => Callback.Guarded(Source, () => handler(seat, change));
             // A context throws when its window is gone.
-            Guarded(Source, context is null ? Run : () => context.Post(_ => Run(), null));
+            Callback.Guarded(Source, context is null ? Run : () => context.Post(_ => Run(), null));
         }
     }
 }

@@ -1,0 +1,26 @@
+using System;
+
+namespace Usher;
+
+/// <summary>A machine on which the license is activated.</summary>
+public sealed class Machine
+{
+    private readonly Json machine;
+
+    internal Machine(Json machine) => this.machine = machine;
+
+    /// <summary>The id for <see cref="SeatOptions.Replace"/>.</summary>
+    public string Id => machine["id"].ToString();
+
+    /// <summary>The host name.</summary>
+    public string? Name => machine["name"].Text;
+
+    /// <summary>The operating system.</summary>
+    public string? OS => machine["os"].Text;
+
+    /// <summary>When it was activated.</summary>
+    public DateTimeOffset? ActivatedAt => machine["activated_at"].Time;
+
+    /// <summary>When it last contacted the server, to within a day.</summary>
+    public DateTimeOffset? LastSeenAt => machine["last_seen_at"].Time;
+}
