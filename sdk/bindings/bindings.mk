@@ -23,8 +23,6 @@ JAVA_PATH := $(PACKED)/usher-client-$(SDK_VERSION).jar:$(BINDINGS)/java
 JUNIT := $(subst $() ,:,$(patsubst %,/usr/share/java/%.jar,junit-jupiter-api junit-jupiter-engine junit-platform-console apiguardian-api))
 # Tests start many short programs.
 JAVA := java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData
-BUILD_DOTNET_TESTS = $(DOTNET) build sdk/dotnet/tests --verbosity quiet -maxcpucount:1 --source $(PACKED) \
-	--artifacts-path $(1)/artifacts --output $(1) -property:RestorePackagesPath=$(1)/installed
 
 DRIVER_dotnet ?= $(DOTNET) $(BINDINGS)/dotnet/Usher.Tests.dll driver
 DRIVER_java ?= $(JAVA) -Dusher.library=$(THIS_LIBRARY) -cp $(JAVA_PATH) usher.client.Driver
@@ -70,23 +68,30 @@ bindings-fix: node-tools $(if $(filter dotnet,$(LANGUAGES)),dotnet-tools)
 $(THIS_LIBRARY): $(BUILT_LIBRARY)
 	@mkdir -p $(@D) && exec 9< $(@D) && flock 9 && if [ $< -nt $@ ]; then $(STRIP) -o $(@D).new $< && mv $(@D).new $@; fi
 
-# A binding is built again when the library or one of its files is newer.
-define binding
-$(1)-build: $(1)-tools $(THIS_LIBRARY)
-	+@$$(call make_once,$(BINDINGS)/$(1))
-$(BINDINGS)/$(1)/.built: $(THIS_LIBRARY) $(call files_in,sdk/$(1)) sdk/bindings/pack.sh
-	rm -rf $$(@D) && mkdir -p $$(@D)
-	$$(WITH_NODE) sdk/bindings/pack.sh $(1) $(BINDINGS)/libraries $(PACKED)
-	$$(TESTS_$(1))
-	@touch $$@
-endef
-TESTS_dotnet = $(call BUILD_DOTNET_TESTS,$(@D))
-TESTS_java = javac -d $(@D) -cp $(JAVA_PATH):$(JUNIT) --release 11 -encoding UTF-8 -Xlint:all,-path -Werror -XDstringConcat=inline \
-	$(filter-out sdk/java/src/main/%,$(JAVA_SOURCES))
-TESTS_node = tar --extract --strip-components 1 --directory $(@D) --file $(PACKED)/usher-client-$(SDK_VERSION).tgz && \
-	cp -r sdk/node/test sdk/node/sample $(@D)
-$(foreach language,dotnet java node,$(eval $(call binding,$(language))))
-.PHONY: dotnet-build java-build node-build
+dotnet-build: dotnet-tools $(THIS_LIBRARY)
+	+@$(call make_once,$(BINDINGS)/dotnet)
+
+java-build: java-tools $(THIS_LIBRARY)
+	+@$(call make_once,$(BINDINGS)/java)
+
+node-build: node-tools $(THIS_LIBRARY)
+	+@$(call make_once,$(BINDINGS)/node)
+
+# A binding is packed again when the library or one of its files is newer. Its tests are then built against the package.
+$(BINDINGS)/dotnet/.built: $(THIS_LIBRARY) $(call files_in,sdk/dotnet) sdk/bindings/pack.sh
+	sdk/bindings/pack.sh dotnet $(BINDINGS)/libraries $(PACKED)
+	sdk/dotnet/build-tests.sh $(PACKED) $(@D)
+	@touch $@
+
+$(BINDINGS)/java/.built: $(THIS_LIBRARY) $(call files_in,sdk/java) sdk/bindings/pack.sh
+	sdk/bindings/pack.sh java $(BINDINGS)/libraries $(PACKED)
+	sdk/java/build-tests.sh $(PACKED)/usher-client-$(SDK_VERSION).jar $(JUNIT) $(@D)
+	@touch $@
+
+$(BINDINGS)/node/.built: $(THIS_LIBRARY) $(call files_in,sdk/node) sdk/bindings/pack.sh
+	$(WITH_NODE) sdk/bindings/pack.sh node $(BINDINGS)/libraries $(PACKED)
+	sdk/node/build-tests.sh $(PACKED)/usher-client-$(SDK_VERSION).tgz $(@D)
+	@touch $@
 
 sdk-bindings: bindings-tools $(KIT) build $(LANGUAGES:%=%-build) ## Test the SDKs for .NET, Java and Node.js, and their packages: LANGUAGES="java node" ONLY=pattern
 	$(WITH_NODE) LANGUAGES='$(LANGUAGES)' BINDINGS=$(BINDINGS) PACKAGES=$(PACKED) SDK_VERSION=$(SDK_VERSION) JUNIT=$(JUNIT) \
@@ -100,8 +105,7 @@ mono-tools:
 	@$(NEED) mono-devel=/usr/lib/mono/4.7.2-api iproute2=ip
 
 conformance-mono: mono-tools dotnet-build build ## Run the tests and the conformance cases of the .NET SDK on Mono: ONLY=pattern
-	rm -rf $(BINDINGS)/mono
-	$(call BUILD_DOTNET_TESTS,$(BINDINGS)/mono) -property:MonoApi=/usr/lib/mono/4.7.2-api
+	sdk/dotnet/build-tests.sh $(PACKED) $(BINDINGS)/mono -property:MonoApi=/usr/lib/mono/4.7.2-api
 	$(ISOLATED) mono $(BINDINGS)/mono/Usher.Tests.exe
 	$(MAKE) --no-print-directory --assume-old=build conformance SDKS=mono DRIVER_mono="mono $(BINDINGS)/mono/Usher.Tests.exe driver"
 
