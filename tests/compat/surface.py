@@ -1,6 +1,6 @@
-"""The surface that programs rely on: commands, flags, variables and settings, the HTTP API, the Python SDK.
+"""The surface that programs rely on: commands, flags, variables and settings, the HTTP API, the SDKs.
 
-surface.py USHER > FILE    writes the surface of this checkout and its binary
+python -m compat.surface USHER > FILE    writes the surface of this checkout and its binary
 """
 
 from __future__ import annotations
@@ -14,6 +14,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+
+from . import sdk_surface
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 OPENAPI = CHECKOUT / "docs/openapi.json"
@@ -35,6 +37,7 @@ def surface(usher: str) -> dict[str, Any]:
         "settings": sorted(json.loads(run(usher, "config", "show", "-o", "json").stdout)),
         "api": api(json.loads(OPENAPI.read_text(encoding="utf-8"))),
         "sdk": sdk(),
+        "other_sdks": sdk_surface.lines(CHECKOUT),
     }
 
 
@@ -203,6 +206,13 @@ def missing(old: dict[str, Any], new: dict[str, Any], usher: str) -> Iterator[st
         else:
             yield f"sdk: {name}"
     yield from (f"sdk: variable {variable}" for variable in lacks(old["sdk"]["env"], new["sdk"]["env"]))
+    # Releases before 0.3.0 are recorded without them.
+    yield from missing_in_sdks(old.get("other_sdks", {}), new["other_sdks"])
+
+
+def missing_in_sdks(old: dict[str, list[str]], new: dict[str, list[str]]) -> Iterator[str]:
+    for language, lines in old.items():
+        yield from (f"{language}: {line}" for line in lacks(lines, new[language]))
 
 
 def missing_in_call(old: dict[str, Any], new: dict[str, Any]) -> Iterator[str]:

@@ -1,6 +1,6 @@
 """This build has the surface of every release, and surface.py names each kind of break.
 
-The breaks are made in copies of the binary, the OpenAPI document and the SDK.
+The breaks are made in copies of the binary, the OpenAPI document and the SDKs.
 """
 
 from __future__ import annotations
@@ -8,20 +8,30 @@ from __future__ import annotations
 import json
 import shutil
 from pathlib import Path
+from typing import Any
 
 import pytest
 
-from . import surface
+from . import sdk_surface, surface
 from .releases import commits
 
 pytestmark = pytest.mark.loopback_only
 
-RELEASED = json.loads((Path(__file__).parent / f"surface-{commits()[0]}.json").read_text(encoding="utf-8"))
+RECORDED = sorted(file.stem.removeprefix("surface-") for file in Path(__file__).parent.glob("surface-*.json"))
 
 
-@pytest.mark.parametrize("file", sorted(Path(__file__).parent.glob("surface-*.json")), ids=lambda path: path.stem)
-def test_no_part_of_a_release_is_missing(binary: Path, file: Path) -> None:
-    assert list(surface.missing(json.loads(file.read_bytes()), surface.surface(str(binary)), str(binary))) == []
+def recorded(commit: str) -> dict[str, Any]:
+    return dict(json.loads((Path(__file__).parent / f"surface-{commit}.json").read_bytes()))
+
+
+@pytest.fixture(scope="module")
+def built(binary: Path) -> dict[str, Any]:
+    return surface.surface(str(binary))
+
+
+@pytest.mark.parametrize("commit", RECORDED)
+def test_no_part_of_a_release_is_missing(binary: Path, built: dict[str, Any], commit: str) -> None:
+    assert list(surface.missing(recorded(commit), built, str(binary))) == []
 
 
 def renamed(source: Path, folder: Path, names: dict[str, str]) -> Path:
@@ -55,7 +65,7 @@ def reported(binary: Path, tmp_path_factory: pytest.TempPathFactory) -> list[str
         patch.setattr(surface, "OPENAPI", renamed(surface.OPENAPI, folder, in_document))
         patch.setattr(surface, "STREAMS", [renamed(surface.STREAMS[0], folder, {'"changes"': '"changed"'})])
         patch.setattr(surface, "SDK", sdk)
-        return list(surface.missing(RELEASED, surface.surface(usher), usher))
+        return list(surface.missing(recorded(commits()[0]), surface.surface(usher), usher))
 
 
 @pytest.mark.parametrize(
@@ -76,3 +86,101 @@ def reported(binary: Path, tmp_path_factory: pytest.TempPathFactory) -> list[str
 )
 def test_a_break_is_reported(reported: list[str], line: str) -> None:
     assert line in reported
+
+
+def copy_sdks(checkout: Path) -> Path:
+    for folder in ("sdk/c/include", "sdk/dotnet/src", "sdk/java/src/main", "sdk/node/src", "sdk/rust/src", "trust/src"):
+        shutil.copytree(surface.CHECKOUT / folder, checkout / folder, ignore=shutil.ignore_patterns("bin", "obj"))
+    shutil.copy(surface.CHECKOUT / "sdk/node/package.json", checkout / "sdk/node")
+    return checkout
+
+
+def edit(folder: Path, old: str, new: str) -> None:
+    """Replaces a text in all files of a folder."""
+    files = [path for path in folder.rglob("*") if path.is_file() and old.encode() in path.read_bytes()]
+    assert files, f"{folder} does not contain {old}"
+    for path in files:
+        path.write_bytes(path.read_bytes().replace(old.encode(), new.encode()))
+
+
+# The folder in `sdk`, a text, its replacement, and the report.
+SDK_BREAKS = [
+    ("c", "void usher_free(char *text);", "", "c: void usher_free(char *)"),
+    ("c", "int64_t usher_seat_days", "int32_t usher_seat_days", "c: int64_t usher_seat_days_left(const usher_seat *)"),
+    ("c", "close(usher_seat *seat)", "close(usher_seat **seat)", "c: void usher_seat_close(usher_seat *)"),
+    ("c", "USHER_FOREVER UINT32_MAX", "USHER_FOREVER INT32_MAX", "c: USHER_FOREVER = 4294967295"),
+    ("c", "USHER_LOST = 4", "USHER_LOST = 5", "c: USHER_LOST = 4"),
+    ("c", "void forget_key()", "void drop_key()", "cpp: usher::Options::forget_key()"),
+    ("c", "next_event(Timeout timeout = forever)", "next_event(Timeout timeout)", "cpp: usher::Seat::next_event()"),
+    ("c", "bool ok;", "int first; bool ok;", "cpp: usher::Diagnosis::ok is member 1"),
+    ("rust", "pub fn days_left", "pub(crate) fn days_left", "rust: usher_client::Seat::days_left"),
+    ("rust", "pub use clock::ManualClock;", "", "rust: usher_client::testing::ManualClock"),
+    ("rust", "Degraded", "Impaired", "rust: usher_client::State::Degraded"),
+    ("dotnet", "public bool IsTrial", "internal bool IsTrial", "dotnet: Usher.Seat.IsTrial"),
+    ("dotnet", "Has(string name)", "Has(string feature)", "dotnet: Usher.Seat.Has(string name)"),
+    ("dotnet", "KeepKey { get; set; }", "KeepKey { get; }", "dotnet: Usher.SeatOptions.KeepKey { set }"),
+    ("dotnet", "    Idle,", "    Starting, Idle,", "dotnet: Usher.SeatState.Idle = 0"),
+    ("dotnet", "public string? Url {", "SeatOptions() { } public string? Url {", "dotnet: Usher.SeatOptions()"),
+    ("java", "public boolean isTrial", "boolean isTrial", "java: usher.client.Seat.isTrial()"),
+    ("java", "covers(LocalDate ", "covers(Instant ", "java: usher.client.Seat.covers(LocalDate)"),
+    ("node", "deactivate, forgetKey,", "deactivate,", "node: usher-client forgetKey"),
+    ("node", "export { Borrowing,", "export { type Borrowing,", "node: usher-client Borrowing exists at run time"),
+    ("node", "keepKey?:", "storeKey?:", "node: usher-client Options.keepKey"),
+    ("node", "readonly hardwareId", "private readonly hardwareId", "node: usher-client Seat.hardwareId"),
+    ("node", "lost: [StateChange]", "gone: [StateChange]", "node: usher-client Seat<>.lost"),
+]
+
+
+@pytest.fixture(scope="module")
+def reported_in_sdks(binary: Path, tmp_path_factory: pytest.TempPathFactory) -> list[str]:
+    checkout = copy_sdks(tmp_path_factory.mktemp("sdks"))
+    for folder, old, new, _ in SDK_BREAKS:
+        edit(checkout / "sdk" / folder, old, new)
+    released = recorded("7f370ce")
+    return list(surface.missing(released, {**released, "other_sdks": sdk_surface.lines(checkout)}, str(binary)))
+
+
+@pytest.mark.parametrize("line", [line for *_, line in SDK_BREAKS])
+def test_a_break_in_an_sdk_is_reported(reported_in_sdks: list[str], line: str) -> None:
+    assert line in reported_in_sdks
+
+
+def test_additions_and_new_names_of_positional_arguments_are_no_break(tmp_path: Path) -> None:
+    sdks = copy_sdks(tmp_path) / "sdk"
+    before = sdk_surface.lines(tmp_path)
+    edit(sdks / "c", "void usher_free(char *text);", "void usher_free(char* owned);\nvoid usher_added(void);")
+    edit(sdks / "c", "USHER_LOST = 4", "USHER_ADDED = 99, USHER_LOST = 2 + 2")
+    edit(sdks / "c", "void forget_key()", "void forget_key(bool added = false)")
+    edit(sdks / "rust", "pub use clock::ManualClock;", "pub use clock::{ManualClock, ManualClock as Added};")
+    edit(sdks / "dotnet", "public bool IsTrial", "public bool Added => true; public bool IsTrial")
+    edit(sdks / "java", "public boolean has(String name)", "public void added() {} public boolean has(String feature)")
+    edit(sdks / "node", "keepKey?:", "added?: boolean; keepKey?:")
+    after = sdk_surface.lines(tmp_path)
+    assert list(surface.missing_in_sdks(before, after)) == []
+    assert [language for language in before if before[language] == after[language]] == []
+
+
+@pytest.mark.parametrize(
+    "members", ["int64_t high; int32_t low;", "int64_t low; int64_t high;", "int32_t low; int64_t high; bool more;"]
+)
+def test_a_c_struct_with_other_members_is_reported(tmp_path: Path, members: str) -> None:
+    """The header has only opaque structs, so the copy gets one."""
+    headers = copy_sdks(tmp_path) / "sdk/c"
+    released = "int32_t low; int64_t high;"
+    edit(headers, "#define USHER_FOREVER", f"struct usher_range {{ {released} }};\n#define USHER_FOREVER")
+    before = sdk_surface.lines(tmp_path)
+    edit(headers, released, members)
+    reported = list(surface.missing_in_sdks(before, sdk_surface.lines(tmp_path)))
+    assert reported == [f"c: struct usher_range {{ {released} }}"]
+
+
+def test_a_source_that_cannot_be_parsed_is_refused(tmp_path: Path) -> None:
+    edit(copy_sdks(tmp_path) / "sdk/java", "public boolean isTrial()", "public boolean isTrial(")
+    with pytest.raises(ValueError, match=r"Seat\.java cannot be parsed"):
+        sdk_surface.lines(tmp_path)
+
+
+@pytest.mark.parametrize("commit", [commit for commit in RECORDED if "other_sdks" in recorded(commit)])
+def test_the_c_header_of_a_release_is_recorded(commit: str) -> None:
+    header = surface.CHECKOUT / "sdk/c/tests/released" / commit / "usher.h"
+    assert sorted(set(sdk_surface.c.lines(header))) == recorded(commit)["other_sdks"]["c"]
