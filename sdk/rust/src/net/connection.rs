@@ -17,6 +17,8 @@ use crate::error::Error;
 
 const ANSWER_BYTES_MAX: usize = 256 * 1024;
 const CHUNK_BYTES: usize = 8 * 1024;
+/// How soon a read notices a `shutdown` that does not wake it.
+const WAIT_MAX: Duration = Duration::from_millis(200);
 /// What a server that speaks TLS answers to plain HTTP: an alert.
 const TLS_ALERT: [u8; 2] = [0x15, 0x03];
 
@@ -61,11 +63,15 @@ fn left(deadline: Instant) -> io::Result<Duration> {
 }
 
 impl Read for Socket {
+    /// Another thread ends a call with `shutdown`. On Windows that does not wake a read, and only makes the next one
+    /// return. So the waits are short. They only peek, because there a read that times out can lose bytes.
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        use ErrorKind::{Interrupted, TimedOut, WouldBlock};
         loop {
-            self.stream.set_read_timeout(Some(left(self.deadline)?))?;
-            match self.stream.read(buffer) {
-                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+            let wait = left(self.deadline)?.min(WAIT_MAX);
+            self.stream.set_read_timeout(Some(wait))?;
+            match self.stream.peek(&mut [0]).and_then(|_| self.stream.read(buffer)) {
+                Err(error) if matches!(error.kind(), Interrupted | TimedOut | WouldBlock) => {}
                 result => return result,
             }
         }
