@@ -2,24 +2,9 @@
 
 use std::ffi::{c_char, c_int};
 
-use serde_json::{Value, json};
-use usher_client::Activation;
-
-use crate::boundary::{ErrorOut, guarded, guarded_text, seconds};
+use crate::boundary::{ErrorOut, guarded, guarded_text};
+use crate::machines::listed;
 use crate::options::{COptions, read};
-
-pub(crate) fn listed(machines: &[Activation]) -> Value {
-    let described = |machine: &Activation| {
-        json!({
-            "id": machine.id,
-            "name": machine.name,
-            "os": machine.os,
-            "activated_at": machine.activated_at.map(seconds),
-            "last_seen_at": machine.last_seen_at.map(seconds),
-        })
-    };
-    machines.iter().map(described).collect()
-}
 
 #[unsafe(no_mangle)]
 extern "C" fn usher_machines(options: Option<&COptions>, error: ErrorOut<'_>) -> *mut c_char {

@@ -5,8 +5,8 @@ use std::ffi::{CString, c_char};
 use serde_json::{Value, json};
 use usher_client::Error;
 
-use crate::activation::listed;
 use crate::boundary::{c_string, lent};
+use crate::machines::listed;
 
 pub(crate) struct CError {
     text: CString,

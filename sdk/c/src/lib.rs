@@ -11,6 +11,7 @@ mod boundary;
 mod bridge;
 mod error;
 mod login;
+mod machines;
 mod options;
 mod seat;
 #[cfg(feature = "testing")]

@@ -11,9 +11,9 @@ use usher_client::{Error, Options, PendingLogin, Seat};
 
 use super::fake::{self, Control};
 use super::objects::{Caller, EXIT_WITHIN, Handle, Held, Objects};
-use crate::activation::listed;
 use crate::boundary::{locked, seconds};
 use crate::error::described;
+use crate::machines::listed;
 use crate::{borrow, seat};
 
 /// How soon a job notices that it was cancelled.

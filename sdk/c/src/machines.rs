@@ -1,0 +1,19 @@
+//! A list of activated machines as JSON.
+
+use serde_json::{Value, json};
+use usher_client::Activation;
+
+use crate::boundary::seconds;
+
+pub(crate) fn listed(machines: &[Activation]) -> Value {
+    let described = |machine: &Activation| {
+        json!({
+            "id": machine.id,
+            "name": machine.name,
+            "os": machine.os,
+            "activated_at": machine.activated_at.map(seconds),
+            "last_seen_at": machine.last_seen_at.map(seconds),
+        })
+    };
+    machines.iter().map(described).collect()
+}
