@@ -2,6 +2,7 @@
 #![cfg(test)]
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
+mod circles;
 mod imports;
 
 use std::path::{Path, PathBuf};
