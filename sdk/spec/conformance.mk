@@ -14,6 +14,13 @@ DRIVER_rust ?= $(TARGET)/sdk/debug/examples/driver
 DRIVER_c ?= $(C_PROGRAMS)/driver-c
 DRIVER_cpp ?= $(C_PROGRAMS)/driver-cpp
 
+sdk-interface: $(VENV)/.installed ## Check that each SDK has the options and error codes of sdk/spec/interface.toml
+	$(PYTHON) -m pytest --quiet sdk/spec/interface
+
+reference: sdk-reference
+sdk-reference: $(VENV)/.installed ## Write the SDKs' tables of options and error codes from sdk/spec/interface.toml
+	cd sdk/spec && $(abspath $(PYTHON)) -m interface.tables
+
 conformance-tools:
 	@$(NEED) $(if $(filter c cpp,$(SDKS)),$(C_TEST_PACKAGES)) $(foreach sdk,$(SDKS),$(PACKAGES_$(sdk)))
 

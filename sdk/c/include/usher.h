@@ -56,28 +56,34 @@ const char *usher_error_code(const usher_error *error);
 const char *usher_error_json(const usher_error *error);
 void usher_error_free(usher_error *error);
 
-/* Options. What you do not set comes from the variable on the right.
+/* Options. What you do not set comes from the variable in square brackets.
  *
- *   license_key       the user's key                                             USHER_LICENSE_KEY
- *   url               the server's addresses, separated by commas                USHER_URL
- *   root              the text or path of your vendor-root.json                  USHER_ROOT
+ * Written by `make reference` from sdk/spec/interface.toml.
+ *   license_key       the user's key [USHER_LICENSE_KEY]
+ *   url               the server's addresses, separated by commas; if one fails, the next is used [USHER_URL]
+ *   root              the text or the path of your vendor-root.json [USHER_ROOT]
  *   product           your product's code; tokens for other products are refused
- *   jwt_token         the user's token, if the plan counts users                 USHER_JWT_TOKEN
- *   hardware_id       a name for this machine; by default, a hash of its ids     USHER_FINGERPRINT
- *   instance          a name for this process, if the plan counts processes      USHER_INSTANCE
- *   state_dir         the directory of the stored token                          USHER_STATE_DIR
- *   ca_file           the only certificate authorities to trust                  USHER_CACERT
- *   timeout           seconds for one attempt at one server; "10" by default
- *   acquire_timeout   seconds for all attempts of an acquire; "30" by default
- *   app, app_version  shown in the operator's list of sessions
- *   released          the day of this build, "2027-01-31"; it starts only if the license's updates cover it
+ *   jwt_token         the user's token, if the plan counts users [USHER_JWT_TOKEN]
+ *   hardware_id       a name for this machine; by default, a hash of its ids [USHER_FINGERPRINT]
+ *   instance          a name for this process, if the plan counts processes [USHER_INSTANCE]
+ *   state_dir         the directory of the stored token [USHER_STATE_DIR]
+ *   ca_file           the only certificate authorities to trust [USHER_CACERT]
+ *   timeout           the time for one attempt at one server; 10 seconds by default. Written as seconds
+ *   acquire_timeout   the time for all attempts of an acquire; 30 seconds by default. Written as seconds
+ *   app               your program's name, for the operator's list of sessions
+ *   app_version       your program's version, for the same list
+ *   released          the day of this build; it starts only if the license's updates cover that day. Written as
+ *                     "2027-01-31"
  *   trial_key         the key of your trial; used while there is no license key and no activation
- *   keep_key          "true" stores the key after a start, so that the user enters it once. It needs product.
- *                     Without any key, the error is KEY_REQUIRED
+ *   keep_key          stores the key after a start, so that the user enters it once. It needs product. Without any key,
+ *                     the error is KEY_REQUIRED. Written as "true" or "false"
  *   replace           the id of a machine that is deactivated to make room for this one
- *   use               the units and counted features of this job, "cores=16,solver=1"; it gets all or none
- *   wait              seconds to wait in the queue if the license is full. Then the error is WAIT_TIMED_OUT
- *   project           the project that the use is charged to                     USHER_PROJECT */
+ *   use               the units and counted features of this job; it gets all of them or none. Written as
+ *                     "cores=16,solver=1"
+ *   wait              how long to wait in the queue if the license is full. Then the error is WAIT_TIMED_OUT. Written
+ *                     as seconds
+ *   project           the project that the use is charged to [USHER_PROJECT]
+ * End of the generated part. */
 
 usher_options *usher_options_new(void);
 /* After a failure, everything that uses these options fails with the same error, so you need not check each call. */

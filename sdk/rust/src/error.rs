@@ -64,79 +64,53 @@ struct Details {
 
 const ASK_THE_VENDOR: &str = "Contact the application's vendor and quote the code.";
 
-/// The kind and the remedy of each refusal. `sdk/spec/README.md` has the same table.
+/// The code, the kind and the remedy of each refusal.
+#[rustfmt::skip]
+const REFUSALS: &[(&str, ErrorKind, &str)] = &[
+    // Written by `make reference` from sdk/spec/interface.toml.
+    ("ACTIVATION_ENDED", ErrorKind::ActivationEnded, "Activate this machine again."),
+    ("DENIED_BY_RULE", ErrorKind::SeatNotAssigned, "Ask the person who manages your licenses for access."),
+    ("FINGERPRINT_NOT_ALLOWED", ErrorKind::Refused, "Do not set USHER_FINGERPRINT, or ask the vendor for a plan that allows containers."),
+    ("GHOST_LIMIT_REACHED", ErrorKind::LimitReached, "Connect one of the offline devices to the network, or wait until its grace ends."),
+    ("HOLDER_LIMIT_REACHED", ErrorKind::LimitReached, "Close another copy of the application on this machine."),
+    ("INTERNAL", ErrorKind::Connection, "Try again soon. If the error stays, contact the operator of the license server."),
+    ("INVALID_REQUEST", ErrorKind::Refused, "Contact the application's vendor and quote the code."),
+    ("LICENSE_EXPIRED", ErrorKind::LicenseRefused, "Renew the license."),
+    ("LICENSE_NOT_FOUND", ErrorKind::LicenseRefused, "Compare the license key with the one that you received."),
+    ("LICENSE_NOT_STARTED", ErrorKind::LicenseRefused, "Wait for its first day, or ask the vendor for an earlier start."),
+    ("LICENSE_REVOKED", ErrorKind::LicenseRefused, "Ask the vendor for a new license."),
+    ("LICENSE_SUSPENDED", ErrorKind::LicenseRefused, "Ask the vendor to reinstate it."),
+    ("MOVES_USED_UP", ErrorKind::Refused, "Wait until a move is free, or ask the vendor."),
+    ("NO_LEADER", ErrorKind::Connection, "Try again soon. If the error stays, contact the operator of the license server."),
+    ("OUTCOME_UNKNOWN", ErrorKind::Connection, "Try again soon. If the error stays, contact the operator of the license server."),
+    ("OVERLOADED", ErrorKind::Connection, "Try again soon. If the error stays, contact the operator of the license server."),
+    ("PROVIDER_UNAVAILABLE", ErrorKind::Connection, "Try again soon. If the error stays, contact the operator of the license server."),
+    ("QUEUE_FULL", ErrorKind::LimitReached, "Try again later."),
+    ("RATE_LIMITED", ErrorKind::Connection, "Try again soon. If the error stays, contact the operator of the license server."),
+    ("REQUEST_ID_REUSED", ErrorKind::RequestTooLate, "Try again."),
+    ("REQUEST_TOO_LATE", ErrorKind::RequestTooLate, "Try again."),
+    ("RULE_LIMIT_REACHED", ErrorKind::LimitReached, "Try again when another job has ended, or ask the person who manages your licenses."),
+    ("SEAT_LIMIT_REACHED", ErrorKind::LimitReached, "Close the application on another device, or buy more seats."),
+    ("SEAT_NOT_ASSIGNED", ErrorKind::SeatNotAssigned, "Ask the person who manages your licenses to assign you a seat."),
+    ("SESSION_EXPIRED", ErrorKind::SessionEnded, "The application requests a new seat automatically."),
+    ("SESSION_NOT_FOUND", ErrorKind::SessionEnded, "The application requests a new seat automatically."),
+    ("SESSION_RELEASED", ErrorKind::SessionEnded, "The application requests a new seat automatically."),
+    ("SESSION_REVOKED", ErrorKind::SessionRevoked, "Ask the operator of the license server for the reason."),
+    ("TOKEN_INVALID", ErrorKind::UserRequired, "Sign in, and start again."),
+    ("UNAUTHENTICATED", ErrorKind::UserRequired, "Sign in, and start again."),
+    ("UNIT_LIMIT_REACHED", ErrorKind::LimitReached, "Try again when another job has ended, or run a smaller job."),
+    ("UPDATES_ENDED", ErrorKind::UpdatesEnded, "Use an earlier version, or renew the updates."),
+    ("USER_REQUIRED", ErrorKind::UserRequired, "Sign in, and start again."),
+    ("USE_REQUIRED", ErrorKind::Refused, "Ask the vendor for a version of the application that supports this license."),
+    ("USE_TOO_LARGE", ErrorKind::Refused, "Run a smaller job, or ask the person who manages your licenses for more."),
+    // End of the generated part.
+];
+
 fn refusal(code: &str) -> (ErrorKind, &'static str) {
-    use ErrorKind as Kind;
-    match code {
-        "SEAT_LIMIT_REACHED" => (
-            Kind::LimitReached,
-            "Close the application on another device, or buy more seats.",
-        ),
-        "GHOST_LIMIT_REACHED" => (
-            Kind::LimitReached,
-            "Connect one of the offline devices to the network, or wait until its grace ends.",
-        ),
-        "HOLDER_LIMIT_REACHED" => (
-            Kind::LimitReached,
-            "Close another copy of the application on this machine.",
-        ),
-        "UNIT_LIMIT_REACHED" => (
-            Kind::LimitReached,
-            "Try again when another job has ended, or run a smaller job.",
-        ),
-        "RULE_LIMIT_REACHED" => (
-            Kind::LimitReached,
-            "Try again when another job has ended, or ask the person who manages your licenses.",
-        ),
-        "QUEUE_FULL" => (Kind::LimitReached, "Try again later."),
-        "DENIED_BY_RULE" => (
-            Kind::SeatNotAssigned,
-            "Ask the person who manages your licenses for access.",
-        ),
-        "USE_TOO_LARGE" => (
-            Kind::Refused,
-            "Run a smaller job, or ask the person who manages your licenses for more.",
-        ),
-        "USE_REQUIRED" => (
-            Kind::Refused,
-            "Ask the vendor for a version of the application that supports this license.",
-        ),
-        "LICENSE_NOT_FOUND" => (
-            Kind::LicenseRefused,
-            "Compare the license key with the one that you received.",
-        ),
-        "LICENSE_EXPIRED" => (Kind::LicenseRefused, "Renew the license."),
-        "LICENSE_NOT_STARTED" => (
-            Kind::LicenseRefused,
-            "Wait for its first day, or ask the vendor for an earlier start.",
-        ),
-        "LICENSE_SUSPENDED" => (Kind::LicenseRefused, "Ask the vendor to reinstate it."),
-        "LICENSE_REVOKED" => (Kind::LicenseRefused, "Ask the vendor for a new license."),
-        "UPDATES_ENDED" => (Kind::UpdatesEnded, "Use an earlier version, or renew the updates."),
-        "ACTIVATION_ENDED" => (Kind::ActivationEnded, "Activate this machine again."),
-        "FINGERPRINT_NOT_ALLOWED" => (
-            Kind::Refused,
-            "Do not set USHER_FINGERPRINT, or ask the vendor for a plan that allows containers.",
-        ),
-        "MOVES_USED_UP" => (Kind::Refused, "Wait until a move is free, or ask the vendor."),
-        "SEAT_NOT_ASSIGNED" => (
-            Kind::SeatNotAssigned,
-            "Ask the person who manages your licenses to assign you a seat.",
-        ),
-        "SESSION_EXPIRED" | "SESSION_NOT_FOUND" | "SESSION_RELEASED" => {
-            (Kind::SessionEnded, "The application requests a new seat automatically.")
-        }
-        "SESSION_REVOKED" => (
-            Kind::SessionRevoked,
-            "Ask the operator of the license server for the reason.",
-        ),
-        "TOKEN_INVALID" | "UNAUTHENTICATED" | "USER_REQUIRED" => (Kind::UserRequired, "Sign in, and start again."),
-        "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" => (Kind::RequestTooLate, "Try again."),
-        "INTERNAL" | "NO_LEADER" | "OUTCOME_UNKNOWN" | "OVERLOADED" | "PROVIDER_UNAVAILABLE" | "RATE_LIMITED" => {
-            (Kind::Connection, TRY_SOON)
-        }
-        _ => (Kind::Refused, ASK_THE_VENDOR),
-    }
+    let known = REFUSALS.iter().find(|(known, ..)| *known == code);
+    known.map_or((ErrorKind::Refused, ASK_THE_VENDOR), |&(_, kind, remedy)| {
+        (kind, remedy)
+    })
 }
 
 const CHECK_THE_NETWORK: &str = "Check the network, the address of the license server and any proxy.";

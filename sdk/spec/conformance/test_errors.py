@@ -1,13 +1,12 @@
-"""Every row of the table of error codes in README.md."""
+"""Every refusal of interface.toml, and codes that no client knows."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator
-from pathlib import Path
 from typing import NamedTuple
 
 import pytest
+from interface import REFUSALS
 from usher_client.testing import FakeUsher
 
 from .machine import BEAT, HOUR, Machine, bodies
@@ -16,19 +15,17 @@ from .program import ONE_ROUND, Program, Sdk
 
 class Row(NamedTuple):
     code: str
-    status: str
-    retryable: str
+    status: int
+    retryable: bool
     acquire: str
     heartbeat: str
 
 
 TABLE = [
-    Row(code.strip("`").upper(), *rest)
-    for code, *rest in re.findall(
-        r"^\| (\S+) \| (\d{3}) \| (yes|no) \| (.+) \| (.+) \|$",
-        Path(__file__).parents[1].joinpath("README.md").read_text(encoding="utf-8"),
-        re.MULTILINE,
-    )
+    *(Row(row.code, row.status, row.retryable, row.acquire, row.heartbeat) for row in REFUSALS),
+    Row("UNKNOWN", 403, False, "fail", "retry"),
+    Row("UNKNOWN", 408, True, "retry", "retry"),
+    Row("UNKNOWN", 503, True, "retry", "retry"),
 ]
 
 
@@ -69,7 +66,7 @@ def starts_offline(program: Program, server: FakeUsher) -> bool:
 @each_row(lambda row: row.acquire.startswith("fail"))
 def test_a_code_in_the_first_acquire(row: Row, program: Program, machine: Machine, server: FakeUsher) -> None:
     if row.acquire.startswith("retry"):
-        server.refuse(row.code, "acquire", times=1, status=int(row.status))
+        server.refuse(row.code, "acquire", times=1, status=row.status)
         machine.acquire_with_retries(program)
         refused, repeated, *_ = (body["request_id"] for body in bodies(server, "acquire"))
         assert row.acquire == ("retry" if refused == repeated else "retry with a new id")
@@ -78,9 +75,9 @@ def test_a_code_in_the_first_acquire(row: Row, program: Program, machine: Machin
     program.acquire()
     with server.cut_off():
         program.release(ONE_ROUND)
-    server.refuse(row.code, "acquire", status=int(row.status))
+    server.refuse(row.code, "acquire", status=row.status)
     error = program.error("acquire")
-    assert (error["code"], error["retryable"]) == (row.code, row.retryable == "yes")
+    assert (error["code"], error["retryable"]) == (row.code, row.retryable)
     assert row.acquire == ("fail" if starts_offline(program, server) else "fail and delete")
 
 
@@ -88,7 +85,7 @@ def test_a_code_in_the_first_acquire(row: Row, program: Program, machine: Machin
 def test_a_code_in_a_heartbeat(row: Row, program: Program, machine: Machine, server: FakeUsher) -> None:
     session = program.acquire().seat["session"]
     assert program.events(1) == ["active"]
-    server.refuse(row.code, "heartbeat", times=1, status=int(row.status))
+    server.refuse(row.code, "heartbeat", times=1, status=row.status)
     if row.heartbeat == "acquire":
         machine.beat(program)
         assert program.seat["session"] != session
@@ -98,7 +95,7 @@ def test_a_code_in_a_heartbeat(row: Row, program: Program, machine: Machine, ser
     machine.advance(BEAT)
     change = program.event()
     assert change["state"] == {"lose": "lost", "retry": "degraded"}[row.heartbeat]
-    assert (change["reason"]["code"], change["reason"]["retryable"]) == (row.code, row.retryable == "yes")
+    assert (change["reason"]["code"], change["reason"]["retryable"]) == (row.code, row.retryable)
     if row.heartbeat == "lose":
         assert program.seat["entitlements"] == {}
         assert not starts_offline(program, server)

@@ -9,11 +9,10 @@ import sys
 from collections.abc import Callable
 
 import pytest
-from usher_client._errors import _BY_CODE
 from usher_client.testing import FakeUsher
 from usher_kit import REPOSITORY
 
-from . import test_errors, test_network, test_offline, test_permits
+from . import test_network, test_offline, test_permits
 from .machine import Machine
 from .program import Sdk
 
@@ -82,7 +81,3 @@ def test_a_planted_bug_fails_a_case(
     server = request.getfixturevalue(list(inspect.signature(case).parameters)[-1])
     with pytest.raises(AssertionError):
         case(Sdk("planted", shlex.join(driver)), machine, server)
-
-
-def test_the_table_has_every_code_that_the_python_sdk_knows() -> None:
-    assert {row.code for row in test_errors.TABLE} == {*_BY_CODE, "UNKNOWN"}

@@ -417,6 +417,7 @@ class FingerprintNotAllowed(Refused):
 
 
 _BY_CODE: Mapping[str, Type[UsherError]] = {
+    # Written by `make reference` from sdk/spec/interface.toml.
     "ACTIVATION_ENDED": ActivationEnded,
     "DENIED_BY_RULE": DeniedByRule,
     "FINGERPRINT_NOT_ALLOWED": FingerprintNotAllowed,
@@ -452,6 +453,7 @@ _BY_CODE: Mapping[str, Type[UsherError]] = {
     "USER_REQUIRED": UserRequired,
     "USE_REQUIRED": UseRequired,
     "USE_TOO_LARGE": UseTooLarge,
+    # End of the generated part.
 }
 
 
