@@ -13,7 +13,7 @@ from .terminal.ink import plain
 
 
 def list_sessions(project: Path) -> int:
-    """Print the name and title of each session, the latest first; the exit code."""
+    """Print the name and title of each session, the last used first; the exit code."""
     files = _files(project)
     if not files:
         sys.stderr.write(f"{project} has no sessions. For another project, run `coditect -C FOLDER sessions`.\n")
@@ -24,7 +24,7 @@ def list_sessions(project: Path) -> int:
 
 def export_session(project: Path, name: str, output: Path | None) -> int:
     """Print the latest session whose name begins with `name`, or write it to a new file; the exit code."""
-    file = next((file for file in _files(project) if file.stem.startswith(name)), None)
+    file = next(iter(_files(project, name)), None)
     if file is None:
         sys.stderr.write(f"{project} has no such session. `coditect sessions` lists them.\n")
         return 1
@@ -37,5 +37,5 @@ def export_session(project: Path, name: str, output: Path | None) -> int:
     return 0
 
 
-def _files(project: Path) -> list[Path]:
-    return StateManager(sessions_folder(os.environ, project)).sessions()
+def _files(project: Path, name: str = "") -> list[Path]:
+    return StateManager(sessions_folder(os.environ, project)).sessions(name)

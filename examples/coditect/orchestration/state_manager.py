@@ -73,21 +73,30 @@ class StateManager:
         session = Session(name, self.folder / f"{name}.jsonl", str(project))
         return Journal(session)
 
-    def sessions(self) -> list[Path]:
-        """The files of all sessions, the latest first."""
-        return sorted(self.folder.glob("*.jsonl"), reverse=True) if self.folder.is_dir() else []
+    def sessions(self, name: str = "") -> list[Path]:
+        """The files of the sessions whose names begin with `name`: an exact match first, then by last use."""
+        files = (file for file in self.folder.glob("*.jsonl") if file.stem.startswith(name))
+        return sorted(files, key=lambda file: (file.stem == name, _last_use(file), file.stem), reverse=True)
+
+    def latest(self, current: Journal) -> Path | None:
+        """The session that was used last, apart from the current one and those that another program has open."""
+        return next((file for file in self.sessions() if file != current.session.file and not marked(file)), None)
 
     def load(self, name: str = "", current: Journal | None = None) -> Journal | None:
-        """A session by the beginning of its name. Without one, the latest that no other program has open.
+        """A session by the beginning of its name. Without one, the last used that no other program has open.
 
         Returns `current` itself if that is the session.
         """
-        for file in self.sessions():
-            if current is not None and file == current.session.file and file.stem.startswith(name):
+        for file in self.sessions(name):
+            if current is not None and file == current.session.file:
                 return current
-            if file.stem.startswith(name) and (name or not marked(file)):
-                journal = Journal(read(file))
+            if name or not marked(file):
+                journal = Journal(Session(file.stem, file))
+                # Held before it is read, so that sync cannot add turns in between.
                 journal.hold()
+                journal.session = read(file)
+                with contextlib.suppress(OSError):
+                    os.utime(file)
                 return journal
         return None
 
@@ -143,7 +152,11 @@ class Journal:
     def close(self) -> None:
         """Record that the program ended normally."""
         if (self._unsaved or self.session.file.exists()) and not self.session.closed:
+            used = _last_use(self.session.file)
             self._write({"kind": "closed"})
+            if used:
+                with contextlib.suppress(OSError):
+                    os.utime(self.session.file, ns=(used, used))
             self.session.closed = True
         if self._mark is not None:
             os.close(self._mark)
@@ -154,7 +167,7 @@ class Journal:
         stamp = {"at": datetime.now(UTC).isoformat(timespec="seconds")}
         self._unsaved.append(json.dumps({**stamp, **event}, ensure_ascii=True).encode() + b"\n")
         try:
-            self._save()
+            append(self.session.file, self.session.project, b"".join(self._unsaved))
         except OSError as error:
             if len(self._unsaved) == 1:
                 self.report(f"This session is not saved: {self.session.file}: {error.strerror}.")
@@ -163,21 +176,34 @@ class Journal:
             with contextlib.suppress(InUse):
                 self.hold()
 
-    def _save(self) -> None:
-        file = self.session.file
-        private_folder(file.parent)
-        handle = os.open(file, os.O_RDWR | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0), 0o600)
-        with os.fdopen(handle, "r+b", buffering=0) as out:
-            before = b""
-            if not (size := out.seek(0, os.SEEK_END)):
-                head = {"kind": "session", "format": 1, "project": self.session.project}
-                before = json.dumps(head).encode() + b"\n"
-            elif (out.seek(-1, os.SEEK_END), out.read(1))[1] != b"\n":
-                before = b"\n"  # The last line was torn by a crash.
-            text = before + b"".join(self._unsaved)
-            if out.write(text) != len(text):
-                out.truncate(size)
-                raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+
+def first_line(project: str) -> bytes:
+    """What a session's file begins with."""
+    return json.dumps({"kind": "session", "format": 1, "project": project}).encode() + b"\n"
+
+
+def append(file: Path, project: str, lines: bytes) -> None:
+    """Add all of the lines to a session's file, or raise `OSError` and add none."""
+    private_folder(file.parent)
+    handle = os.open(file, os.O_RDWR | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0), 0o600)
+    with os.fdopen(handle, "r+b", buffering=0) as out:
+        before = b""
+        if not (size := out.seek(0, os.SEEK_END)):
+            before = first_line(project)
+        elif (out.seek(-1, os.SEEK_END), out.read(1))[1] != b"\n":
+            before = b"\n"  # The last line was torn by a crash.
+        text = before + lines
+        if out.write(text) != len(text):
+            out.truncate(size)
+            raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+
+
+def _last_use(file: Path) -> int:
+    """The file's time, in nanoseconds. Events and resuming set it; closing does not."""
+    try:
+        return file.stat().st_mtime_ns
+    except OSError:
+        return 0
 
 
 def read(file: Path, *, whole: bool = False) -> Session:
