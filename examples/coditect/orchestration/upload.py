@@ -1,8 +1,9 @@
-"""Hybrid mode: sends a session to an address that the user gives, such as a team's own archive."""
+"""`/upload`: sends a session to an address that the user gives, such as a team's own archive."""
 
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Mapping
 from urllib.parse import urlsplit
 
@@ -32,13 +33,14 @@ def upload(session: Session, url: str, environment: Mapping[str, str]) -> str:
     token = environment.get("CODITECT_UPLOAD_TOKEN")
     headers = {"content-type": "application/jsonl", **({"authorization": f"Bearer {token}"} if token else {})}
     target = f"{url.rstrip('/')}/{session.id}.jsonl"
+    shown = re.sub("//[^/]*@", "//", target, count=1)
     try:
         answer = httpx2.put(target, content=json_lines(session).encode(), headers=headers, timeout=SECONDS)
     except (httpx2.HTTPError, httpx2.InvalidURL) as error:
-        raise UploadError(f"{target} cannot be reached: {error or type(error).__name__}.") from None
+        raise UploadError(f"{shown} cannot be reached: {error or type(error).__name__}.") from None
     if not answer.is_success:
-        raise UploadError(f"{target} answered {answer.status_code}. The session stays on this machine.")
-    return f"Sent {counted(len(session.turns), 'turn')} to {target}."
+        raise UploadError(f"{shown} answered {answer.status_code}. The session stays on this machine.")
+    return f"Sent {counted(len(session.turns), 'turn')} to {shown}."
 
 
 def _is_local(host: str) -> bool:

@@ -131,3 +131,11 @@ def test_an_upload_that_fails_says_so(web: Web, journal: Journal, tmp_path: Path
         upload(journal.session, "", {})
     with pytest.raises(UploadError, match="empty"):
         upload(StateManager(tmp_path).new(tmp_path).session, f"{web.url}/archive", {})
+
+
+def test_an_upload_does_not_show_the_password_in_its_address(web: Web, journal: Journal) -> None:
+    url = web.url.replace("//", "//ada:hidden@")
+    assert "hidden" not in upload(journal.session, f"{url}/archive", {})
+    with pytest.raises(UploadError, match="answered 403") as refused:
+        upload(journal.session, f"{url}/full", {})
+    assert "hidden" not in str(refused.value)
