@@ -103,7 +103,10 @@ class Terminal:
                     self._read_to = found.end()
                     return before
                 left = deadline - time.monotonic()
-                if left <= 0 or not (self._more.wait(min(left, 1.0)) or self._process.poll() is None):
+                shown = self._text
+                waiting = left > 0 and (self._more.wait(min(left, 1.0)) or self._process.poll() is None)
+                # Text can arrive between the end of the wait and getting the lock back.
+                if left <= 0 or not (waiting or self._text != shown):
                     raise AssertionError(f"{pattern!r} did not appear after:\n{self.text[self._read_to :]}")
 
     def shows(self, pattern: str, seconds: float = DEADLINE_SECONDS) -> None:
