@@ -20,6 +20,7 @@ from orchestration.orchestrator import ProjectOrchestrator
 from orchestration.places import project_name, state_home
 from orchestration.seat_keeper import NoSeat
 from orchestration.state_manager import StateManager
+from orchestration.tiers import NotInPlan
 
 from .auth import Caller, caller
 from .models import Arguments, ExecuteRequest, ExecuteResponse, LicenseStatus, Named, Problem
@@ -51,6 +52,7 @@ app = FastAPI(
 )
 _Caller = Annotated[Caller, Depends(caller)]
 _ERRORS: dict[int | str, dict[str, Any]] = {
+    403: {"model": Problem, "description": "The license's plan does not include the REST mode."},
     404: {"model": Problem, "description": "There is no such command or session."},
     409: {
         "model": Problem,
@@ -92,6 +94,8 @@ def _answer(asked: ExecuteRequest, line: str, by: Caller, request: Request, stat
     before = len(orchestrator.journal.session.changes)
     try:
         output = orchestrator.command(line)
+    except NotInPlan as error:
+        raise HTTPException(403, str(error)) from None
     except NoSeat as error:
         raise HTTPException(503, str(error)) from None
     except ProviderError as error:
@@ -175,7 +179,7 @@ async def health() -> dict[str, str]:
 
 @app.get("/ready")
 async def ready(request: Request, response: Response) -> LicenseStatus:
-    """200 with a license seat, 503 without one."""
+    """200 with a license seat whose plan includes the REST mode, otherwise 503."""
     licensed, detail = request.app.state.seat.standing()
     response.status_code = 200 if licensed else 503
     return LicenseStatus(licensed=licensed, detail=detail)

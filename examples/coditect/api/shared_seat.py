@@ -19,6 +19,7 @@ from filelock import FileLock, Timeout
 
 from orchestration.places import private_folder, state_home
 from orchestration.seat_keeper import NoSeat, Say, SeatKeeper
+from orchestration.tiers import Feature, NotInPlan, refusal
 from orchestration.tools.writing import replace
 
 TURN_SECONDS = 0.5
@@ -46,15 +47,21 @@ class SharedSeat(SeatKeeper):
 
     def standing(self) -> tuple[bool, str]:
         """Whether commands may run, and why or why not."""
+        licensed, detail, excluded = self._read()
+        return licensed and not excluded, excluded or detail
+
+    def _read(self) -> tuple[bool, str, str]:
         try:
             found = json.loads(self._file.read_text("utf-8"))
-            return bool(found["licensed"]), str(found["detail"])
+            return bool(found["licensed"]), str(found["detail"]), str(found["excluded"])
         except (OSError, ValueError, KeyError):
-            return False, "Asking for a license seat…"
+            return False, "Asking for a license seat…", ""
 
     def require(self, say: Say = lambda _: None) -> None:  # noqa: ARG002 - this never waits
-        """Return if the server holds a seat."""
-        licensed, detail = self.standing()
+        """Return if the server holds a seat whose plan includes the REST mode."""
+        licensed, detail, excluded = self._read()
+        if excluded:
+            raise NotInPlan(excluded)
         if not licensed:
             raise NoSeat(detail)
 
@@ -93,7 +100,8 @@ class SharedSeat(SeatKeeper):
         self._file.unlink(missing_ok=True)
 
     def _write(self) -> None:
-        state = json.dumps({"licensed": self.entitled, "detail": self.sentence()}).encode()
+        excluded = refusal(Feature.REST_API, self, self._environment)
+        state = json.dumps({"licensed": self.entitled, "detail": self.sentence(), "excluded": excluded}).encode()
         try:
             if not self._file.exists() or self._file.read_bytes() != state:
                 replace(self._file, state)

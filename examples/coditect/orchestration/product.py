@@ -10,6 +10,8 @@ NAME = "coditect"
 LICENSE_URL = "https://license.coditect.ai"
 # Where licenses are sold. Empty: on the license server's page /buy.
 SHOP_URL = ""
+# Where a customer changes the plan. Empty: in the license server's portal.
+UPGRADE_URL = ""
 WARN_DAYS = 14
 # Written by scripts/package-root.
 ROOT_FILE = Path(__file__).with_name("vendor-root.json")
@@ -28,6 +30,11 @@ def servers(environment: Mapping[str, str]) -> list[str]:
 def shop_url(environment: Mapping[str, str]) -> str:
     """Where a user can buy a license."""
     return SHOP_URL or f"{servers(environment)[0]}/buy"
+
+
+def upgrade_url(environment: Mapping[str, str]) -> str:
+    """Where a user can change to a plan that includes more."""
+    return UPGRADE_URL or f"{servers(environment)[0]}/portal/billing"
 
 
 def license_url(environment: Mapping[str, str]) -> str | None:

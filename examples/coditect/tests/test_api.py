@@ -296,3 +296,20 @@ def test_workers_end_when_their_server_is_killed(model: StandIn, project: Path) 
         server.process.send_signal(signal.SIGKILL)
         eventually(lambda: not any(Path(f"/proc/{child}").exists() for child in children))
         eventually(lambda: usher.seats_in_use == 0)
+
+
+def test_the_rest_mode_follows_the_plan_while_it_runs(model: StandIn, project: Path) -> None:
+    with (
+        FakeUsher(entitlements={"rest_api": 0}, heartbeat_seconds=1) as usher,
+        serving(project, model.environment("claude"), usher.environment) as server,
+    ):
+        eventually(lambda: "Asking" not in server.get("/ready").text)
+        refused = server.execute("/plan", "x")
+        assert (refused.status_code, server.status("/ready"), model.questions) == (403, 503, [])
+        assert f"does not include the REST mode. Upgrade at {usher.url}/portal" in refused.json()["detail"]
+        usher.plan.entitlements = {"rest_api": True}
+        eventually(lambda: server.status("/ready") == 200)
+        assert server.execute("/plan", "x").status_code == 200
+        usher.plan.entitlements = {"rest_api": "off"}
+        eventually(lambda: server.status("/ready") == 503)
+        assert server.execute("/plan", "x").status_code == 403
