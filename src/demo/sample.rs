@@ -37,14 +37,13 @@ fn plans() -> [Value; 4] {
         }
         plan
     };
-    let enterprise = json!({"edition": "enterprise", "gpu": true});
+    // CODITECT allows a feature whose entitlement is missing, so a plan excludes one with 0.
+    let free = json!({"projects": 3, "rest_api": 0, "sync": 0});
+    let pro = json!({"gpu": true, "projects": 20, "rest_api": 1, "sync": 0});
+    let enterprise = json!({"edition": "enterprise", "gpu": true, "rest_api": 1, "sync": 1});
     [
-        plan("free", "Free", json!({"seats": 1, "entitlements": {"projects": 3}})),
-        plan(
-            "pro",
-            "Pro",
-            json!({"seats": 10, "entitlements": {"gpu": true, "projects": 20}}),
-        ),
+        plan("free", "Free", json!({"seats": 1, "entitlements": free})),
+        plan("pro", "Pro", json!({"seats": 10, "entitlements": pro})),
         plan(
             "enterprise",
             "Enterprise",
