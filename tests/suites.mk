@@ -28,6 +28,7 @@ python-check: $(KIT)
 	$(VENV)/bin/mypy
 
 coditect: network-namespace build $(CODITECT_VENV)/.installed ## Check and test the example application with real nodes
+	@$(NEED) rclone=rclone
 	cd examples/coditect && export PATH="$(CURDIR)/$(CODITECT_VENV)/bin:$$PATH" USHER=$(USHER) && \
 		mypy && $(ISOLATED) $(CODITECT_TESTS)
 

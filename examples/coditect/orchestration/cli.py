@@ -66,6 +66,7 @@ def parser() -> argparse.ArgumentParser:
     keys.add_argument("--root", default="", help="the vendor's root file, if the package contains none")
     commands.add_parser("login", help="sign in through the browser, for licenses that count people")
     commands.add_parser("sessions", help="list the project's sessions; needs no license")
+    commands.add_parser("sync", help="send and receive the project's sessions now")
     export = commands.add_parser("export", help="print a session, or write it to a file; needs no license")
     export.add_argument("session", nargs="?", default="", help="its name, or the beginning [default: the latest]")
     export.add_argument("-o", "--output", type=Path, metavar="FILE", help="Markdown, or JSON Lines for NAME.jsonl")
@@ -145,7 +146,14 @@ def _work(given: argparse.Namespace, seat: SeatKeeper) -> int:
     orchestrator = ProjectOrchestrator(
         given.project, surface=surface, seat=seat, model=given.model, budget=given.budget
     )
+    if given.command == "sync":
+        summary = orchestrator.sync.now()
+        orchestrator.close()
+        if summary is not None:
+            sys.stdout.write(f"{summary}\n")
+        return 1 if summary is None else 0
     if given.resume:
+        orchestrator.sync.refresh()
         orchestrator.resume()
     if given.command == "doctor":
         from .doctor import report

@@ -25,6 +25,7 @@ def answer(orchestrator: ProjectOrchestrator, surface: PlainSurface, text: str, 
     if not _seated(seat, surface, wait):
         surface.notice(seat.sentence())
         return _without_seat(seat)
+    orchestrator.sync.begin()
     try:
         if text.startswith("/"):
             orchestrator.command(text)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import threading
 import uuid
@@ -25,6 +26,7 @@ from .plain import PlainSurface
 from .seat_keeper import SeatKeeper
 from .state_manager import Journal, StateManager
 from .surface import Surface
+from .sync.background import Sync
 from .talks import Aside, Spoken, briefly
 from .tools.delegation import Task, TodoWrite, UseSkill
 from .tools.reading import LS, Glob, Grep, Read
@@ -64,6 +66,7 @@ class ProjectOrchestrator:
         self.catalogue = Catalogue(settings_home(self.environment) / "models.toml")
         self.state = state or StateManager(sessions_folder(self.environment, self.project))
         self.journal = self._reporting(self.state.new(self.project))
+        self.sync = Sync(self.environment, self.project, self.state, self.seat)
         self.budget = budget
         self.wish = model or self.environment.get("CODITECT_MODEL", "")
         self.agent: Agent | None = None
@@ -81,7 +84,10 @@ class ProjectOrchestrator:
         if not self.seat.check_start(lambda line: self.surface.notice(fitted(line))):
             self.close()
             return 1
-        return TerminalSession(self).run()
+        try:
+            return TerminalSession(self).run()
+        finally:
+            self._end_sync()  # Also after a signal, which skips `close`.
 
     # Who answers.
 
@@ -198,7 +204,16 @@ class ProjectOrchestrator:
         self.journal.close()
         if self._answering is not None:
             self._answering[0].close()
-        self.seat.release()
+        try:
+            self._end_sync()
+        finally:
+            self.seat.release()
+
+    def _end_sync(self) -> None:
+        self.sync.end(self.journal.session.file)
+        with contextlib.suppress(OSError):  # The window may be gone.
+            for line in self.sync.news():
+                self.surface.notice(line)
 
     # The parts of a request.
 

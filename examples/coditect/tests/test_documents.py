@@ -14,7 +14,10 @@ ROOT = Path(__file__).parents[1]
 DOCUMENTS = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
 TEXT = "\n".join(document.read_text("utf-8") for document in DOCUMENTS)
 COMMANDS = sorted(
-    {found.strip() for found in re.findall(r"(?:^|[/` ])coditect ([a-z-][^`\n#&|)]*)", TEXT, re.MULTILINE)}
+    {
+        found.strip()
+        for found in re.findall(r"(?:^|[/` ])(?<!plan create )coditect ([a-z-][^`\n#&|)]*)", TEXT, re.MULTILINE)
+    }
 )
 SETTING = re.compile(r"\b(?:CODITECT|USHER|ANTHROPIC|OPENAI|GEMINI|GOOGLE|OLLAMA|LMSTUDIO)_[A-Z_]+\b")
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
+import re
 import subprocess
 import sys
 import time
@@ -16,6 +17,8 @@ import pytest
 from usher_client.testing import eventually
 from usher_kit import Cable
 
+from orchestration.seat_keeper import SeatKeeper
+from orchestration.tiers import Feature, refusal
 from stand_ins import Reply, StandIn
 
 from .nodes import Nodes, Person, nodes
@@ -174,3 +177,28 @@ def test_the_load_test_runs_and_judges(server: Nodes) -> None:
     )
     assert "Failed: 0.000% of " in done.stdout, done.stdout + done.stderr
     assert "P99: " in done.stdout
+
+
+def test_the_tiers_of_the_readme_differ(server: Nodes, monkeypatch: pytest.MonkeyPatch) -> None:
+    readme = (Path(__file__).parents[1] / "README.md").read_text("utf-8")
+    plans = {}
+    for code, flags in re.findall(r"^usher plan create \S+ (\w+) (.*)$", readme, re.MULTILINE):
+        named = {name: int(value) for name, value in re.findall(r"--entitlement (\w+)=(\d+)", flags)}
+        plans[code] = server.add_plan(code=f"tier-{code}", name=code, heartbeat_seconds=1, entitlements=named)
+    license_ = server.license(plan=plans["free"])
+    for name, value in server.environment(license_["license_key"], "laptop-of-ada").items():
+        monkeypatch.setenv(name, value)
+    seat = SeatKeeper(os.environ)
+    seat.require()
+
+    def included() -> list[Feature]:
+        return [feature for feature in Feature if not refusal(feature, seat, os.environ)]
+
+    try:
+        assert included() == []
+        server.cluster.must("PATCH", f"/licenses/{license_['id']}", {"plan": plans["enterprise"]})
+        eventually(lambda: included() == [Feature.REST_API, Feature.SYNC])
+        server.cluster.must("PATCH", f"/licenses/{license_['id']}", {"plan": plans["pro"]})
+        eventually(lambda: included() == [Feature.REST_API])
+    finally:
+        seat.release()

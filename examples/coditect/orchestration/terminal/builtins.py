@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 from llm_abstractions.errors import ProviderError
 
 from .. import export, money
-from ..in_use import InUse, marked
+from ..in_use import InUse
 from ..state_manager import read
-from .ink import wrapped
+from .ink import plain, wrapped
 from .recap import is_answered, recap
 
 if TYPE_CHECKING:
@@ -27,6 +27,8 @@ class Builtins:
 
     def __init__(self, orchestrator: ProjectOrchestrator, say: Say) -> None:
         self._orchestrator, self._say = orchestrator, say
+        self.crashed = ""
+        """The session that the crash notice named. `/resume` continues it, even if sync brings a later one."""
 
     def table(self) -> dict[str, str]:
         """The names with their help."""
@@ -127,15 +129,18 @@ class Builtins:
 
     def sessions(self, rest: str) -> None:  # noqa: ARG002
         """List earlier sessions of this project."""
+        self._orchestrator.sync.refresh()
         files = self._orchestrator.state.sessions()[:15]
-        self._rows({session.id: session.title for session in map(read, files)} or {"": "No earlier sessions."})
+        self._rows({session.id: plain(session.title) for session in map(read, files)} or {"": "No earlier sessions."})
 
     def resume(self, rest: str) -> None:
         """Continue the last session, or the one with this name."""
-        current = self._orchestrator.journal.session
-        others = (file for file in self._orchestrator.state.sessions() if file.stem != current.id and not marked(file))
+        self._orchestrator.sync.refresh()
+        name, self.crashed = rest or self.crashed, ""
+        if not name and (latest := self._orchestrator.state.latest(self._orchestrator.journal)):
+            name = latest.stem
         try:
-            found = self._orchestrator.resume(rest or next((file.stem for file in others), "none"))
+            found = self._orchestrator.resume(name) if name else None
         except InUse as error:
             self._say(str(error))
             return
@@ -143,6 +148,11 @@ class Builtins:
             self._say("There is no such session. /sessions lists them.")
             return
         self._say(recap(found.session))
+
+    def sync(self, rest: str) -> None:  # noqa: ARG002
+        """Send and receive this project's sessions now."""
+        if summary := self._orchestrator.sync.now():
+            self._say(summary)
 
     def export(self, rest: str) -> None:
         """Write the session to a file: Markdown, or JSON Lines for a name that ends with .jsonl."""
@@ -158,7 +168,7 @@ class Builtins:
             self._say(f"{path} cannot be written: {error.strerror}.")
 
     def upload(self, rest: str) -> None:
-        """Send the session to an address that you give. Nothing is ever sent without this command."""
+        """Send the session to an address that you give."""
         from ..upload import UploadError, upload
 
         try:

@@ -65,8 +65,10 @@ class TerminalSession:
     def run(self) -> int:
         """Until the user ends it."""
         self._greet()
+        self._orchestrator.sync.begin()
         threading.Thread(target=self._prepare, name="prepare", daemon=True).start()
         while True:
+            self._news.extend(self._orchestrator.sync.news())
             while self._news:
                 self._say(self._ink(wrapped(self._news.popleft()), "yellow"))
             try:
@@ -87,12 +89,12 @@ class TerminalSession:
         project = self._orchestrator.project
         self._say(f"{self._ink('CODITECT', 'bold')} {product.version()} in {project.name or project}")
         self._say(self._ink(wrapped(seat.sentence()), "faint" if seat.entitled else "yellow"))
-        earlier = self._orchestrator.state.sessions()[:1]
         if self._orchestrator.journal.session.turns:
             self._say(recap(self._orchestrator.journal.session))
-        elif earlier:
-            last = read(earlier[0])
+        elif earlier := self._orchestrator.state.latest(self._orchestrator.journal):
+            last = read(earlier)
             if last.crashed and last.turns:
+                self._builtins.crashed = last.id
                 self._say(f"The last session ended unexpectedly: {last.title!r}. /resume continues it.")
         self._say(self._ink("/help lists the commands.", "faint"))
 

@@ -1,0 +1,1 @@
+"""Hybrid mode: sessions on a WebDAV server. Read `versions`, `exchange` and `background`, in this order."""
