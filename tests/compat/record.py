@@ -1,4 +1,4 @@
-"""Records what a release stores for billing, mail, webhooks, loans, sites and backups, and what its SDK stores.
+"""Records what a release stores for each kind of license, billing, mail, webhooks, sites and backups, and its SDK too.
 
 record.py USHER FOLDER    makes two samples for test_store.py: FOLDER/vendor and FOLDER/site
 
@@ -21,9 +21,9 @@ from selling.stand_in import Stripe
 from selling.vendor import Vendor, sign_up
 from usher_kit import Json, Node, require_isolation, until
 
-from . import store
+from . import kinds, store
+from .kinds import FAR
 
-FAR = "2095-01-01T00:00:00Z"
 VENDOR_LISTS = (
     *store.LISTS,
     *("billing/subscriptions", "offers", "mail/settings", "mail/templates", "mails"),
@@ -31,7 +31,7 @@ VENDOR_LISTS = (
 )
 
 
-def sell(node: Usher, stripe: Stripe, relay: Relay, receiver: Receiver) -> None:
+def sell(node: Usher, stripe: Stripe, relay: Relay, receiver: Receiver) -> Vendor:
     """A buyer who signs up and pays, and one who cancels, with their mails and webhooks."""
     node.must("POST", "/products", {"code": "coditect", "name": "CODITECT", "key_prefix": "CODITECT"})
     node.must("POST", "/plans", {"product": "coditect", "code": "pro", "name": "Pro", "seats": 3})
@@ -42,6 +42,7 @@ def sell(node: Usher, stripe: Stripe, relay: Relay, receiver: Receiver) -> None:
     vendor.buy().post("billing/cancel")
     vendor.settle()
     receiver.wait("subscription.cancelled")
+    return vendor
 
 
 def lend(node: Usher, server: Node, folder: Path) -> Json:
@@ -64,24 +65,28 @@ def lend(node: Usher, server: Node, folder: Path) -> Json:
 
 
 def grant(node: Usher, vendor: Node, site: Path) -> None:
-    """A site with a grant and a pool, whose usage report the vendor has imported."""
+    """A site with pools of seats, units and activations, whose usage report the vendor has imported."""
     sold = node.must("POST", "/licenses", {"plan": "coditect:pro", "customer": "EXAMPLE-1", "seats": 4})
+    kinds.add_plan(node, "office", seats=2, seat="activation")
+    others = [f"--license={kinds.add_license(node, plan)['id']}" for plan in ("cluster", "office")]
     with Node(vendor.usher, site, tls=False) as server:
         api = server.client(server.init("--root", vendor.data / "vendor-root.json")["admin_token"])
         # A site is not ready before it has a grant.
         server.spawn(f"--set={store.NO_STRIPE}")
         api.must("GET", "/products")
         server.command("grant", "request", "--out", site / "site.request")
-        issue = ("grant", "issue", site / "site.request", "--license", sold["id"], "--expires", "1800d")
+        issue = ("grant", "issue", site / "site.request", "--license", sold["id"], *others, "--expires", "1800d")
         vendor.command(*issue, "--out", site / "site.grant")
         server.command("grant", "install", site / "site.grant")
         key = server.command("grant", "pool", "Engineering", "--plan", "coditect:pro", "--seats", 3)["license_key"]
         api.must("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "a-machine-at-the-site"})
+        pool = server.command("grant", "pool", "Simulation", "--plan", "coditect:cluster", "--unit", "cores=6")
+        api.must("PUT", f"/licenses/{pool['id']}/rules", kinds.RULES)
+        server.command("grant", "pool", "Office", "--plan", "coditect:office")
         server.command("grant", "usage", "--out", site / "site.usage")
         vendor.command("grant", "import-usage", site / "site.usage")
-        store.write(
-            site, {"token": api.token, "lists": store.lists(api, (*store.LISTS, "grant")), "audit": store.audit(api)}
-        )
+        lists = store.lists(api, (*store.LISTS, "grant", f"licenses/{pool['id']}/rules"))
+        store.write(site, {"token": api.token, "lists": lists, "audit": store.audit(api)})
         server.stop()
 
 
@@ -101,13 +106,21 @@ def record(usher: Path, folder: Path, site: Path) -> None:
     ):
         server.start(f"stripe.api_url={stripe.url}", *settings)
         node = Usher([server.url], token, folder)
-        sell(node, stripe, relay, receiver)
+        computers = kinds.activate(sell(node, stripe, relay, receiver), folder)
+        jobs = kinds.share(node)
         loan = lend(node, server, folder)
         grant(node, server, site)
         until(lambda: all(item["state"] != "pending" for item in node.must("GET", "/webhook-deliveries")["items"]))
         server.command("audit", "export", "--out", folder / "audit.export")
-        lists = store.lists(node, (*VENDOR_LISTS, f"licenses/{loan['license']}/loans"))
-        store.write(folder, {"token": token, "loan": loan, "lists": lists, "audit": store.audit(node)})
+        of_licenses = [
+            f"licenses/{loan['license']}/loans",
+            f"licenses/{jobs['license']}/rules",
+            f"licenses/{computers['studio']['license']}/billing",
+            *(f"licenses/{computer['license']}/activations" for computer in computers.values()),
+        ]
+        facts = {"token": token, "loan": loan, "computers": computers, "jobs": jobs}
+        lists = store.lists(node, (*VENDOR_LISTS, *of_licenses))
+        store.write(folder, {**facts, "lists": lists, "audit": store.audit(node)})
         server.command("backup", "create")
 
 

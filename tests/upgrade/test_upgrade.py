@@ -1,8 +1,8 @@
 """A cluster is upgraded from the release RELEASED to this build, node by node, under load.
 
-With the Python SDK, twenty applications hold a seat and three acquire and release seats the whole time. After each step
-every kind of refusal is caused, and all nodes must run, vote and agree on the audit. No application may lose its seat or
-see an error.
+With the Python SDK, twenty applications hold a seat and three acquire and release seats the whole time. If the release
+has them, computers are also activated and jobs wait for cores. After each step every kind of refusal is caused, and all
+nodes must run, vote and agree on the audit. No application may lose its seat or see an error.
 """
 
 from __future__ import annotations
@@ -83,9 +83,9 @@ class Upgrade:
 
     def check(self, step: str) -> None:
         refused = Refusals(self._cluster, next(self._rounds)).provoke()
-        self._seats.passing.pause()
+        self._seats.pause()
         audit = self._cluster.wait_until_agreed()
-        self._seats.passing.go_on()
+        self._seats.go_on()
         self._seats.check()
         self.report(f"{step}: {refused} refusals, {audit['size']} audit records on each node")
 
@@ -168,7 +168,7 @@ def cluster(released: Path, tmp_path: Path) -> Iterator[Cluster]:
 def seats(cluster: Cluster) -> Iterator[Seats]:
     with Applications(cluster) as applications, Seats(cluster, applications) as started:
         yield started
-        print(f"{sum(started.passing.passed.values())} seats were acquired and released")
+        started.report()
 
 
 def test_one_way_no_seat_is_lost(binary: Path, released: Path, cluster: Cluster, seats: Seats) -> None:

@@ -38,7 +38,7 @@ run "wrong_inputs_are_refused" {
   command = plan
   variables {
     hostname         = "https://license.example.com"
-    image_repository = "registry.example.com/usher:0.3.0"
+    image_repository = "registry.example.com/usher:1.2.3"
     recovery_key     = "usher-recovery-private"
     existing_cluster = { name = "production", location = "europe-west1" }
     existing_network = { network = "main", subnetwork = "apps" }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 import threading
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from typing import Any
 
@@ -75,10 +75,17 @@ class Applications:
 
 
 class Passing:
-    """Applications that acquire and release a seat all the time. A context manager."""
+    """Applications that acquire a seat with `options`, do their `work` and release it, all the time. A context manager."""
 
-    def __init__(self, applications: Applications, license_key: str, names: Iterable[str]) -> None:
-        self._applications, self._license_key = applications, license_key
+    def __init__(
+        self,
+        applications: Applications,
+        license_key: str,
+        names: Iterable[str],
+        work: Callable[[usher_client.Seat], object] = lambda _: None,
+        **options: Any,
+    ) -> None:
+        self._applications, self._license_key, self._work, self._options = applications, license_key, work, options
         self._over = threading.Event()
         self._acquiring = threading.Event()
         self._acquiring.set()
@@ -99,11 +106,12 @@ class Passing:
             thread.join()
 
     def _pass(self, name: str) -> None:
-        seat = self._applications.seat(self._license_key, name)
+        seat = self._applications.seat(self._license_key, name, **self._options)
         while not self._over.wait(PAUSE_SECONDS):
             self._acquiring.wait()
             try:
                 with seat:
+                    self._work(seat)
                     self.passed[name] += 1
             except UsherError as error:
                 self.errors.append(f"{name}: {error}")

@@ -1,0 +1,87 @@
+"""The part of a vendor's sample with the kinds of license that came with data format 3."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import usher_client
+from selling.servers import Usher
+from selling.vendor import Vendor
+from usher_client.testing import hardware
+from usher_kit import Json
+
+FAR = "2095-01-01T00:00:00Z"
+# Nothing in a sample may end while it is in use.
+DAYS = 3650
+SECONDS = DAYS * 86_400
+
+UNITS = {
+    "units": {"cores": {"amount": 8}, "memory": {"amount": 64, "counting": "largest"}},
+    "counted_features": {"solver": {"unit": "cores", "cost": 4}},
+    "default_use": {"cores": 1},
+}
+RULES = {
+    "patience_seconds": 60,
+    "rules": [
+        {"effect": "deny", "match": {"projects": ["games"]}},
+        {"effect": "reserve", "count": 2, "unit": "cores", "match": {"projects": ["release"]}},
+    ],
+}
+
+
+def seat_of(computer: str, key: str, folder: Path, **options: object) -> usher_client.Seat:
+    """The seat of a computer of the sample, with its hardware and its state files."""
+    settings: Json = {"root": folder / "data/vendor-root.json", "state_dir": folder / computer, **options}
+    with hardware(f"system of {computer}", f"board of {computer}", f"adapter of {computer}"):
+        return usher_client.seat(key, hardware_id=f"the-{computer}", **settings)
+
+
+def add_plan(node: Usher, code: str, **terms: object) -> None:
+    node.must("POST", "/plans", {"product": "coditect", "code": code, "name": code.title(), **terms})
+
+
+def add_license(node: Usher, plan: str, **terms: object) -> Json:
+    return dict(node.must("POST", "/licenses", {"plan": f"coditect:{plan}", "customer": "EXAMPLE-1", **terms}))
+
+
+def activate(vendor: Vendor, folder: Path) -> Json:
+    """A computer with a license that was paid once, one that was deactivated, and one with a trial."""
+    node = vendor.usher
+    add_plan(node, "home", seats=1, seat="activation", offline_for_seconds=SECONDS, free_after_seconds=None, moves=3)
+    price = vendor.stripe.add_price("Home", 4900, "once")
+    plan = vendor.offer("home", kind="one_time", prices=[price], updates_days=DAYS)
+    buyer = vendor.admin()
+    purchase = buyer.must("POST", "/billing/purchases", {"plan_id": plan})["id"]
+    vendor.stripe.pay_checkout(purchase)
+    bought = buyer.must("POST", f"/billing/purchases/{purchase}/complete")
+    vendor.settle()
+    with seat_of("retired", bought["key"], folder, url=node.url) as seat:
+        seat.deactivate()
+    shutil.rmtree(folder / "retired")
+
+    add_plan(node, "trial", trial_seconds=SECONDS)
+    trial = add_license(node, "trial")
+    computers = {}
+    for name, key, license in (
+        ("studio", bought["key"], bought["license_id"]),
+        ("visitor", trial["license_key"], trial["id"]),
+    ):
+        with seat_of(name, key, folder, url=node.url) as seat:
+            computers[name] = {"key": key, "license": license, "activation": seat.activation, "trial": seat.trial}
+    return computers
+
+
+def share(node: Usher) -> Json:
+    """A license with units, rules and dates. One job has 8 of its 12 cores, and another waits."""
+    add_plan(node, "cluster", seats=10, ttl_seconds=2_592_000, **UNITS)
+    sold = add_license(node, "cluster", expires_at=FAR, updates_until=FAR, late_seconds=86_400)
+    node.must("PATCH", f"/licenses/{sold['id']}/units", {"own": {"cores": 10}})
+    node.must("POST", f"/licenses/{sold['id']}/add-units", {"unit": "cores", "count": 2, "until": FAR})
+    node.must("PUT", f"/licenses/{sold['id']}/rules", RULES)
+    job = {"license_key": sold["license_key"], "use": {"solver": 2}}
+    headers = {"usher_protocol": "2", "usher_project": "wing", "usher_wait": "true"}
+    running = node.anonymous().must("POST", "/licenses/acquire", {**job, "hardware_id": "running-job"}, **headers)
+    waiting = {**job, "hardware_id": "waiting-job", "request_id": "the-request-that-waits"}
+    assert node.anonymous().call("POST", "/licenses/acquire", waiting, **headers).status == 202
+    return {"license": sold["id"], "session": running["session_id"], "waiting": waiting, "headers": headers}
