@@ -5,8 +5,8 @@
 //! replay.
 //!
 //! Nodes of two releases must also agree, and replaying an old log must give the same result. So a corrected rule keeps its
-//! old result until the cluster version shows that every member supports the new one. It checks
-//! [`Ledger::has_reached`](ledger::Ledger::has_reached): `if self.has_reached(V3) { corrected } else { as_before }`.
+//! old result until the cluster version shows that every member supports the new one. It names a
+//! [`Feature`](version::Feature): `if self.supports(Feature::Handover) { corrected } else { as_before }`.
 //!
 //! Each subject has one folder, with up to four parts: `types` (its rows and commands), `state` (its tables and their
 //! indexes), `rules` (its part of `impl Ledger`) and `laws` (the checkers of its invariants). A file imports only from

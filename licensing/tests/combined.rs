@@ -7,6 +7,7 @@ use licensing::command::{Command, Entry, Proposal};
 use licensing::laws::check_ledger;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
+use licensing::seat::Detail;
 use licensing::version::ClusterVersion;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -33,7 +34,9 @@ fn check(run: Run) -> BTreeSet<&'static str> {
             caller.hear(&apply(&mut ledger, at, proposal));
         }
         check_ledger(&ledger).unwrap();
-        let newer = ledger.rows().find(|row| !ledger.has_reached(row.key().table().since()));
+        let newer = ledger
+            .rows()
+            .find(|row| ledger.cluster_version() < row.key().table().since());
         assert_eq!(newer, None, "a row that an older node cannot read");
     }
     accepted
@@ -66,7 +69,8 @@ fn a_command_needs_the_version_of_the_release_that_added_it() {
         let added = match position {
             0..51 => ClusterVersion::V1,
             51..60 => ClusterVersion::V2,
-            _ => ClusterVersion::V3,
+            60..79 => ClusterVersion::V3,
+            _ => ClusterVersion::V4,
         };
         assert_eq!(command.since(), added, "{}", command.name());
     }
@@ -88,4 +92,14 @@ fn the_ledger_accepts_no_change_by_a_command_that_is_too_new() {
         );
         assert!(is_unchanged && ledger.rows().count() == 1, "{applied:?}");
     }
+}
+
+#[test]
+fn a_command_needs_the_version_of_its_newest_detail() {
+    let who = &examples::machines::acquirers()[0];
+    let since = |details: &[Detail]| who.clone().with(details.to_vec()).since();
+    let details = examples::machines::details();
+    assert_eq!(since(&[]), ClusterVersion::V1);
+    assert_eq!(since(&details[..6]), ClusterVersion::V3);
+    assert_eq!(since(&details), ClusterVersion::V4);
 }

@@ -24,6 +24,7 @@ mod replay;
 mod retention;
 mod script;
 mod scripts;
+mod shapes;
 mod sharing;
 mod site;
 mod tidy;

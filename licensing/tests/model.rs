@@ -20,6 +20,7 @@ use proptest::test_runner::TestRunner;
 use crate::naive::{Model, ModelLicense, ModelPlan};
 use crate::random;
 use crate::random::licenses::TEMPORARY;
+use crate::random::lists::Key;
 use crate::random::{
     Caller, Event, LICENSES, PLANS, PRODUCT, START, apply_checked, catalogue, commands, config, customer_id, event,
     license_id, license_start, marked_event, plan_code, plan_id, proposal, terms,
@@ -202,9 +203,10 @@ proptest! {
     fn extra_seats_and_previous_keys_end_as_in_the_model(
         terms in [terms(), terms()],
         events in prop::collection::vec((prop::option::weighted(0.2, commands(&[TEMPORARY])), event()), 1..100),
+        names_keys: bool,
     ) {
         let mut world = World::new(terms);
-        world.apply(START, &proposal(Actor::System, random::cluster::raise(2)));
+        world.apply(START, &proposal(Actor::System, random::cluster::raise(if names_keys { 4 } else { 2 })));
         let mut keys = BTreeSet::new();
         for (temporary, event) in events {
             keys.extend(world.model.licenses.iter().map(|license| license.key));
@@ -212,7 +214,8 @@ proptest! {
                 world.run(temporary);
                 check_ledger(&world.ledger).unwrap();
             }
-            world.run(event);
+            let is_named = names_keys && matches!(event, Event::Acquire { .. });
+            world.run(if is_named { Event::Listed(Key::First, event.into()) } else { event });
             for key in &keys {
                 world.check_key(*key);
             }

@@ -10,7 +10,7 @@ use licensing::id::{ClusterId, EpochId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::time::At;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use openraft::alias::CommittedLeaderIdOf;
 use openraft::entry::RaftEntry;
 use openraft::impls::BasicNode;
@@ -188,8 +188,8 @@ impl StoppedNode {
 }
 
 fn first_entry(ledger: &Ledger, new: NewEpoch) -> Entry {
-    // Epochs need version 2. A later version is left to the upgrade, so that the way back stays open.
-    let version = ClusterVersion::V2;
+    // A later version is left to the upgrade, so that the way back stays open.
+    let version = Feature::Epochs.since();
     let raise = (ledger.cluster_version() < version).then_some(Command::RaiseClusterVersion { version });
     let last = ledger.seq().epoch().max(new.after.unwrap_or(0));
     let skipped = (ledger.seq().epoch()..last).map(|before| Command::BeginEpoch { epoch: before + 1 });

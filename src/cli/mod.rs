@@ -41,6 +41,7 @@ mod parse;
 mod pem;
 mod person;
 mod plan;
+mod plan_flags;
 mod product;
 mod progress;
 mod refusal;

@@ -1,6 +1,6 @@
 //! `usher plan`: manages plans, the tiers of a product.
 
-use clap::{Args, Subcommand, ValueEnum};
+use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
 use super::Answered;
@@ -9,8 +9,9 @@ use super::entitlement_flags::EntitlementEdits;
 use super::offer::Offer;
 use super::output::{Cell, Output};
 use super::parse;
+use super::plan_flags::PlanFlags;
 use super::resource::{Kind, Paging, cell, entitlements, minute, set, span};
-use super::seat_kind::{self, SeatKind, has_activations, seats_text, setting};
+use super::seat_kind::{self, has_activations, seats_text, setting};
 use super::unit_flags::{self, UnitFlags};
 
 /// Manage plans: the tiers of a product, with seats, times and entitlements
@@ -40,8 +41,8 @@ Examples:
   usher plan create coditect pro --seats 10 --entitlement gpu --entitlement projects=20
   usher plan create studio home --seats 3 --seat activation --offline-for forever
   usher plan create studio trial --trial 14d
-  usher plan create studio hpc --seats unlimited --unit cores=64 --unit credits=500 \\
-      --counted-feature solver=25:credits --default-use cores=1")]
+  usher plan create studio hpc --seats unlimited --unit cores=64 --unit points=500 \\
+      --counted-feature solver=25:points --default-use cores=1")]
     Create {
         /// The product's id or code
         product: String,
@@ -113,74 +114,11 @@ Examples:
     },
 }
 
-/// What happens to a seat while its client is offline.
-#[derive(Debug, Clone, Copy, ValueEnum)]
-enum Offline {
-    /// No offline grace; there are never more running copies than seats
-    Strict,
-    /// The client has offline grace, but its seat is freed; there are never more live sessions than seats
-    Lenient,
-    /// The client has offline grace and keeps its seat; there are never more running copies than seats
-    Reserved,
-}
-
-/// What a seat is counted for.
-#[derive(Debug, Clone, Copy, ValueEnum)]
-enum Holder {
-    /// One seat per machine, for any number of processes
-    Fingerprint,
-    /// One seat per instance on a machine
-    #[value(alias = "fingerprint_and_instance")]
-    FingerprintAndInstance,
-    /// One seat per user, on any number of machines; an identity provider or a user token identifies the user
-    User,
-    /// One seat per user and machine
-    #[value(alias = "user_and_fingerprint")]
-    UserAndFingerprint,
-    /// One seat per user with an assigned seat (usher license assign), on any number of machines
-    #[value(alias = "named_user")]
-    NamedUser,
-}
-
 /// The terms of a plan. Terms that are not given get their default, or stay unchanged.
 #[derive(Debug, Args)]
-#[command(next_help_heading = "Terms (the defaults apply to new plans)")]
 struct Terms {
-    /// Number of seats of a license that does not set its own [default: 1]
-    #[arg(long, value_name = "N|unlimited", value_parser = parse::seats)]
-    seats: Option<u32>,
-
-    /// Number of seats that may be granted beyond the license's limit [default: 0]
-    #[arg(long, value_name = "N")]
-    overage_max: Option<u32>,
-
-    /// How long a session lives without a heartbeat [default: 6m]
-    #[arg(long, value_name = "TIME", value_parser = parse::seconds)]
-    ttl: Option<u64>,
-
-    /// The interval between heartbeats [default: 5m]
-    #[arg(long, value_name = "TIME", value_parser = parse::seconds)]
-    heartbeat: Option<u64>,
-
-    /// What happens to a seat while its client is offline [default: lenient, or strict with units]
-    #[arg(long, value_enum)]
-    offline: Option<Offline>,
-
-    /// How long a client may keep running without a connection [default: 24h]
-    #[arg(long, value_name = "TIME", value_parser = parse::seconds)]
-    grace: Option<u64>,
-
-    /// Maximum number of offline apps beyond the seats, or `any` [default: any]
-    #[arg(long = "offline-apps-max", alias = "ghosts-max", value_name = "N|any", value_parser = |text: &str| parse::count_or(text, "any"))]
-    ghosts_max: Option<Value>,
-
-    /// Maximum number of live sessions per holder [default: 10000]
-    #[arg(long, value_name = "N")]
-    sessions_per_holder_max: Option<u32>,
-
-    /// What a seat is counted for [default: fingerprint]
-    #[arg(long, value_enum)]
-    holder: Option<Holder>,
+    #[command(flatten)]
+    fields: PlanFlags,
 
     /// The longest loan in days, for machines without a network [default: 0, no borrowing]
     #[arg(long, value_name = "N")]
@@ -193,35 +131,12 @@ struct Terms {
     /// Remove all entitlements
     #[arg(long, conflicts_with = "entitlements")]
     no_entitlements: bool,
-
-    #[command(flatten)]
-    kind: SeatKind,
 }
 
 impl Terms {
     fn write(self, body: &mut Value) -> Answered {
-        let word = |value: &dyn Fn() -> Option<clap::builder::PossibleValue>| {
-            value().map(|value| value.get_name().replace('-', "_"))
-        };
-        set(body, "seats", self.seats);
-        set(body, "overage_max", self.overage_max);
-        set(body, "ttl_seconds", self.ttl);
-        set(body, "heartbeat_seconds", self.heartbeat);
-        set(
-            body,
-            "offline",
-            word(&|| self.offline.and_then(|mode| mode.to_possible_value())),
-        );
-        set(body, "grace_seconds", self.grace);
-        set(body, "ghosts_max", self.ghosts_max);
-        set(body, "sessions_per_holder_max", self.sessions_per_holder_max);
-        set(
-            body,
-            "holder",
-            word(&|| self.holder.and_then(|holder| holder.to_possible_value())),
-        );
+        self.fields.write(body);
         set(body, "borrow_days", self.borrow_days);
-        self.kind.write(body);
         let given = self.no_entitlements || !self.entitlements.is_empty();
         let entitlements = parse::entitlements(&self.entitlements)?;
         set(body, "entitlements", given.then_some(entitlements));

@@ -45,9 +45,9 @@ fn unit(text: &str) -> Result<(String, Value), String> {
     Ok((name, unit))
 }
 
-/// `solver=25:credits`.
+/// `solver=25:points`.
 fn feature(text: &str) -> Result<(String, Value), String> {
-    const EXAMPLE: &str = "solver=25:credits";
+    const EXAMPLE: &str = "solver=25:points";
     let (name, value) = named(text, EXAMPLE)?;
     let (cost, unit) = value
         .split_once(':')
@@ -86,7 +86,7 @@ pub(super) struct UnitFlags {
     #[arg(long = "unit", value_name = "NAME=N[:largest]", value_parser = unit)]
     units: Vec<(String, Value)>,
 
-    /// A feature that costs so many of a unit, such as solver=25:credits; can be repeated
+    /// A feature that costs so many of a unit, such as solver=25:points; can be repeated
     #[arg(long = "counted-feature", value_name = "NAME=COST:UNIT", value_parser = feature)]
     features: Vec<(String, Value)>,
 
@@ -141,7 +141,7 @@ fn listed(members: &Value, value: impl Fn(&Value) -> String) -> Cell {
     )
 }
 
-/// Counts by name, such as `cores=16, credits=25`.
+/// Counts by name, such as `cores=16, points=25`.
 pub(super) fn counts(counts: &Value) -> Cell {
     listed(counts, Value::to_string)
 }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use serde::Deserialize;
 use serde_json::{Value, json};
+use usher_licenses::catalogue::plan_fields::PLAN_FLAGS;
 
 /// An error answer of the API.
 #[derive(Debug, Clone)]
@@ -181,14 +182,6 @@ fn where_listed(resource: &str) -> Option<&'static str> {
 /// is added. Some commands have the address as an argument and others as a flag, so its name does not change.
 fn at_terminal(field: &str) -> String {
     let flag = match field {
-        "ttl_seconds" => "--ttl",
-        "heartbeat_seconds" => "--heartbeat",
-        "grace_seconds" => "--grace",
-        "offline_for_seconds" => "--offline-for",
-        "check_every_seconds" => "--check-every",
-        "free_after_seconds" => "--free-after",
-        "moves_period_seconds" => "--moves-period",
-        "trial_seconds" => "--trial",
         "term_seconds" => "--term",
         "late_seconds" => "--late",
         "set_entitlements" => "--add-entitlement",
@@ -196,14 +189,8 @@ fn at_terminal(field: &str) -> String {
         "expires_seconds" => "--expires",
         "starts_at" => "--starts",
         "expires_at" => "--expires or --until",
-        "ghosts_max" => "--offline-apps-max",
         "entitlements" => "--entitlement",
-        "seats"
-        | "overage_max"
-        | "sessions_per_holder_max"
-        | "seat"
-        | "confirm_large_entitlements"
-        | "moves"
+        "confirm_large_entitlements"
         | "borrow_days"
         | "updates_until"
         | "key_prefix"
@@ -212,7 +199,13 @@ fn at_terminal(field: &str) -> String {
         | "reason"
         | "session_days"
         | "usage_days" => return format!("--{}", field.replace('_', "-")),
-        _ => return field.to_owned(),
+        _ => {
+            return match PLAN_FLAGS.iter().find(|flag| flag.member == field) {
+                Some(flag) if flag.long == field.replace('_', "-") => format!("--{}", flag.long),
+                Some(flag) => format!("--{} ({field})", flag.long),
+                None => field.to_owned(),
+            };
+        }
     };
     format!("{flag} ({field})")
 }

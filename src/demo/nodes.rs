@@ -200,7 +200,7 @@ impl Demo {
         progress(&format!(
             "cluster          three nodes with clocks {days} days in the past"
         ));
-        let past = Past::begin(layout, scale.span()).await?;
+        let past = Box::pin(Past::begin(layout, scale.span())).await?;
         progress(&format!("data             customers and {licenses} licenses"));
         let keys = history::catalogue(past.client(), scale, progress).await?;
         progress(&format!("history          {days} days of usage"));

@@ -5,8 +5,11 @@
 mod commands;
 mod settings;
 
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::path::Path;
 
+use licensing::version::{ClusterVersion, Feature};
 use usher_api::{Code, access_table};
 
 const START: &str = "<!-- Written by `make reference`. -->\n\n";
@@ -24,7 +27,11 @@ fn check_file(file: &str, generate: impl Fn(&str) -> String) {
 }
 
 fn check_page(name: &str, generated: &str) {
-    check_file(&format!("docs/reference/{name}.md"), |page| {
+    check_part(&format!("docs/reference/{name}.md"), generated);
+}
+
+fn check_part(file: &str, generated: &str) {
+    check_file(file, |page| {
         let (before, after) = (page.split_once(START).unwrap().0, page.split_once(END).unwrap().1);
         format!("{before}{START}{}\n{END}{after}", generated.trim())
     });
@@ -73,6 +80,19 @@ fn the_error_codes_are_current() {
         "errors",
         &table(["code", "status", "meaning"], Code::ALL.iter().map(row)),
     );
+}
+
+#[test]
+fn the_features_of_the_cluster_versions_are_current() {
+    let mut rows: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+    for (feature, subject, text) in Feature::LATER {
+        rows.entry((Reverse(feature.since()), *subject)).or_default().push(text);
+    }
+    let row = |((Reverse(version), subject), texts): ((Reverse<ClusterVersion>, &str), Vec<&str>)| {
+        [version.to_string(), subject.to_owned(), texts.join("; ")]
+    };
+    let headings = ["version", "subject", "features"];
+    check_part("docs/operate/upgrade.md", &table(headings, rows.into_iter().map(row)));
 }
 
 #[test]

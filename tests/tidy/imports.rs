@@ -31,7 +31,8 @@ impl Imports {
                 let Some(item) = absolute(&files, module, &name) else {
                     continue;
                 };
-                if is_public {
+                // A private import of the crate's root is visible in the whole crate.
+                if is_public || module.is_empty() {
                     passed_on.insert([&module[..], &name[name.len() - 1..]].concat(), item.clone());
                 }
                 used.push((module, item));
@@ -129,7 +130,8 @@ fn absolute<T>(files: &BTreeMap<Name, T>, module: &[String], name: &[String]) ->
         "self" => Some([module, &name[1..]].concat()),
         "super" => Some([&module[..module.len() - ups], &name[ups..]].concat()),
         first => {
-            let is_below = files.contains_key(&[module, &[first.to_owned()]].concat());
+            let child = [module, &[first.to_owned()]].concat();
+            let is_below = files.keys().any(|file| file.starts_with(&child));
             is_below.then(|| [module, name].concat())
         }
     }
@@ -200,6 +202,36 @@ fn server_sources() -> Vec<String> {
         .flatten()
         .map(|name| format!("server/{name}/src"));
     below.chain(["server/src".to_owned()]).collect()
+}
+
+/// The steps of `licensing`, by the name of a folder or file. The first name in a path that is listed here decides.
+const LICENSING_STEPS: [&str; 8] = [
+    "base", "types", "schema", "state", "ledger", "rules", "dispatch", "laws",
+];
+
+#[test]
+fn files_of_licensing_import_only_from_their_own_or_an_earlier_step() {
+    let step = |file: &str| {
+        let mut names = file.trim_end_matches(".rs").split('/');
+        names.find_map(|name| LICENSING_STEPS.iter().position(|step| *step == name))
+    };
+    let imports = Imports::of_crate(&root(), "licensing/src");
+    let is_list =
+        |file: &str| file.ends_with("/lib.rs") || (file.ends_with("/mod.rs") && file.matches('/').count() == 3);
+    let outside = imports.0.keys().filter(|file| step(file).is_none() && !is_list(file));
+    none(
+        &outside.cloned().collect::<Vec<_>>(),
+        "put these files into a step of LICENSING_STEPS",
+    );
+    let upward = imports
+        .pairs()
+        .filter(|(from, to)| step(to).is_none() || step(from) < step(to));
+    let found: Vec<_> = upward.map(|(from, to)| format!("{from} imports {to}")).collect();
+    assert!(imports.pairs().count() > 500, "the imports are found");
+    none(
+        &found,
+        "a file may import only from its own or an earlier step of LICENSING_STEPS",
+    );
 }
 
 /// The largest number of files that may import each other in a circle.

@@ -127,6 +127,22 @@ fn only_the_raft_crate_names_openraft() {
 }
 
 #[test]
+fn code_asks_for_a_feature_and_not_for_a_version() {
+    let mut files = Vec::new();
+    for dir in ["src", "server", "raft/src", "storage/src", "licensing/src"] {
+        files.extend(sources(&root().join(dir), &[".rs"]));
+    }
+    let compares = |line: &str| {
+        let later = |sign| (2..10).any(|number| line.contains(&format!(" {sign} ClusterVersion::V{number}")));
+        ["<", "<=", ">", ">=", "=="].into_iter().any(later)
+    };
+    none(
+        &lines(&files, compares),
+        "name the reason in licensing/src/base/version.rs, and ask `supports`",
+    );
+}
+
+#[test]
 fn nothing_is_left_over() {
     let files = without(
         sources(&root(), &[".rs", ".py", ".md", ".toml", "Makefile", ".mk"]),

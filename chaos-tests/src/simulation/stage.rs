@@ -130,9 +130,10 @@ pub(super) fn build(seed: u64, world: &Arc<World>, nodes: &[String]) -> Result<(
 
 /// Every fourth run starts with the cluster version of an earlier release.
 const fn founded_at(seed: u64) -> ClusterVersion {
-    match seed % 8 {
+    match seed % 12 {
         0 => ClusterVersion::V1,
         4 => ClusterVersion::V2,
+        8 => ClusterVersion::V3,
         _ => ClusterVersion::NEWEST,
     }
 }

@@ -17,10 +17,11 @@ mod queue;
 use std::sync::Arc;
 use std::time::Instant;
 
-use licensing::activation::{ActivationTerms, ForPermit, Hardware, Part, SetPlan};
+use licensing::activation::{ActivationTerms, ForPermit, Hardware, Part};
 use licensing::actor::Actor;
 use licensing::catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlement, HolderPolicy, OfflineMode, PlanTerms,
+    SetPlan,
 };
 use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{

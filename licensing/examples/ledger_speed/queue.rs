@@ -4,12 +4,12 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use licensing::catalogue::CreatePlan;
+use licensing::catalogue::{CreatePlan, SetPlanUnits};
 use licensing::command::Command;
 use licensing::id::{LicenseId, PlanId};
 use licensing::outcome::Outcome;
 use licensing::seat::{Acquirer, Detail};
-use licensing::sharing::{Counter, Counting, Effect, Facts, Rule, Rules, SetPlanUnits, Subject, Unit, UnitTerms};
+use licensing::sharing::{Counter, Counting, Effect, Facts, Rule, Rules, Subject, Unit, UnitTerms};
 use licensing::time::Span;
 use licensing::version::ClusterVersion;
 use licensing::write::Write;

@@ -10,7 +10,7 @@ use crate::laws::broken::{Verdict, require};
 use crate::laws::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::Outcome;
-use crate::seat::Asked;
+use crate::seat::SeatRequest;
 use crate::seat::laws::seats::seats_now;
 use crate::time::{At, SessionTime, Span};
 
@@ -93,13 +93,15 @@ fn may_end(step: Step<'_>, row: &Activation) -> bool {
         (
             Command::UpdateLicense(_)
             | Command::SetLicense(_)
+            | Command::PutLicense(_)
+            | Command::PutGrant(_)
             | Command::InstallGrant(_)
             | Command::InstallGrantWith(_)
             | Command::InstallGrantWithUnits(_),
             _,
         ) => after.activation_terms_of(license).is_none(),
         (command, _) => {
-            let is_named = command.acquire().and_then(|asked| asked.permit?.replaces) == Some(row.no);
+            let is_named = command.acquire().and_then(|request| request.permit?.replaces) == Some(row.no);
             let gave_seat = after
                 .activation(license, ActivationNo::new(step.applied.seq.get()))
                 .is_some();
@@ -203,10 +205,10 @@ pub(crate) fn is_stopped(ledger: &Ledger, row: &Activation) -> bool {
 }
 
 /// The activation of the machine that sent an acquire.
-pub(crate) fn own<'a>(ledger: &'a Ledger, asked: Asked<'_>) -> Option<&'a Activation> {
-    let all = || of(ledger, asked.ask.license);
-    let claimed = all().find(|row| row.fingerprint == Part::of(asked.ask.by_fingerprint));
-    let Some(permit) = asked.permit else { return claimed };
+pub(crate) fn own<'a>(ledger: &'a Ledger, request: &SeatRequest<'_>) -> Option<&'a Activation> {
+    let all = || of(ledger, request.license);
+    let claimed = all().find(|row| row.fingerprint == Part::of(request.by_fingerprint));
+    let Some(permit) = request.permit else { return claimed };
     let measured = all().find(|row| row.hardware.is_same(&permit.hardware));
     measured.or(claimed.filter(|row| row.hardware.is_empty()))
 }

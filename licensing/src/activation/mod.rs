@@ -22,9 +22,9 @@ pub(crate) mod rules {
 
 pub(crate) mod laws;
 
-pub use types::commands::{CheckPermit, EndActivation, ForPermit, Presented, SetPlan};
+pub use types::commands::{CheckPermit, EndActivation, ForPermit, Presented};
 pub use types::hardware::{Hardware, Part};
 pub use types::rows::{
     Activation, ActivationTerms, BEYOND_SEATS, DEACTIVATED, Deactivation, Mover, Moves, OVER_SEATS_FOR, Permit,
-    PlanExtras, Recreated, Turnover,
+    Recreated, Turnover,
 };

@@ -1,4 +1,4 @@
-//! The cluster version, which selects the commands, tables and rules in use.
+//! The cluster version, which selects the commands, tables and rules in use, and the features that each version added.
 
 use std::fmt;
 
@@ -19,8 +19,11 @@ impl ClusterVersion {
     /// Release 0.3.0.
     pub const V3: Self = Self(3);
 
+    /// Release 0.4.0.
+    pub const V4: Self = Self(4);
+
     /// The newest version that this release supports. A node stops if its ledger has a newer one.
-    pub const NEWEST: Self = Self::V3;
+    pub const NEWEST: Self = Self::V4;
 
     /// The version's number.
     pub const fn get(self) -> u32 {
@@ -38,5 +41,85 @@ impl From<u32> for ClusterVersion {
 impl fmt::Display for ClusterVersion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.fmt(f)
+    }
+}
+
+macro_rules! features {
+    ($($version:ident $feature:ident $subject:literal: $text:literal;)+) => {
+        /// Something that waits until the cluster has reached a version. Code asks for a feature, never for a version.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Feature {
+            /// Everything that release 0.1.0 has.
+            First,
+            $(#[doc = $text] $feature,)+
+        }
+
+        impl Feature {
+            /// The features after the first version, each with its subject and its text in the manual.
+            pub const LATER: &[(Self, &str, &str)] = &[$((Self::$feature, $subject, $text)),+];
+
+            /// The version that added it.
+            pub const fn since(self) -> ClusterVersion {
+                match self {
+                    Self::First => ClusterVersion::V1,
+                    $(Self::$feature => ClusterVersion::$version,)+
+                }
+            }
+        }
+    };
+}
+
+// In the order of their versions, so that the greatest of some features is the newest. `make reference` writes the table
+// in docs/operate/upgrade.md from these lines.
+features! {
+    V2 Borrowing "seats": "borrowing";
+    V2 ExtraSeats "seats": "extra seats";
+    V2 KeyOverlap "licenses": "`--old-key-until` and `--end-sessions` for a new key";
+    V2 ImportedKeys "import": "the column `Key`";
+    V2 Documents "selling and notices": "billing, sign-up, mail and webhooks";
+    V2 TrustedEmail "sign-in": "`--trust-email` for a new provider";
+    V2 EndedUserTokens "sign-in": "a reset of access ends user tokens";
+    V2 Sites "sites": "grants";
+    V2 HostNames "history": "host names in new records, and audit checkpoints and exports";
+    V2 HistoryReports "cluster": "nodes report missing history before one is stopped";
+    V2 Epochs "cluster": "epochs";
+    V2 Sealing "keys": "sealing an existing node";
+    V3 RequestDetails "seats": "the machine mark, and the other headers of an acquire";
+    V3 Activations "seats": "activations, and trials without an account";
+    V3 Units "seats": "units";
+    V3 Queue "seats": "the queue";
+    V3 Rules "seats": "rules";
+    V3 LicenseDates "licenses": "terms from first use, late periods and an end of updates";
+    V3 Renewals "licenses": "`extend --by`";
+    V3 TimeZone "licenses": "the time zone";
+    V3 LicenseMoves "licenses": "moves to another customer";
+    V3 LargeEntitlements "licenses": "entitlements of more than 64 names or 256 bytes";
+    V3 LongKeys "import": "keys of more than 256 characters";
+    V3 OneTimePurchases "selling and notices": "one-time purchases and volume prices";
+    V3 SellerRules "selling and notices": "rules for the seller, terms and goodwill refunds";
+    V3 BillingReports "selling and notices": "reports of Stripe's refusals";
+    V3 SharedKeys "selling and notices": "showing a key to members";
+    V3 MailOAuth "selling and notices": "OAuth for mail";
+    V3 MailHealth "selling and notices": "the test of the mail settings, and reports of failures";
+    V3 LicenseMails "selling and notices": "key mails and reminders for licenses that you create or import";
+    V3 SeatEvents "selling and notices": "webhooks for activations and units";
+    V3 Branding "branding": "logo, links, download link and activation text";
+    V3 SignInLinks "sign-in": "mailed sign-in links, and people without a password";
+    V3 ProviderSettings "sign-in": "`--trust-email` for an existing provider, a provider for one customer, and groups";
+    V3 GrantSettings "sites": "grants with activations or units";
+    V3 Handover "sites": "no acquire can get a seat while its license is being granted";
+    V3 StoredRefusals "history": "[counted refusals](limits.md#refusals) are stored. Before, each node shows only its own, from memory";
+    V3 EndlessPermits "keys": "endless certificates";
+    V4 SettingLists "licenses": "one change of a plan can set both its kind of seat and its units";
+    V4 KeyCheck "seats": "an acquire whose key is replaced at the same moment is refused, instead of granted and taken back";
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn features_are_in_the_order_of_their_versions() {
+        assert!(Feature::LATER.is_sorted_by_key(|(feature, ..)| feature.since()));
     }
 }

@@ -5,14 +5,17 @@ mod types {
     pub(super) mod commands;
     pub(super) mod dates;
     pub(super) mod entitlements;
+    pub(super) mod older;
     pub(super) mod rows;
     pub(super) mod seat_limit;
+    pub(super) mod settings;
     pub(super) mod temporary;
     pub(super) mod terms;
     pub(super) mod token_limits;
 }
 
 pub(crate) mod state {
+    pub(crate) mod settings;
     pub(crate) mod tables;
     pub(crate) mod temporary;
 }
@@ -38,11 +41,15 @@ pub use types::branding::{Branding, SetBranding};
 pub use types::commands::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
 };
-pub use types::dates::{Dates, LicenseDates, SetLicense, Term};
+pub use types::dates::{Dates, Term};
+pub use types::older::{LicenseDates, PlanExtras, PlanUnits, SetLicense, SetPlan, SetPlanUnits};
 pub use types::rows::{
     Customer, Entitlement, Entitlements, HolderPolicy, License, LicenseStatus, OfflineMode, Plan, PlanTerms, Product,
 };
 pub use types::seat_limit::SeatLimit;
+pub use types::settings::{
+    LicenseSetting, LicenseSettings, PlanSetting, PlanSettings, PutLicense, PutPlan, SettingsOfLicense, SettingsOfPlan,
+};
 pub use types::temporary::{ExtraSeats, KEY_REPLACED, OldKey, PreviousKey, ReplaceKey};
 pub use types::token_limits::TokenLimits;
 

@@ -81,12 +81,16 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
         )
         | (_, Outcome::Rejected(Rejection::DocumentChanged) | Outcome::Permitted(_) | Outcome::Queued(_)) => 0,
         (Command::WriteDocuments(write), Outcome::Done) => {
-            let is_set = matches!(write.license, Some(LicenseChange::Set(_)));
-            usize::from(write.license.is_some()) + usize::from(is_set) + usize::from(write.note.is_some())
+            let settings = match &write.license {
+                Some(LicenseChange::Set(_)) => 1,
+                Some(LicenseChange::Put(put)) => put.settings.len(),
+                _ => 0,
+            };
+            usize::from(write.license.is_some()) + settings + usize::from(write.note.is_some())
         }
         // The user of the session, or the loan, has a separate leaf. So has what it is charged.
         (command, Outcome::Granted(allowance)) => {
-            let is_anonymous = command.acquire().is_some_and(|asked| asked.user.is_none());
+            let is_anonymous = command.acquire().is_some_and(|request| request.user.is_none());
             let is_charged = after.holding(allowance.session).is_some();
             (2 - usize::from(is_anonymous) + usize::from(is_charged))
                 * usize::from(allowance.session.get() == applied.seq.get())
@@ -94,6 +98,8 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
         (_, Outcome::Rejected(_)) => 1,
         // So has the plan or license itself.
         (Command::SetPlan(_) | Command::SetPlanUnits(_) | Command::SetLicense(_), _) => 2,
+        (Command::PutPlan(put), _) => 1 + put.settings.len(),
+        (Command::PutLicense(put), _) => 1 + put.settings.len(),
         (command, _) if command.installs_grant() => 1 + catalogue_changes(after) - before.catalogue_changes,
         // A new link to an account has a separate leaf too.
         (Command::SignInByProvider(_), _) => 1 + after.identities.links.iter().count().saturating_sub(before.links),

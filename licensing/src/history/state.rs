@@ -86,13 +86,11 @@ impl Hours {
         }
     }
 
-    /// Closes the oldest past hour. Returns whether there was one. `held` returns a license's seats in use.
-    pub(crate) fn close_one(&mut self, now: Hour, held: impl Fn(LicenseId) -> u32) -> bool {
-        let over = self.over(now);
-        if let Some((hour, license)) = over {
+    /// Closes the oldest past hour. `held` returns a license's seats in use.
+    pub(crate) fn close_one(&mut self, now: Hour, held: impl Fn(LicenseId) -> u32) {
+        if let Some((hour, license)) = self.over(now) {
             self.close((license, hour), now, held(license));
         }
-        over.is_some()
     }
 
     /// The oldest past hour that is not closed.

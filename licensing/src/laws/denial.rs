@@ -4,13 +4,14 @@ use crate::activation::laws::{self as activations, allowance_of_moves, is_stoppe
 use crate::activation::{CheckPermit, Mover};
 use crate::catalogue::HolderPolicy;
 use crate::catalogue::laws::dates::is_usable;
+use crate::catalogue::laws::temporary::has_replaced_key;
 use crate::command::Command;
 use crate::id::LicenseId;
 use crate::laws::broken::{Verdict, require};
 use crate::laws::step::{Step, assigned};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
-use crate::seat::Asked;
+use crate::seat::SeatRequest;
 use crate::seat::laws::machines::may_join;
 use crate::sharing::laws::denial::is_true_of_shares;
 use crate::site::laws::is_true_of_allotment;
@@ -22,17 +23,17 @@ pub(crate) fn honest_denial(step: Step<'_>) -> Verdict {
     let Outcome::Rejected(rejection) = &step.applied.outcome else {
         return Ok(());
     };
-    let is_too_new = !after.has_reached(command.since()) && matches!(rejection, Rejection::NotAllowed { .. });
-    let is_honest = match (command.acquire(), command) {
+    let is_too_new = !after.supports(command.needs()) && matches!(rejection, Rejection::NotAllowed { .. });
+    let is_honest = match (command.acquire().as_ref(), command) {
         _ if step.is_remembered() || is_too_new => true,
-        (Some(asked), _) if after.activation_terms_of(asked.ask.license).is_some() => {
-            is_true_of_machine(after, asked, rejection)
+        (Some(request), _) if after.activation_terms_of(request.license).is_some() => {
+            is_true_of_machine(after, request, rejection)
         }
-        (Some(asked), _) => {
-            (is_true(after, asked, rejection) || is_true_of_allotment(after, asked.ask.license, rejection))
+        (Some(request), _) => {
+            (is_true(after, request, rejection) || is_true_of_allotment(after, request.license, rejection))
                 && after
                     .asker(command)
-                    .is_some_and(|holder| is_true_of_shares(after, asked, holder, rejection))
+                    .is_some_and(|holder| is_true_of_shares(after, request, holder, rejection))
         }
         (None, Command::CheckPermit(check)) => is_true_of_permit(after, check, rejection),
         (None, Command::EndActivation(end)) => is_true_of_moves(after, end.license, end.by, rejection),
@@ -41,37 +42,35 @@ pub(crate) fn honest_denial(step: Step<'_>) -> Verdict {
     require("HonestDenial", is_honest, || {
         format!(
             "{rejection:?} with {:?}",
-            command.acquire().and_then(|asked| after.seats(asked.ask.license))
+            command.acquire().and_then(|request| after.seats(request.license))
         )
     })
 }
 
 /// Whether a rejection's statements about an acquire are true for the ledger.
-fn is_true(ledger: &Ledger, asked: Asked<'_>, rejection: &Rejection) -> bool {
-    let Asked {
-        ask, user, by_address, ..
-    } = asked;
-    let (Some(seats), Some(license)) = (ledger.seats(ask.license), ledger.license(ask.license)) else {
+fn is_true(ledger: &Ledger, request: &SeatRequest<'_>, rejection: &Rejection) -> bool {
+    let (user, by_address) = (request.user, request.by_address);
+    let (Some(seats), Some(license)) = (ledger.seats(request.license), ledger.license(request.license)) else {
         let is_about_the_request = matches!(rejection, Rejection::RequestTooLate | Rejection::RequestIdReused);
         return is_about_the_request || *rejection == (Rejection::NotFound { kind: Kind::License });
     };
     let plan = ledger.plan(license.plan);
     let holder = plan.and_then(|plan| match plan.terms.holder {
-        HolderPolicy::Fingerprint => Some(ask.by_fingerprint),
-        HolderPolicy::FingerprintAndInstance => ask.by_instance.or(Some(ask.by_fingerprint)),
+        HolderPolicy::Fingerprint => Some(request.by_fingerprint),
+        HolderPolicy::FingerprintAndInstance => request.by_instance.or(Some(request.by_fingerprint)),
         HolderPolicy::User => Some(user?.by_user),
         HolderPolicy::UserAndFingerprint => Some(user?.by_user_and_fingerprint),
         HolderPolicy::NamedUser => by_address,
     });
     let own = || {
-        let sessions = ledger.sessions_of(ask.license, None);
-        sessions.filter(|session| may_join(ledger, asked, holder, (session.holder, session.no)))
+        let sessions = ledger.sessions_of(request.license, None);
+        sessions.filter(|session| may_join(ledger, request, holder, (session.holder, session.no)))
     };
     let sessions = own().count();
     let has_ghost = ledger
-        .ghosts_of(ask.license)
-        .any(|ghost| may_join(ledger, asked, holder, (ghost.holder, ghost.session)));
-    let ghosts_of_others = ledger.ghosts_of(ask.license).count() - usize::from(has_ghost);
+        .ghosts_of(request.license)
+        .any(|ghost| may_join(ledger, request, holder, (ghost.holder, ghost.session)));
+    let ghosts_of_others = ledger.ghosts_of(request.license).count() - usize::from(has_ghost);
     match rejection {
         Rejection::SeatLimitReached { limit, in_use, .. } => {
             (*limit, *in_use) == (seats.limit, seats.in_use) && in_use >= limit && sessions == 0
@@ -85,7 +84,7 @@ fn is_true(ledger: &Ledger, asked: Asked<'_>, rejection: &Rejection) -> bool {
         Rejection::HolderLimitReached { limit, in_use, .. } => {
             let sessions_of = |holder| {
                 ledger
-                    .sessions_of(ask.license, None)
+                    .sessions_of(request.license, None)
                     .filter(move |one| one.holder == holder)
             };
             own().any(|session| sessions_of(session.holder).count() == *in_use as usize) && in_use >= limit
@@ -93,15 +92,19 @@ fn is_true(ledger: &Ledger, asked: Asked<'_>, rejection: &Rejection) -> bool {
         Rejection::LicenseExpired { .. }
         | Rejection::LicenseNotStarted { .. }
         | Rejection::LicenseSuspended { .. }
-        | Rejection::LicenseRevoked { .. } => !is_usable(ledger, ask.license),
+        | Rejection::LicenseRevoked { .. } => !is_usable(ledger, request.license),
         Rejection::UserRequired => holder.is_none() && user.is_none(),
         Rejection::SeatNotAssigned { assigned, .. } => {
             let is_named = plan.is_some_and(|plan| plan.terms.holder == HolderPolicy::NamedUser);
-            let holders = self::assigned(ledger, ask.license);
+            let holders = self::assigned(ledger, request.license);
             is_named && *assigned as usize == holders.len() && !holder.is_some_and(|holder| holders.contains(&holder))
         }
         Rejection::UpdatesEnded { updates_until, .. } => {
-            ledger.dates(ask.license).updates_until == Some(*updates_until) && asked.released > Some(*updates_until)
+            ledger.dates(request.license).updates_until == Some(*updates_until)
+                && request.released > Some(*updates_until)
+        }
+        Rejection::NotFound { kind: Kind::License } => {
+            ledger.is_at_site(request.license) || has_replaced_key(ledger, request)
         }
         Rejection::FingerprintNotAllowed | Rejection::MovesUsedUp { .. } | Rejection::ActivationEnded => false,
         _ => true,
@@ -109,9 +112,9 @@ fn is_true(ledger: &Ledger, asked: Asked<'_>, rejection: &Rejection) -> bool {
 }
 
 /// Like [`is_true`], for a license whose seats are activations.
-fn is_true_of_machine(ledger: &Ledger, asked: Asked<'_>, rejection: &Rejection) -> bool {
-    let (license, own) = (asked.ask.license, activations::own(ledger, asked));
-    let named = asked
+fn is_true_of_machine(ledger: &Ledger, request: &SeatRequest<'_>, rejection: &Rejection) -> bool {
+    let (license, own) = (request.license, activations::own(ledger, request));
+    let named = request
         .permit
         .and_then(|permit| ledger.activation(license, permit.replaces?));
     let may_replace = !ledger.is_trial(license)
@@ -127,7 +130,7 @@ fn is_true_of_machine(ledger: &Ledger, asked: Asked<'_>, rejection: &Rejection) 
             let sessions = ledger
                 .sessions_of(license, None)
                 .filter(|session| session.holder == own.no.holder());
-            asked.permit.is_none() && sessions.count() == *in_use as usize && in_use >= limit
+            request.permit.is_none() && sessions.count() == *in_use as usize && in_use >= limit
         }
         (Rejection::LicenseExpired { expired_at, .. }, Some(own)) if own.trial_ends_at == Some(*expired_at) => {
             *expired_at <= ledger.at()
@@ -136,10 +139,10 @@ fn is_true_of_machine(ledger: &Ledger, asked: Asked<'_>, rejection: &Rejection) 
             let is_allowed = ledger
                 .activation_terms_of(license)
                 .is_some_and(|terms| terms.allows_chosen_fingerprints);
-            !is_allowed && asked.permit.is_some_and(|permit| permit.is_chosen)
+            !is_allowed && request.permit.is_some_and(|permit| permit.is_chosen)
         }
         (Rejection::GhostLimitReached { .. } | Rejection::HolderLimitReached { .. }, _) => false,
-        _ => is_true(ledger, asked, rejection),
+        _ => is_true(ledger, request, rejection),
     }
 }
 

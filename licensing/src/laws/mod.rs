@@ -16,7 +16,7 @@ use crate::activation::laws::{
     moves_are_bounded, one_activation_per_machine, permit_keeps_its_seat, permits_end_first,
 };
 use crate::catalogue::laws::dates::{signed_within_terms, term_starts_once};
-use crate::catalogue::laws::temporary::{ends_on_its_date, leak_is_closed};
+use crate::catalogue::laws::temporary::{ends_on_its_date, leak_is_closed, replaced_key_gets_nothing};
 use crate::cluster::laws::clock_monotone;
 use crate::history::laws::{kept_as_said, usage_shows_held_seats};
 use crate::laws::broken::{Verdict, require};
@@ -71,6 +71,7 @@ pub fn check_step(step: Step<'_>) -> Verdict {
     kept_as_said(step)?;
     ends_on_its_date(step)?;
     leak_is_closed(step)?;
+    replaced_key_gets_nothing(step)?;
     audit_complete(step)
 }
 

@@ -134,7 +134,7 @@ impl Command {
     pub(crate) const fn installs_grant(&self) -> bool {
         matches!(
             self,
-            Self::InstallGrant(_) | Self::InstallGrantWith(_) | Self::InstallGrantWithUnits(_)
+            Self::InstallGrant(_) | Self::InstallGrantWith(_) | Self::InstallGrantWithUnits(_) | Self::PutGrant(_)
         )
     }
 }

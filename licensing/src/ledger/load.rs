@@ -143,12 +143,13 @@ impl Ledger {
                 return impossible(RowKey::Node(node.id), "its number is yet to be given out");
             }
         }
+        self.check_settings()?;
         self.check_activations()?;
         self.check_sharing()?;
         self.check_people()
     }
 
-    /// Checks the references of activations, and of the side rows of plans and licenses.
+    /// Checks the references of activations.
     fn check_activations(&self) -> Result<(), LoadError> {
         for activation in self.activations.rows.iter() {
             if self.activation_terms_of(activation.license).is_none() {
@@ -164,25 +165,23 @@ impl Ledger {
         for row in self.activations.recreated.iter() {
             self.check_license(RowKey::Recreated(row.license, row.no), row.license)?;
         }
-        for row in self.catalogue.dates.iter() {
-            self.check_license(RowKey::LicenseDates(row.license), row.license)?;
+        Ok(())
+    }
+
+    /// Checks that settings belong to a plan or a license.
+    fn check_settings(&self) -> Result<(), LoadError> {
+        let settings = &self.catalogue.settings;
+        if let Some(plan) = settings.plan_ids().find(|plan| self.plan(*plan).is_none()) {
+            let (row, missing) = (RowKey::SettingsOfPlan(plan), RowKey::Plan(plan));
+            return Err(LoadError::Dangling { row, missing });
         }
-        match self.catalogue.extras.iter().find(|row| self.plan(row.plan).is_none()) {
-            Some(row) => Err(LoadError::Dangling {
-                row: RowKey::PlanExtras(row.plan),
-                missing: RowKey::Plan(row.plan),
-            }),
-            None => Ok(()),
-        }
+        let mut licenses = settings.license_ids();
+        licenses.try_for_each(|license| self.check_license(RowKey::SettingsOfLicense(license), license))
     }
 
     /// Checks the references of units, rules, holdings and tickets.
     fn check_sharing(&self) -> Result<(), LoadError> {
         let sharing = &self.sharing;
-        if let Some(row) = sharing.plans.iter().find(|row| self.plan(row.plan).is_none()) {
-            let (row, missing) = (RowKey::PlanUnits(row.plan), RowKey::Plan(row.plan));
-            return Err(LoadError::Dangling { row, missing });
-        }
         for row in sharing.licenses.iter() {
             self.check_license(RowKey::LicenseUnits(row.license), row.license)?;
         }

@@ -1,10 +1,9 @@
 //! Reading the ledger's own state: its numbers, its times and its version.
 
 use crate::id::{ClusterId, RequestId, Seq};
-
 use crate::ledger::Ledger;
 use crate::time::{At, SessionTime};
-use crate::version::ClusterVersion;
+use crate::version::{ClusterVersion, Feature};
 
 /// The ledger itself.
 impl Ledger {
@@ -33,10 +32,9 @@ impl Ledger {
         self.meta.cluster_version
     }
 
-    /// Returns whether every member supports what `version` introduced. A corrected rule asks this, and keeps the
-    /// old behavior if it returns false.
-    pub fn has_reached(&self, version: ClusterVersion) -> bool {
-        self.meta.cluster_version >= version
+    /// Whether every member has a feature. A corrected rule asks this, and keeps the old behavior if it returns false.
+    pub fn supports(&self, feature: Feature) -> bool {
+        self.meta.cluster_version >= feature.since()
     }
 
     /// Whether the result of a request is stored.

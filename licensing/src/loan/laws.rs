@@ -14,6 +14,7 @@ use crate::time::Span;
 pub(crate) fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
     let (borrow, allowance) = match (&step.proposal.command, &step.applied.outcome) {
         (Command::Borrow(borrow), Outcome::Granted(allowance)) => (&**borrow, allowance),
+        (Command::PutLoan(put), Outcome::Granted(allowance)) => (&put.borrow, allowance),
         (Command::BorrowWith(with), Outcome::Granted(allowance)) => (&with.borrow, allowance),
         _ => return Ok(()),
     };
@@ -36,7 +37,7 @@ pub(crate) fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
 }
 
 /// NeverExpiredEarly: a borrowed session keeps its deadline. Before its token expires, only the end of the loan ends it,
-/// or a grant that has no room even for the loans.
+/// or a grant that has too few seats even for the loans.
 pub(crate) fn loans_outlast_their_tokens(step: Step<'_>) -> Verdict {
     for before in step.before.loans.iter().filter_map(|no| step.before.sessions.get(no)) {
         let holds = match (step.after.session(before.no), &step.proposal.command) {

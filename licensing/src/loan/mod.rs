@@ -11,4 +11,4 @@ pub(crate) mod rules {
 
 pub(crate) mod laws;
 
-pub use types::{Borrow, BorrowWith, DAYS_ENTITLEMENT, DAYS_MAX, Loan, days_max};
+pub use types::{Borrow, BorrowWith, DAYS_ENTITLEMENT, DAYS_MAX, Loan, PutLoan, days_max};

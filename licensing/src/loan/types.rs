@@ -10,9 +10,10 @@ use serde::{Deserialize, Serialize};
 use crate::actor::Actor;
 use crate::catalogue::{Entitlement, Entitlements};
 use crate::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo};
-use crate::seat::ClientInfo;
+use crate::seat::{ClientInfo, Detail};
 use crate::sharing::{Counts, Facts};
 use crate::time::At;
+use crate::version::Feature;
 
 /// The entitlement that allows borrowing, with the longest loan in days. As an entitlement, the limit can be overridden
 /// by a license and is bounded by a site's grant.
@@ -56,11 +57,28 @@ pub struct Borrow {
     pub until: At,
 }
 
-/// Borrow a seat of a license with units or rules.
+/// The shape of a [`PutLoan`] with a use and facts in version 3.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BorrowWith {
     pub borrow: Borrow,
     /// The units and counted features; empty for the plan's default use.
     pub named: Counts,
     pub facts: Facts,
+}
+
+/// Borrow a seat, with further details of the request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PutLoan {
+    pub borrow: Borrow,
+    /// At most one of each kind. A loan has no mark, no permit and no ticket.
+    pub details: Vec<Detail>,
+}
+
+impl PutLoan {
+    pub(crate) fn needs(&self) -> Feature {
+        self.details
+            .iter()
+            .map(Detail::needs)
+            .fold(Feature::SettingLists, Ord::max)
+    }
 }

@@ -24,6 +24,7 @@ pub(crate) mod state {
 pub(crate) mod rules {
     pub(crate) mod acquire;
     pub(crate) mod assignment;
+    pub(crate) mod budget;
     pub(crate) mod end;
     pub(crate) mod footprint;
     pub(crate) mod heartbeat;
@@ -32,6 +33,7 @@ pub(crate) mod rules {
     pub(crate) mod read;
     pub(crate) mod release;
     pub(crate) mod retry;
+    pub(crate) mod start;
 }
 
 pub(crate) mod laws {
@@ -48,4 +50,4 @@ pub use types::machine::{Mark, SessionMachine};
 pub use types::session::{ClientInfo, EndCause, EndedSession, Ghost, Seats, Session, SessionState};
 
 pub(crate) use types::deadlines::{Until, token_life};
-pub(crate) use types::request::{Asked, Wants};
+pub(crate) use types::request::SeatRequest;

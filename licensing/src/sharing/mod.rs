@@ -1,6 +1,6 @@
 //! How the users of a floating license share it: counted units, the queue, and the administrator's rules.
 //!
-//! Read the rules in this order: `demand` (what a request costs), `capacity` (whether it fits), `admit` (grant, ticket or
+//! Read the rules in this order: `demand` (what a request costs), `capacity` and `fit` (whether it fits), `admit` (grant, ticket or
 //! refusal), `holding` (its start and end), `tickets` and `serve` (the queue), then the commands of operators: `units`,
 //! `rulebook` and `site`.
 
@@ -25,6 +25,7 @@ pub(crate) mod rules {
     pub(crate) mod admit;
     pub(crate) mod capacity;
     pub(crate) mod demand;
+    pub(crate) mod fit;
     pub(crate) mod holding;
     pub(crate) mod read;
     pub(crate) mod rulebook;
@@ -43,7 +44,7 @@ pub(crate) mod laws {
 }
 
 pub use rules::read::RuleTest;
-pub use types::commands::{ChangeUnits, SetPlanUnits, UnitChange};
+pub use types::commands::{ChangeUnits, UnitChange};
 pub use types::demand::{Charge, Counter, Counts, Demand, Holding, Level, Requester, Tenure, UnitUse};
 pub use types::facts::{Facts, Match, Network, Subject};
 pub use types::queue::{
@@ -55,5 +56,5 @@ pub use types::rules::{
 };
 pub use types::units::{
     ADDITIONS_MAX, Addition, COUNT_MAX, CountedFeature, Counting, FEATURES_MAX, LicenseUnits, NAME_CHARS_MAX,
-    PlanUnits, UNITS_MAX, Unit, UnitTerms, is_unit_name,
+    UNITS_MAX, Unit, UnitTerms, is_unit_name,
 };

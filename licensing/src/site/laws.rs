@@ -9,7 +9,7 @@ use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::sharing::laws::holdings::units_within_grant;
 use crate::site::AT_SITE;
-use crate::version::ClusterVersion;
+use crate::version::Feature;
 
 /// WithinGrant: at a site, every license that is active or holds a seat is a pool of an allotment, with its plan and
 /// entitlements and no later end. The pools together neither have nor use more seats or units than the allotment.
@@ -60,7 +60,7 @@ pub(crate) fn holders(ledger: &Ledger, license: LicenseId) -> u32 {
 /// vendor's cluster than it had there as such a license before.
 pub(crate) fn served_in_one_place(ledger: &Ledger, before: &BTreeMap<LicenseId, u32>) -> Verdict {
     for (license, used) in used_at_sites(ledger) {
-        let holds = !ledger.has_reached(ClusterVersion::V3) || used <= before.get(&license).copied().unwrap_or(0);
+        let holds = !ledger.supports(Feature::Handover) || used <= before.get(&license).copied().unwrap_or(0);
         require("ServedInOnePlace", holds, || {
             format!("{license} is at a site, and {used} machines use it here")
         })?;

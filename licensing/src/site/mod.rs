@@ -1,6 +1,9 @@
 //! Sites: clusters whose licenses are bounded by a vendor's grant.
 
-mod types;
+mod types {
+    pub(super) mod commands;
+    pub(super) mod rows;
+}
 
 pub(crate) mod rules {
     pub(crate) mod grant_limits;
@@ -10,7 +13,7 @@ pub(crate) mod rules {
 
 pub(crate) mod laws;
 
-pub use types::{
-    AT_SITE, Allotment, GrantedExtras, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits,
-    NOT_GRANTED, Named, POOLS_MAX, Site,
+pub use types::commands::{
+    GrantedExtras, GrantedLicense, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits, Named, PutGrant,
 };
+pub use types::rows::{AT_SITE, Allotment, NOT_GRANTED, POOLS_MAX, Site};

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use licensing::activation::{
     Activation, ActivationTerms, CheckPermit, Deactivation, EndActivation, ForPermit, Hardware, Mover, Part, Permit,
-    PlanExtras, Presented, Recreated, SetPlan, Turnover,
+    Presented, Recreated, Turnover,
 };
 use licensing::audit::AuditEvent;
-use licensing::catalogue::{CreateLicense, Dates, LicenseDates, SetLicense, Term, UpdateLicense};
+use licensing::catalogue::{CreateLicense, Dates, LicenseDates, PlanExtras, SetLicense, SetPlan, Term, UpdateLicense};
 use licensing::command::Command;
 use licensing::id::{ActivationNo, HolderKey, Seq};
 use licensing::outcome::{Outcome, Rejection};
@@ -23,7 +23,7 @@ use super::{
 const ACTIVATION: ActivationNo = ActivationNo::new(299);
 const HARDWARE: Hardware = Hardware([Some(part(0x41)), None, Some(part(0x42))]);
 
-const TERMS: ActivationTerms = ActivationTerms {
+pub(super) const TERMS: ActivationTerms = ActivationTerms {
     offline_for: Some(days(30)),
     check_every: days(1),
     free_after: Some(days(90)),
@@ -34,7 +34,7 @@ const TERMS: ActivationTerms = ActivationTerms {
     trial: Some(days(14)),
 };
 
-const DATES: Dates = Dates {
+pub(super) const DATES: Dates = Dates {
     updates_until: Some(LATER),
     late: days(7),
     term: Some(Term {

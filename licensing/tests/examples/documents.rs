@@ -50,7 +50,9 @@ pub(crate) fn license_changes() -> Vec<LicenseChange> {
         _ => None,
     });
     let set = LicenseChange::Set(super::activations::set_license());
-    of_commands.chain([REINSTATE, set]).collect()
+    of_commands
+        .chain([REINSTATE, set, LicenseChange::Put(super::lists::put_license())])
+        .collect()
 }
 
 pub(crate) fn license_actions() -> Vec<LicenseAction> {

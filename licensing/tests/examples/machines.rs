@@ -6,7 +6,7 @@ use licensing::row::Row;
 use licensing::seat::{AcquireByAddress, Acquirer, Detail, Mark, SessionMachine};
 
 use super::activations::FOR_PERMIT;
-use super::{ADDRESS, AT, HOLDER, INSTANCE, LICENSE, SESSION, acquire, by_user, sharing};
+use super::{ADDRESS, AT, HOLDER, INSTANCE, KEY, LICENSE, SESSION, acquire, by_user, sharing};
 
 const MARK: HolderKey = HolderKey::from_bytes([0x31; 16]);
 
@@ -32,7 +32,11 @@ pub(crate) fn details() -> Vec<Detail> {
         Detail::Permit(FOR_PERMIT),
         Detail::Released(AT),
     ];
-    details.into_iter().chain(sharing::details()).collect()
+    details
+        .into_iter()
+        .chain(sharing::details())
+        .chain([Detail::Key(KEY)])
+        .collect()
 }
 
 pub(super) fn command() -> Command {

@@ -2,6 +2,7 @@
 
 pub(crate) mod activations;
 pub(crate) mod documents;
+pub(crate) mod lists;
 mod loans;
 pub(crate) mod machines;
 pub(crate) mod sharing;
@@ -170,6 +171,7 @@ pub(crate) fn commands() -> Vec<(&'static str, Command)> {
             },
         ])
         .chain(sharing::commands())
+        .chain(lists::commands())
         .map(|command| (command.name(), command))
         .collect()
 }

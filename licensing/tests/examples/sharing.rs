@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use licensing::audit::AuditEvent;
-use licensing::catalogue::UpdatePlan;
+use licensing::catalogue::{PlanUnits, SetPlanUnits, UpdatePlan};
 use licensing::command::Command;
 use licensing::id::{AdditionNo, Seq, TicketNo};
 use licensing::loan::BorrowWith;
@@ -13,8 +13,8 @@ use licensing::row::Row;
 use licensing::seat::Detail;
 use licensing::sharing::{
     Addition, ChangeUnits, Charge, CountedFeature, Counter, Counting, Counts, Demand, Departure, Effect, Facts, Group,
-    Holding, LicenseRules, LicenseUnits, Network, Per, PlanUnits, QueuePosition, Requester, Rule, Rules, SetPlanUnits,
-    Subject, Tenure, Ticket, Turn, Unit, UnitChange, UnitTerms, UnitUse,
+    Holding, LicenseRules, LicenseUnits, Network, Per, QueuePosition, Requester, Rule, Rules, Subject, Tenure, Ticket,
+    Turn, Unit, UnitChange, UnitTerms, UnitUse,
 };
 use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
 use licensing::time::{SessionTime, Span};
@@ -35,7 +35,7 @@ fn named() -> Counts {
     [(text("cores"), 16), (text("solver"), 1)].into()
 }
 
-fn unit_terms() -> UnitTerms {
+pub(super) fn unit_terms() -> UnitTerms {
     let unit = |amount, counting| Unit { amount, counting };
     let solver = CountedFeature {
         unit: text("credits"),

@@ -73,6 +73,8 @@ fn the_bytes_of_the_small_enums_are_frozen() {
     check_small("old_keys", examples::old_keys());
     check_small("license_changes", examples::documents::license_changes());
     check_small("license_actions", examples::documents::license_actions());
+    check_small("plan_settings", examples::lists::plan_settings());
+    check_small("license_settings", examples::lists::license_settings());
     check_small("counters", examples::sharing::counters());
     check_small("countings", examples::sharing::countings());
     check_small("tenures", examples::sharing::tenures());
@@ -94,7 +96,12 @@ fn the_bytes_of_audit_leaves_are_frozen() {
 
 #[test]
 fn the_bytes_of_rows_are_frozen() {
-    let rows = [examples::rows(), examples::activations::rows().into()].concat();
+    let rows = [
+        examples::rows(),
+        examples::activations::rows().into(),
+        examples::lists::rows().into(),
+    ]
+    .concat();
     for table in Table::ALL {
         assert!(
             rows.iter().any(|row| row.key().table() == table),

@@ -12,7 +12,12 @@ pub(super) fn mark_in(command: &Command) -> Option<&Mark> {
     };
     with.details.iter().find_map(|detail| match detail {
         Detail::Mark(mark) => Some(mark),
-        Detail::Permit(_) | Detail::Released(_) | Detail::Use(_) | Detail::Facts(_) | Detail::MayWait => None,
+        Detail::Permit(_)
+        | Detail::Released(_)
+        | Detail::Use(_)
+        | Detail::Facts(_)
+        | Detail::MayWait
+        | Detail::Key(_) => None,
     })
 }
 

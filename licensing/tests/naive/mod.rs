@@ -554,7 +554,8 @@ impl Model {
     fn acquire(&mut self, command: &Command) -> Result<Outcome, Rejection> {
         let (ask, user, by_address) = asked(command).unwrap();
         let marks = machines::mark_in(command);
-        if !self.licenses.iter().any(|license| license.id == ask.license) {
+        if !self.licenses.iter().any(|license| license.id == ask.license) || self.names_ended_key(ask.license, command)
+        {
             return Err(Rejection::NotFound { kind: Kind::License });
         }
         self.settle(ask.license);

@@ -4,7 +4,7 @@ use licensing::catalogue::{KEY_REPLACED, OldKey};
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::outcome::{Outcome, Rejection};
-use licensing::seat::EndCause;
+use licensing::seat::{Detail, EndCause};
 
 use super::{Model, ModelLicense};
 
@@ -13,6 +13,19 @@ impl Model {
     pub(super) fn seats(&self, id: LicenseId) -> u32 {
         let license = self.license(id);
         license.seats.unwrap_or(self.terms(id).seats) + license.extra.map_or(0, |(seats, _)| seats)
+    }
+
+    pub(super) fn names_ended_key(&self, id: LicenseId, command: &Command) -> bool {
+        let (Command::AcquireWith(with), license) = (command, self.license(id)) else {
+            return false;
+        };
+        let previous = license
+            .previous_key
+            .filter(|(_, until)| *until > self.at)
+            .map(|(key, _)| key);
+        let has_ended =
+            |detail: &Detail| matches!(detail, Detail::Key(key) if *key != license.key && Some(*key) != previous);
+        with.details.iter().any(has_ended)
     }
 
     pub(super) fn temporary(&mut self, command: &Command) -> Result<Outcome, Rejection> {

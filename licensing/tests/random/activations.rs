@@ -3,9 +3,9 @@
 use std::ops::Range;
 
 use licensing::activation::{
-    Activation, ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented, SetPlan,
+    Activation, ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented,
 };
-use licensing::catalogue::{CreatePlan, Dates, HolderPolicy, PlanTerms, SetLicense, Term, UpdatePlan};
+use licensing::catalogue::{CreatePlan, Dates, HolderPolicy, PlanTerms, SetLicense, SetPlan, Term, UpdatePlan};
 use licensing::cluster::{BeginEpoch, EpochCause, FirstNode};
 use licensing::command::Command;
 use licensing::document::{LicenseChange, WriteDocuments};
@@ -184,14 +184,14 @@ fn start(dice: &mut Dice<'_>, [first, second]: [PlanTerms; 2]) -> Vec<Command> {
     start
 }
 
-fn by_machine(terms: PlanTerms) -> PlanTerms {
+pub(super) fn by_machine(terms: PlanTerms) -> PlanTerms {
     PlanTerms {
         holder: HolderPolicy::Fingerprint,
         ..terms
     }
 }
 
-fn new_plan(number: u8, terms: PlanTerms) -> CreatePlan {
+pub(super) fn new_plan(number: u8, terms: PlanTerms) -> CreatePlan {
     CreatePlan {
         id: plan_id(number),
         product: ProductId::from_bytes([1; 16]),
@@ -210,7 +210,7 @@ fn around(dice: &mut Dice<'_>) -> At {
     At::from_ms(dice.within(60).ms() - 10_000)
 }
 
-fn settings(dice: &mut Dice<'_>, is_trial: bool) -> ActivationTerms {
+pub(super) fn settings(dice: &mut Dice<'_>, is_trial: bool) -> ActivationTerms {
     let (offline, choice) = (seconds(dice, 2, 30), dice.below(240));
     let free_after = Span::from_ms(offline.ms() + seconds(dice, 1, 10).ms());
     ActivationTerms {

@@ -13,6 +13,7 @@ use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail
 use licensing::time::{At, Span};
 
 use super::dice::Dice;
+use super::lists::listed;
 use super::{ADDRESSES, Change, Event, START, Vouched, email, license_id, plan_id, proposal};
 
 /// Turns events into proposals, with what clients remember of earlier answers.
@@ -47,6 +48,13 @@ impl Caller {
                 };
                 (0..count).map(tick).collect()
             }
+            Event::Listed(key, event) => {
+                let mut proposals = self.proposals(*event, ledger);
+                for (_, proposal) in &mut proposals {
+                    proposal.command = listed(proposal.command.clone(), key, ledger);
+                }
+                proposals
+            }
             Event::Again { with_other_content } => {
                 let mut last = self.last.clone();
                 if let Some(last) = &mut last {
@@ -65,7 +73,11 @@ impl Caller {
 
     /// Remembers an answer.
     pub(crate) fn hear(&mut self, applied: &Applied) {
-        if let Outcome::Granted(allowance) = &applied.outcome
+        self.note(&applied.outcome);
+    }
+
+    pub(crate) fn note(&mut self, outcome: &Outcome) {
+        if let Outcome::Granted(allowance) = outcome
             && !self.granted.contains(&allowance.session)
         {
             self.granted.push(allowance.session);
@@ -198,7 +210,9 @@ impl Caller {
                 let (now, rolls) = (self.now, rolls.iter());
                 operator(maker.1(&mut Dice { ledger, now, rolls }))
             }
-            Event::TimePasses { .. } | Event::Ticks { .. } | Event::Again { .. } => unreachable!("run sees to these"),
+            Event::TimePasses { .. } | Event::Ticks { .. } | Event::Again { .. } | Event::Listed(..) => {
+                unreachable!("run sees to these")
+            }
         }
     }
 

@@ -3,7 +3,6 @@
 //!
 //! The recorder of releases compiles this module with a release's crate, so it uses only the public interface.
 
-// Each test that uses this module is a crate of its own and uses another part of it.
 #![allow(dead_code, unused_imports, reason = "the recorder of released logs uses only a part")]
 
 pub(crate) mod access;
@@ -12,6 +11,7 @@ mod caller;
 pub(crate) mod cluster;
 mod dice;
 pub(crate) mod licenses;
+pub(crate) mod lists;
 pub(crate) mod sharing;
 
 use std::ops::Range;
@@ -73,6 +73,8 @@ pub(crate) enum Event {
     },
     /// An acquire from the machine with this mark.
     Marked(u8, Box<Event>),
+    /// An event whose command has the shape of version 4.
+    Listed(lists::Key, Box<Event>),
     Heartbeat(Vec<usize>),
     Release {
         session: usize,
@@ -128,7 +130,9 @@ pub(crate) struct Run {
 
 /// A run with every kind of command, from any cluster version.
 pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
-    prop_oneof![6 => floating_run(events.clone()), 2 => activations::run(events.clone()), 1 => sharing::run(events)]
+    lists::upgraded(
+        prop_oneof![6 => floating_run(events.clone()), 2 => activations::run(events.clone()), 1 => sharing::run(events)],
+    )
 }
 
 /// A run whose first licenses have floating seats.

@@ -3,15 +3,15 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use licensing::catalogue::{HolderPolicy, PlanTerms, UpdatePlan};
+use licensing::catalogue::{HolderPolicy, PlanTerms, SetPlanUnits, UpdatePlan};
 use licensing::command::Command;
 use licensing::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::loan::BorrowWith;
 use licensing::seat::{Acquire, Detail};
 use licensing::sharing::{
-    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Group, Network, Per, Rule, Rules,
-    SetPlanUnits, Subject, Ticket, Turn, Unit, UnitChange, UnitTerms,
+    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Group, Network, Per, Rule, Rules, Subject,
+    Ticket, Turn, Unit, UnitChange, UnitTerms,
 };
 use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
 use licensing::time::Span;

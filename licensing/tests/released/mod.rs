@@ -3,7 +3,7 @@
 //! `released/COMMIT.record` has every command and every refusal of a release with its results. Nodes of both builds can be
 //! in one cluster until its version rises, and a node stops when its ledger differs from the others'. So until then this
 //! build must decide as the release did, the texts of refusals included: they are hashed into the audit. A rule that
-//! changes asks [`Ledger::has_reached`] first. See `released/README.md`.
+//! changes asks [`Ledger::supports`] first. See `released/README.md`.
 
 #[path = "recorder/format.rs"]
 mod format;
@@ -22,10 +22,16 @@ use licensing::version::ClusterVersion;
 /// A release's commit and its cluster version.
 type Release = (&'static str, ClusterVersion);
 
-const RELEASES: [Release; 2] = [("53e2513", ClusterVersion::V1), ("12de488", ClusterVersion::V2)];
+fn releases() -> impl Iterator<Item = Release> {
+    let lines = include_str!("../../../scripts/releases.txt").lines();
+    lines.filter(|line| !line.starts_with('#')).map(|line| {
+        let fields: Vec<_> = line.split(' ').collect();
+        (&fields[1][..7], fields[3].parse::<u32>().unwrap().into())
+    })
+}
 
 fn logs() -> impl Iterator<Item = (Release, Log)> {
-    RELEASES.into_iter().flat_map(|release| {
+    releases().flat_map(|release| {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/released/{}.record", release.0));
         let logs: Vec<Log> = postcard::from_bytes(&fs::read(path).unwrap()).unwrap();
         logs.into_iter().map(move |log| (release, log))
@@ -34,12 +40,8 @@ fn logs() -> impl Iterator<Item = (Release, Log)> {
 
 #[test]
 fn every_version_before_the_newest_has_a_record() {
-    assert!(
-        RELEASES
-            .map(|(_, version)| version.get())
-            .into_iter()
-            .eq(1..ClusterVersion::NEWEST.get())
-    );
+    let recorded: Vec<_> = releases().map(|(_, version)| version.get()).collect();
+    assert!((1..ClusterVersion::NEWEST.get()).all(|version| recorded.contains(&version)));
 }
 
 #[test]
@@ -75,7 +77,7 @@ fn replay((commit, version): Release, log: &Log, restart: impl Fn(Ledger) -> Led
             results == step.results,
             "entry {index} of the log \"{}\" has other results than with release {commit}.\n{}\n\
              In a cluster with both builds this stops the nodes of one of them. If the change is wanted, keep the old rule \
-             until `has_reached(ClusterVersion::NEWEST)`.",
+             until the cluster supports a new `Feature`.",
             log.name,
             difference(&step.results, &results, &entry, &answers, &changes)
         );

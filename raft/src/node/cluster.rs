@@ -10,7 +10,7 @@ use licensing::id::{NodeId, Seq, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Applied;
 use licensing::time::At;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use openraft::rt::WatchReceiver;
 use storage::checkpoint::StateFile;
 use tokio::sync::{broadcast, watch};
@@ -71,7 +71,7 @@ impl Cluster {
 
     /// Proposes a command and waits for its outcome. Works on any node.
     pub async fn propose(&self, proposal: Proposal) -> Result<Applied, ProposeError> {
-        self.require(proposal.command.since()).await?;
+        self.require(proposal.command.needs()).await?;
         if self.is_memory_full() && proposal.command.adds_rows() {
             // A repeated request gets the result of its first attempt.
             self.barrier().await?;
@@ -92,10 +92,10 @@ impl Cluster {
         self.is_memory_full.store(is_full, Relaxed);
     }
 
-    /// Fails with [`ProposeError::NotUpgraded`] unless the cluster has reached a version.
-    pub async fn require(&self, version: ClusterVersion) -> Result<(), ProposeError> {
+    /// Fails with [`ProposeError::NotUpgraded`] unless the cluster supports a feature.
+    pub async fn require(&self, feature: Feature) -> Result<(), ProposeError> {
         // Seat calls do not wait for the ledger's lock.
-        let is_reached = || version == ClusterVersion::V1 || self.ledger(|ledger| ledger.has_reached(version));
+        let is_reached = || feature == Feature::First || self.ledger(|ledger| ledger.supports(feature));
         if is_reached() {
             return Ok(());
         }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use licensing::id::NodeId;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, timeout_at};
 
@@ -111,7 +111,7 @@ impl Cluster {
         let histories = self.peers.fence.histories();
         let missing = histories.missing();
         // A node that has just received its snapshot has not reported its gaps yet. Only the first release never does.
-        let all_report = self.ledger(|ledger| ledger.cluster_version() > ClusterVersion::V1);
+        let all_report = self.ledger(|ledger| ledger.supports(Feature::HistoryReports));
         let others: Vec<NodeId> = others
             .into_iter()
             .filter(|other| !all_report || missing.contains_key(other))

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::administration;
 use licensing::audit::{AuditEvent, LeafV1};
 use licensing::catalogue::{PlanTerms, SeatLimit, UpdateLicense};
 use licensing::command::Command;
@@ -179,50 +178,8 @@ impl Limits {
             Command::UpdateLicense(update) if update.id == license => self.update(update),
             Command::SetExtraSeats { extra, .. } if extra.license == license => self.extra_seats = extra.seats,
             Command::EndExtraSeats { license: of } if *of == license => self.extra_seats = 0,
-            // Grants and documents are recorded as the commands with the same effect.
-            Command::Tick
-            | Command::Acquire(_)
-            | Command::Heartbeat { .. }
-            | Command::Release { .. }
-            | Command::RevokeSession { .. }
-            | Command::CreateProduct(_)
-            | Command::UpdateProduct(_)
-            | Command::CreateLicense(_)
-            | Command::UpdateLicense(_)
-            | Command::SuspendLicense { .. }
-            | Command::ReinstateLicense { .. }
-            | Command::RevokeLicense { .. }
-            | Command::ExtendLicense { .. }
-            | Command::AcquireByUser(_)
-            | Command::AcquireByAddress(_)
-            | Command::AcquireWith(_)
-            | Command::AssignSeat { .. }
-            | Command::UnassignSeat { .. }
-            | Command::SetExtraSeats { .. }
-            | Command::EndExtraSeats { .. }
-            | Command::ReplaceKey(_)
-            | Command::EndPreviousKey { .. }
-            | Command::WriteDocuments(_)
-            | Command::InstallGrant(_)
-            | Command::Borrow(_)
-            | Command::EndLoan { .. }
-            | Command::SetPlan(_)
-            | Command::SetLicense(_)
-            | Command::CheckPermit(_)
-            | Command::EndActivation(_)
-            | Command::ExtendTrial { .. }
-            | Command::RenewLicense { .. }
-            | Command::MoveLicense { .. }
-            | Command::InstallGrantWith(_)
-            | Command::SetPlanUnits(_)
-            | Command::ChangeUnits(_)
-            | Command::SetRules { .. }
-            | Command::KeepTicket { .. }
-            | Command::LeaveQueue { .. }
-            | Command::RestartTurns
-            | Command::BorrowWith(_)
-            | Command::InstallGrantWithUnits(_)
-            | administration!() => {}
+            // Grants, documents and newer shapes of commands are recorded as the commands above.
+            _ => {}
         }
         self.limit()
     }

@@ -23,7 +23,7 @@ use licensing::id::{ClusterId, SessionNo, encode_base32};
 use licensing::ledger::Ledger;
 use licensing::outcome::Applied;
 use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use raft::seams::Seams;
 use raft::{Authority, Beats, Cluster, ProposeError};
 use tokio::sync::watch;
@@ -244,8 +244,8 @@ impl Api {
     }
 
     /// Refuses a `field` that nodes of an earlier cluster version would drop, until all nodes have been upgraded.
-    pub fn require_version(&self, version: ClusterVersion, field: &str) -> Result<(), ApiError> {
-        if self.cluster().ledger(|ledger| ledger.has_reached(version)) {
+    pub fn require(&self, feature: Feature, field: &str) -> Result<(), ApiError> {
+        if self.cluster().ledger(|ledger| ledger.supports(feature)) {
             return Ok(());
         }
         Err(ApiError::field(

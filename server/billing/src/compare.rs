@@ -3,7 +3,7 @@
 
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use usher_node::documents::{self, Document};
 
 use crate::days;
@@ -32,7 +32,7 @@ pub fn needs_fetch(ledger: &Ledger, listed: &Subscription, full: bool) -> bool {
 pub(crate) fn of_payments(ledger: &Ledger, full: bool) -> Option<Task> {
     let is_offered = || documents::all::<Offer>(ledger).any(|offer| offer.value.kind == OfferKind::OneTime);
     let is_needed = full || ledger.documents(Payment::COLLECTION, None).next().is_some() || is_offered();
-    (is_needed && ledger.has_reached(ClusterVersion::V3)).then(|| Task::ComparePayments {
+    (is_needed && ledger.supports(Feature::OneTimePurchases)).then(|| Task::ComparePayments {
         since: (!full).then(|| At::from_ms(ledger.at().ms().saturating_sub(COMPARED.ms()))),
         after: None,
     })

@@ -5,7 +5,7 @@
 
 use licensing::id::{LicenseId, PlanId, Seq};
 use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail;
@@ -69,7 +69,7 @@ impl Run {
             Ok(terms) => self.follow(ledger, lookup, &mut transaction, &mut record, terms),
             Err(state) => record.standing.state = state,
         }
-        if !ledger.has_reached(ClusterVersion::V3) {
+        if !ledger.supports(Feature::SellerRules) {
             (record.waived_until, record.concern) = (None, None);
         }
         notices::of_change(ledger, &mut transaction, &before, &record);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use licensing::document::Collection;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use raft::Cluster;
 use raft::seams::Entropy;
 use serde::{Deserialize, Serialize};
@@ -51,7 +51,7 @@ impl Refusal {
     fn remember(ledger: &Ledger, reason: &str) -> Option<Transaction> {
         let (last, at) = (documents::get::<Self>(ledger, ONLY), ledger.at());
         let is_too_soon = last.as_ref().is_some_and(|last| at.since(last.value.at) < STORED_EVERY);
-        (!is_too_soon && ledger.has_reached(ClusterVersion::V3)).then(|| {
+        (!is_too_soon && ledger.supports(Feature::BillingReports)).then(|| {
             let (mut transaction, reason) = (Transaction::default(), reason.to_owned());
             transaction.put(ONLY, last.map(|last| last.revision), &Self { at, reason });
             transaction

@@ -1,6 +1,6 @@
 //! The terms that payments give a license, and the changes that bring the license to them.
 
-use licensing::catalogue::{CreateLicense, Dates, License, LicenseStatus, SetLicense, UpdateLicense};
+use licensing::catalogue::{CreateLicense, Dates, License, LicenseStatus, PutLicense, UpdateLicense};
 use licensing::document::{LicenseAction, LicenseChange};
 use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
@@ -141,7 +141,7 @@ fn move_updates(current: Option<At>, sale: &mut Sale, paid: Option<At>) -> Optio
 }
 
 fn with_dates(license: Write<CreateLicense, UpdateLicense>, dates: Dates) -> LicenseChange {
-    LicenseChange::Set(Box::new(SetLicense { license, dates }))
+    PutLicense::with_dates(license, dates).into()
 }
 
 fn move_end(license: &License, sale: &mut Sale, end: At, now: At) -> Option<LicenseAction> {

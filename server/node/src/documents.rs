@@ -12,7 +12,7 @@ use licensing::id::{DocumentId, RequestId, Seq};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use raft::seams::Entropy;
 use raft::{Cluster, ProposeError};
 use serde::Serialize;
@@ -268,6 +268,5 @@ impl Transaction {
 /// Whether workers should run on this node. Two nodes can believe so for a moment, so a worker commits its claim on a
 /// piece of work before it calls another service.
 pub fn works_here(cluster: &Cluster) -> bool {
-    cluster.known_leader().leader == Some(cluster.me())
-        && cluster.ledger(|ledger| ledger.has_reached(ClusterVersion::V2))
+    cluster.known_leader().leader == Some(cluster.me()) && cluster.ledger(|ledger| ledger.supports(Feature::Documents))
 }

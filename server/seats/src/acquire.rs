@@ -6,10 +6,10 @@ use axum::response::{IntoResponse, Response};
 use licensing::activation::{EndActivation, Mover};
 use licensing::actor::Actor;
 use licensing::command::{Command, Proposal};
-use licensing::id::{ActivationNo, LicenseId, SecretHash, Seq, SessionNo};
+use licensing::id::{ActivationNo, LicenseId, SecretHash};
 use licensing::ledger::Ledger;
-use licensing::outcome::{Kind, Outcome};
-use licensing::version::ClusterVersion;
+use licensing::outcome::{Applied, Kind, Outcome};
+use licensing::version::Feature;
 use pasted::{Fault, LicenseKey};
 use raft::ProposeError;
 use serde::Serialize;
@@ -153,7 +153,7 @@ async fn acquire(
     let headers = ClientHeaders::of_acquire(api, headers)?;
     check_certificate(api)?;
     if request.named.as_ref().is_some_and(|named| !named.is_empty()) {
-        api.require_version(ClusterVersion::V3, "use")?;
+        api.require(Feature::Units, "use")?;
     }
     let user = match request.jwt_token.as_ref().and_then(UserToken::reveal) {
         Some(token) => user_of(api, license, token).await?,
@@ -162,7 +162,13 @@ async fn acquire(
     let protocol = headers.protocol;
     let parts = parts_for_permit(api, license, &headers, &request.hardware_id)?;
     let call = Call::new(api, license, user, (address, headers), request);
-    let proposal = call.proposal(api, call.replaced(api).await?, parts.as_ref());
+    let checks_key = api.cluster().ledger(|ledger| ledger.supports(Feature::KeyCheck));
+    let proposal = call.proposal(
+        api,
+        checks_key.then_some(key),
+        call.replaced(api).await?,
+        parts.as_ref(),
+    );
     if let Some(parts) = &parts
         && api.cluster().ledger(|ledger| ledger.is_activated(&proposal.command))
     {
@@ -181,13 +187,14 @@ async fn acquire(
     }
     let command = proposal.command.clone();
     let applied = api.propose(proposal).await?;
+    if !checks_key {
+        confirm_key(api, &key, license, &applied).await?;
+    }
     match (&applied.outcome, parts) {
         (Outcome::Granted(allowance), _) => {
-            confirm_key(api, &key, license, Some(allowance.session), applied.seq).await?;
             seat(api, protocol, &call.session, allowance, (applied.seq, applied.at)).map(Answered::from)
         }
         (Outcome::Permitted(permitted), Some(parts)) => {
-            confirm_key(api, &key, license, None, applied.seq).await?;
             permit(api, permitted, &parts, applied.seq, applied.at).map(Answered::from)
         }
         (Outcome::Queued(place), _) => Ok(Answered::Queued(Queued::of(&call.session, *place))),
@@ -234,15 +241,14 @@ fn parts_for_permit(
     })
 }
 
-/// Takes back a seat whose key was replaced between the lookup and the grant. The command names only the license, so the
-/// session or the activation would outlive the key.
-async fn confirm_key(
-    api: &Api,
-    key: &SecretHash,
-    license: LicenseId,
-    session: Option<SessionNo>,
-    granted: Seq,
-) -> Result<(), ApiError> {
+/// Takes back a seat whose key was replaced between the lookup and the grant. Before cluster version 4, the command names
+/// only the license, so the session or the activation would outlive the key.
+async fn confirm_key(api: &Api, key: &SecretHash, license: LicenseId, applied: &Applied) -> Result<(), ApiError> {
+    let (granted, session) = match &applied.outcome {
+        Outcome::Granted(allowance) => (applied.seq, Some(allowance.session)),
+        Outcome::Permitted(_) => (applied.seq, None),
+        _ => return Ok(()),
+    };
     // A follower can get the outcome before it has applied the commands that came earlier.
     api.cluster().wait_for_command(granted).await?;
     if api.cluster().ledger(|ledger| ledger.license_by_key(key).is_some()) {
@@ -316,7 +322,7 @@ fn unknown(api: &Api, key: &str) -> ApiError {
     };
     let is_invalid = |ledger: &Ledger| {
         // Before version 2 no key is imported, and nodes of version 0.1 refuse all other forms.
-        !ledger.has_reached(ClusterVersion::V2) || ledger.products(None).any(|product| is_damaged(&product.key_prefix))
+        !ledger.supports(Feature::ImportedKeys) || ledger.products(None).any(|product| is_damaged(&product.key_prefix))
     };
     if api.cluster().ledger(is_invalid) {
         return ApiError::field("license_key", fault.to_string());

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use licensing::actor::Actor;
 use licensing::command::Proposal;
-use licensing::id::{LicenseId, SessionNo};
+use licensing::id::{LicenseId, SecretHash, SessionNo};
 use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail};
 use licensing::sharing::Counts;
 use usher_api::Api;
@@ -73,7 +73,14 @@ impl Call {
         }
     }
 
-    pub(crate) fn proposal(&self, api: &Api, replaces: Option<SessionNo>, parts: Option<&Parts>) -> Proposal {
+    /// `key` is the one by which the license was found, if the ledger is to check it.
+    pub(crate) fn proposal(
+        &self,
+        api: &Api,
+        key: Option<SecretHash>,
+        replaces: Option<SessionNo>,
+        parts: Option<&Parts>,
+    ) -> Proposal {
         let (license, hardware) = (self.license, &self.hardware);
         let instance = self.client.instance.as_deref();
         let holder = |instance| api.lookup().holder(license, hardware, instance);
@@ -123,6 +130,7 @@ impl Call {
             mark.map(Detail::Mark),
             permit.map(Detail::Permit),
             self.headers.released.map(Detail::Released),
+            key.map(Detail::Key),
         ];
         let wants = Wants {
             named: &self.named,

@@ -7,7 +7,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName};
 use licensing::id::ActivationNo;
 use licensing::time::At;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use percent_encoding::percent_decode;
 use usher_api::Api;
 use usher_api::http::extract::only;
@@ -83,7 +83,7 @@ impl ClientHeaders {
     /// The headers of an acquire, whose license this node has found. Before cluster version 3 they are ignored, because
     /// nodes of earlier releases ignore them, and all nodes must give the same answer.
     pub(crate) fn of_acquire(api: &Api, headers: &HeaderMap) -> Result<Self, ApiError> {
-        let is_known = || api.cluster().ledger(|ledger| ledger.has_reached(ClusterVersion::V3));
+        let is_known = || api.cluster().ledger(|ledger| ledger.supports(Feature::RequestDetails));
         let has_any = [MACHINE, PROTOCOL, HARDWARE, RELEASED, REPLACE, WAIT, USER, PROJECT]
             .iter()
             .any(|name| headers.contains_key(name));

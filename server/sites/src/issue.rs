@@ -1,12 +1,13 @@
 //! Signs a grant.
 
 use anyhow::{Context, Result, ensure};
+use licensing::site::GrantedLicense;
 use licensing::time::{At, Span};
 use trust::{GRANT_LICENSES_MAX, GrantClaims, IssuerClaims, SigningKey, issue_grant};
 use usher_node::signer::{point, seconds};
 
 use crate::lineage::Request;
-use crate::terms::{Granted, to_claims};
+use crate::terms::to_claims;
 
 /// How long a grant lasts unless the vendor chooses an end. A copy of a site can stay unnoticed for this long.
 pub(crate) const DEFAULT_LIFE: Span = Span::from_secs(90 * 86_400);
@@ -21,7 +22,7 @@ pub(crate) struct Issuer<'a> {
 /// What the vendor grants.
 pub(crate) struct Contents {
     pub(crate) customer: String,
-    pub(crate) licenses: Vec<Granted>,
+    pub(crate) licenses: Vec<GrantedLicense>,
     /// The latest end. The grant also ends with its last license, and with the issuer's certificate.
     pub(crate) until: At,
 }
@@ -49,7 +50,8 @@ impl Issuer<'_> {
             "the vendor's certificate has expired; renew it with `usher key certify --sites`"
         );
         let until = until.min(point(self.claims.limits.expires_at));
-        let claim = |(mut license, extras, units): Granted| {
+        let claim = |mut granted: GrantedLicense| {
+            let license = &mut granted.terms;
             let name = format!("{}:{}", license.product.code, license.plan.code);
             license.ends_at = license.ends_at.min(until);
             ensure!(
@@ -58,10 +60,9 @@ impl Issuer<'_> {
             );
             license
                 .validate()
-                .and_then(|()| extras.validate(&license.terms))
-                .and_then(|()| units.validate())
+                .and_then(|()| granted.validate_settings())
                 .context(name)?;
-            Ok(to_claims(&(license, extras, units))?)
+            Ok(to_claims(&granted)?)
         };
         let licenses = licenses.into_iter().map(claim).collect::<Result<Vec<_>>>()?;
         // The site is ahead if the vendor's records were restored from a backup.

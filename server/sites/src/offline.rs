@@ -1,11 +1,9 @@
 //! Issues a grant with the root key, without a cluster. The site's last grant takes the place of the vendor's records.
 
-use anyhow::{Context, Result, bail, ensure};
-use licensing::catalogue::{Entitlements, OfflineMode};
+use anyhow::{Context, Result, bail};
+use licensing::catalogue::{Entitlements, PlanSettings};
 use licensing::id::{LicenseId, PlanId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::sharing::UnitTerms;
-use licensing::site::{GrantedExtras, GrantedTerms, Named};
+use licensing::site::{GrantedLicense, GrantedTerms, Named};
 use licensing::time::At;
 use serde::Deserialize;
 use trust::{
@@ -16,17 +14,18 @@ use usher_api::http::counts::CountsBody;
 use usher_api::http::resource::Edit;
 use usher_api::http::time::{Timestamp, end};
 use usher_licenses::catalogue::entitlements::{EntitlementsBody, check_reserved};
-use usher_licenses::catalogue::plan_terms::{Holder, OfflineModeName, TermsChange};
+use usher_licenses::catalogue::plan_fields::PlanFields;
+use usher_licenses::catalogue::plan_terms::{Holder, OfflineModeName};
 use usher_licenses::catalogue::plan_units::{ByName, NewCountedFeature, PlanUnit, UnitsChange};
-use usher_licenses::catalogue::seat_kind::{SeatKind, SeatKindChange};
-use usher_licenses::{request_with_seat_kind, request_with_terms};
+use usher_licenses::catalogue::seat_kind::SeatKind;
+use usher_licenses::{plan_fields, plan_request};
 use usher_node::documents::id_of;
 use usher_node::signer::seconds;
 use utoipa::ToSchema;
 
 use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
 use crate::lineage::Request;
-use crate::terms::{Granted, NEVER};
+use crate::terms::NEVER;
 
 /// The inputs of `usher grant issue --root-key`, with the contents of its files.
 pub struct Order<'a> {
@@ -49,7 +48,7 @@ struct TermsFile {
     licenses: Vec<Line>,
 }
 
-request_with_seat_kind! {
+plan_fields!(plan_request {
     /// A license in a terms file.
     pub(crate) struct Line {
         product: String,
@@ -62,10 +61,10 @@ request_with_seat_kind! {
         #[serde(default, deserialize_with = "end")]
         updates_until: Option<Timestamp>,
     }
-}
+});
 
 impl Line {
-    fn granted(&self, id: LicenseId) -> Result<Granted> {
+    fn granted(&self, id: LicenseId) -> Result<GrantedLicense> {
         let (product, plan) = (self.product.as_str(), self.plan.as_str());
         let prefix = || {
             product
@@ -75,19 +74,13 @@ impl Line {
                 .collect::<String>()
                 .to_uppercase()
         };
-        let activation = self.seat_kind().apply(None);
-        let extras = GrantedExtras {
-            id,
-            activation: activation.map_err(|error| anyhow::Error::msg(error.problem("").detail))?,
+        let before = PlanSettings {
             updates_until: self.updates_until.map(|Timestamp(at)| at),
+            ..PlanSettings::default()
         };
-        let (mut terms, units) = (self.terms().make(), self.units().apply(&UnitTerms::default()));
-        if !units.units.is_empty() {
-            ensure!(extras.activation.is_none(), Ledger::units_with_activations());
-            if self.offline.is_none() {
-                terms.offline = OfflineMode::Strict;
-            }
-        }
+        let settings = self.fields().settings(&self.units(), &before);
+        let settings = settings.map_err(|error| anyhow::Error::msg(error.problem("").detail))?;
+        let terms = self.fields().new_terms(&settings);
         let granted = GrantedTerms {
             id,
             product: Named {
@@ -104,7 +97,10 @@ impl Line {
             terms,
             ends_at: self.expires_at.map_or(NEVER, |Timestamp(at)| at),
         };
-        Ok((granted, extras, units))
+        Ok(GrantedLicense {
+            terms: granted,
+            settings,
+        })
     }
 }
 
@@ -156,8 +152,8 @@ impl Order<'_> {
             line.granted(LicenseId::from_bytes(*id.as_bytes()))
         };
         let licenses = licenses.iter().map(granted).collect::<Result<Vec<_>>>()?;
-        for (license, ..) in &licenses {
-            check_reserved(&license.terms.entitlements, &Entitlements::new()).map_err(anyhow::Error::msg)?;
+        for license in &licenses {
+            check_reserved(&license.plan_terms().entitlements, &Entitlements::new()).map_err(anyhow::Error::msg)?;
         }
         Ok(Contents {
             customer,

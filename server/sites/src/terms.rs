@@ -1,13 +1,12 @@
 //! Converts the licenses of a grant between the types of the ledger and the claims of the file.
 
 use licensing::activation::ActivationTerms;
-use licensing::catalogue::{Entitlement, HolderPolicy, License, OfflineMode, PlanTerms};
+use licensing::catalogue::{Entitlement, HolderPolicy, License, OfflineMode, PlanSettings, PlanTerms};
 use licensing::id::{PlanId, ProductId};
 use licensing::ledger::Ledger;
-use licensing::sharing::UnitTerms;
-use licensing::site::{GrantedExtras, GrantedTerms, Named};
+use licensing::site::{GrantedLicense, GrantedTerms, Named};
 use licensing::time::{At, Span};
-use trust::{EntitlementValue, GrantedActivation, GrantedLicense, Holder, NameError};
+use trust::{EntitlementValue, GrantedActivation, GrantedLicense as Claims, Holder, NameError};
 use usher_node::signer::{entitlement, offline, point, seconds};
 
 use crate::units;
@@ -15,20 +14,17 @@ use crate::units;
 /// The end of a license that has none, before it is limited to the grant.
 pub(crate) const NEVER: At = At::from_ms(u64::MAX);
 
-/// A license to grant.
-pub(crate) type Granted = (GrantedTerms, GrantedExtras, UnitTerms);
-
 /// The terms of a vendor's license. Extra seats and the late period are not part of them.
-pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<Granted> {
+pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLicense> {
     let plan = ledger.plan(license.plan)?.clone();
     let product = ledger.product(plan.product)?.clone();
     let mut terms = plan.terms;
     terms.seats = ledger.seat_limit(license)?.regular;
     terms.entitlements.extend(license.entitlements.clone());
-    let extras = GrantedExtras {
-        id: license.id,
-        activation: ledger.activation_terms(plan.id).copied(),
+    let settings = PlanSettings {
+        units: units::of_license(ledger, license),
         updates_until: ledger.dates(license.id).updates_until,
+        ..ledger.plan_settings(plan.id).clone()
     };
     let granted = GrantedTerms {
         id: license.id,
@@ -46,12 +42,16 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<Granted> 
         terms,
         ends_at: license.expires_at.unwrap_or(NEVER),
     };
-    Some((granted, extras, units::of_license(ledger, license)))
+    Some(GrantedLicense {
+        terms: granted,
+        settings,
+    })
 }
 
-pub(crate) fn to_claims((granted, extras, units): &Granted) -> Result<GrantedLicense, NameError> {
+pub(crate) fn to_claims(license: &GrantedLicense) -> Result<Claims, NameError> {
+    let (granted, settings) = (&license.terms, &license.settings);
     let terms = &granted.terms;
-    Ok(GrantedLicense {
+    Ok(Claims {
         id: granted.id.to_string().parse()?,
         product: granted.product.code.parse()?,
         product_name: granted.product.name.to_string(),
@@ -79,7 +79,7 @@ pub(crate) fn to_claims((granted, extras, units): &Granted) -> Result<GrantedLic
             .iter()
             .map(|(name, value)| (name.to_string(), entitlement(value)))
             .collect(),
-        activation: extras.activation.map(|terms| GrantedActivation {
+        activation: settings.activation.map(|terms| GrantedActivation {
             offline_for_ms: terms.offline_for.unwrap_or_default().ms(),
             check_every_ms: terms.check_every.ms(),
             free_after_ms: terms.free_after.map(Span::ms),
@@ -88,14 +88,14 @@ pub(crate) fn to_claims((granted, extras, units): &Granted) -> Result<GrantedLic
             chosen_fingerprints: terms.allows_chosen_fingerprints,
             list_machines: terms.lists_machines,
         }),
-        updates_until: extras.updates_until.map(seconds),
-        units: units::to_claims(units),
+        updates_until: settings.updates_until.map(seconds),
+        units: settings.units.as_ref().map(units::to_claims),
     })
 }
 
 /// `new_id` is for a product or plan that the site does not have yet. `None` if the license's id is malformed.
-pub(crate) fn from_claims(license: &GrantedLicense, new_id: [u8; 16]) -> Option<GrantedTerms> {
-    Some(GrantedTerms {
+pub(crate) fn from_claims(license: &Claims, new_id: [u8; 16]) -> Option<GrantedLicense> {
+    let terms = GrantedTerms {
         id: license.id.as_str().parse().ok()?,
         product: Named {
             new_id: ProductId::from_bytes(new_id),
@@ -110,13 +110,13 @@ pub(crate) fn from_claims(license: &GrantedLicense, new_id: [u8; 16]) -> Option<
         },
         terms: plan_terms(license),
         ends_at: point(license.expires_at),
-    })
+    };
+    let settings = settings(license);
+    Some(GrantedLicense { terms, settings })
 }
 
-/// The further terms of a license, if it has any.
-pub(crate) fn extras(license: &GrantedLicense) -> Option<GrantedExtras> {
-    let extras = GrantedExtras {
-        id: license.id.as_str().parse().ok()?,
+pub(crate) fn settings(license: &Claims) -> PlanSettings {
+    PlanSettings {
         activation: license.activation.map(|granted| ActivationTerms {
             offline_for: Some(Span::from_ms(granted.offline_for_ms)),
             check_every: Span::from_ms(granted.check_every_ms),
@@ -127,12 +127,12 @@ pub(crate) fn extras(license: &GrantedLicense) -> Option<GrantedExtras> {
             lists_machines: granted.list_machines,
             trial: None,
         }),
+        units: license.units.as_ref().map(units::from_claims),
         updates_until: license.updates_until.map(point),
-    };
-    (extras.activation.is_some() || extras.updates_until.is_some()).then_some(extras)
+    }
 }
 
-pub(crate) fn plan_terms(license: &GrantedLicense) -> PlanTerms {
+pub(crate) fn plan_terms(license: &Claims) -> PlanTerms {
     let value_of = |value: &EntitlementValue| match value {
         EntitlementValue::Granted => Entitlement::Granted,
         EntitlementValue::Integer(number) => Entitlement::Number(*number),

@@ -8,17 +8,16 @@ use licensing::sharing::{CountedFeature, Counting, Unit, UnitTerms};
 use trust::{GrantedFeature, GrantedUnit, GrantedUnits};
 
 /// The units of a vendor's license, with its own amounts. Additions are not part of them: a site could not end them.
-pub(crate) fn of_license(ledger: &Ledger, license: &License) -> UnitTerms {
-    let mut terms = ledger.unit_terms(license.plan).cloned().unwrap_or_default();
+pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<UnitTerms> {
+    let mut terms = ledger.unit_terms(license.plan)?.clone();
     let own = ledger.current_units(license.id).own;
     for (name, unit) in &mut terms.units {
         unit.amount = own.get(name).copied().unwrap_or(unit.amount);
     }
-    terms
+    Some(terms)
 }
 
-/// `None` without units, so that sites of earlier releases accept the grant.
-pub(crate) fn to_claims(terms: &UnitTerms) -> Option<GrantedUnits> {
+pub(crate) fn to_claims(terms: &UnitTerms) -> GrantedUnits {
     let unit = |unit: &Unit| GrantedUnit {
         amount: unit.amount,
         adds_up: unit.counting == Counting::Sum,
@@ -27,11 +26,11 @@ pub(crate) fn to_claims(terms: &UnitTerms) -> Option<GrantedUnits> {
         unit: feature.unit.to_string(),
         cost: feature.cost,
     };
-    (!terms.units.is_empty()).then(|| GrantedUnits {
+    GrantedUnits {
         amounts: converted(&terms.units, unit),
         features: converted(&terms.features, feature),
         default_use: terms.default_use.as_ref().map(|named| converted(named, Clone::clone)),
-    })
+    }
 }
 
 pub(crate) fn from_claims(granted: &GrantedUnits) -> UnitTerms {

@@ -11,7 +11,7 @@ use usher_node::signer::point;
 use usher_reports::history::site_usage::start_of;
 use utoipa::ToSchema;
 
-use crate::terms::{extras, plan_terms};
+use crate::terms::{plan_terms, settings};
 use crate::units;
 use usher_licenses::catalogue::seat_kind::ActivationSettings;
 
@@ -106,10 +106,7 @@ impl SiteGrant {
                 .as_ref()
                 .map(|claims| PlanUnits::of(&units::from_claims(claims)))
                 .unwrap_or_default(),
-            activation: extras(license)
-                .and_then(|extras| extras.activation)
-                .as_ref()
-                .map(ActivationSettings::of),
+            activation: settings(license).activation.as_ref().map(ActivationSettings::of),
             updates_until: license.updates_until.map(|until| Timestamp(point(until))),
         };
         Self {

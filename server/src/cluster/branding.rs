@@ -4,7 +4,7 @@ use axum::extract::State;
 use licensing::catalogue::SetBranding;
 use licensing::command::Command;
 use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -115,7 +115,7 @@ pub(crate) async fn set_branding(
         ("privacy_url", new.privacy_url, &mut links.privacy_url),
     ] {
         if edit.is_set() {
-            api.require_version(ClusterVersion::V3, field)?;
+            api.require(Feature::Branding, field)?;
         }
         edit.store(link);
     }

@@ -2,7 +2,7 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use trust::verify_endless_certificate;
 use usher_api::Api;
@@ -89,7 +89,7 @@ pub(crate) async fn install_endless_certificate(
     caller: Caller,
     request: Json<NewEndlessCertificate>,
 ) -> Result<Answer<EndlessCertificate>, ApiError> {
-    api.require_version(ClusterVersion::V3, "certificate")?;
+    api.require(Feature::EndlessPermits, "certificate")?;
     let refused = |problem: String| ApiError::field("certificate", problem);
     let checked = api
         .signer()

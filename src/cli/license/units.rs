@@ -18,7 +18,7 @@ pub(super) enum Verb {
     #[command(after_help = "\
 Examples:
   usher license units lic_…
-  usher license units lic_… --set cores=128 --set credits=plan")]
+  usher license units lic_… --set cores=128 --set points=plan")]
     Units {
         #[command(flatten)]
         which: Which,

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, Hardware, Mover, Part, Presented, SetPlan};
+use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, Hardware, Mover, Part, Presented};
 use licensing::actor::Actor;
 use licensing::audit::AuditRecord;
 use licensing::catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Dates, Entitlement, HolderPolicy, OfflineMode, PlanTerms,
-    SetBranding, SetLicense,
+    SetBranding, SetLicense, SetPlan, SetPlanUnits,
 };
 use licensing::cluster::{BeginEpoch, EpochCause, FirstNode, NewNode, Scope};
 use licensing::command::{Command, Entry, Proposal, Request};
@@ -26,7 +26,7 @@ use licensing::people::{
 };
 use licensing::row::Row;
 use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, Mark};
-use licensing::sharing::{ChangeUnits, Counting, SetPlanUnits, Unit, UnitChange, UnitTerms};
+use licensing::sharing::{ChangeUnits, Counting, Unit, UnitChange, UnitTerms};
 use licensing::time::{At, Hour, Span};
 use licensing::version::ClusterVersion;
 use licensing::write::Write;
@@ -142,7 +142,10 @@ impl Business {
 
     /// Raises the cluster's version to the newest.
     pub(crate) fn raise_cluster_version(&mut self) {
-        let version = ClusterVersion::NEWEST;
+        self.raise_cluster_version_to(ClusterVersion::NEWEST);
+    }
+
+    pub(crate) fn raise_cluster_version_to(&mut self, version: ClusterVersion) {
         self.apply(vec![(None, Command::RaiseClusterVersion { version })]);
     }
 

@@ -74,11 +74,14 @@ fn the_random_commands_fill_every_table() {
         tables.extend(business.ledger.rows().map(|row| row.key().table()));
     }
     assert!(tables.iter().all(|table| table.since().get() == 1));
-    business.raise_cluster_version();
+    // Later versions have other tables for the settings of plans and licenses.
+    business.raise_cluster_version_to(licensing::version::ClusterVersion::V3);
     business.borrow_seat();
     business.acquire_with_mark();
     business.activate(201);
     business.share(202);
+    business.raise_cluster_version();
+    business.activate(204);
     let (license, until) = (license(0), business.ledger.at().after(Span::from_secs(30 * 86_400)));
     let extra = ExtraSeats {
         license,

@@ -4,7 +4,6 @@ use crate::activation::rules::keep::Contact;
 use crate::activation::rules::start::Seat;
 use crate::activation::{CheckPermit, Permit, Presented, Recreated};
 use crate::actor::Actor;
-use crate::catalogue::Terms;
 use crate::catalogue::rules::usable::check_usable;
 use crate::command::{Command, Proposal};
 use crate::id::{Seq, SessionNo};
@@ -16,7 +15,7 @@ use crate::seat::rules::acquire::Admitted;
 use crate::seat::rules::preview::Preview;
 use crate::time::Span;
 use crate::validate;
-use crate::version::ClusterVersion;
+use crate::version::Feature;
 
 impl<'a> From<&'a CheckPermit> for Contact<'a> {
     fn from(check: &'a CheckPermit) -> Self {
@@ -57,7 +56,7 @@ impl Ledger {
             return Some(Outcome::Rejected(rejection));
         }
         let terms = self.catalogue.known_terms(check.license);
-        if !self.is_settled(terms) {
+        if self.has_overdue(check.license) {
             return None;
         }
         let found = self.seat_of_permit(check, self.meta.seq.next());
@@ -78,33 +77,28 @@ impl Ledger {
 
     /// The permit for an acquire of an activated machine, if the command would store nothing.
     pub fn permitted_without_change(&self, proposal: &Proposal) -> Option<Box<Permit>> {
-        let asked = proposal.command.acquire().filter(|asked| asked.permit.is_some())?;
+        let request = &proposal.command.acquire().filter(|request| request.permit.is_some())?;
         let terms = self
             .catalogue
-            .terms(asked.ask.license)
-            .filter(|terms| self.is_settled(*terms))?;
+            .terms(request.license)
+            .filter(|terms| !self.has_overdue(terms.license.id))?;
         if self.preview(proposal) != Preview::Undecided
             || proposal.request.is_some_and(|request| self.has_answered(request.id))
         {
             return None;
         }
-        let Ok(Admitted::Activation(Seat::Own(no))) = self.check_claim(asked) else {
+        let Ok(Admitted::Activation(Seat::Own(no))) = self.check_claim(request) else {
             return None;
         };
-        let row = self.activation(asked.ask.license, no)?;
-        let is_current = self.after_contact(terms, row, asked.into()).is_none() && terms.dates.waiting_term().is_none();
+        let row = self.activation(request.license, no)?;
+        let is_current =
+            self.after_contact(terms, row, request.into()).is_none() && terms.dates.waiting_term().is_none();
         is_current.then(|| self.permit(terms, row))
-    }
-
-    /// Whether a command would find nothing of the license to end or to note first.
-    fn is_settled(&self, terms: Terms<'_>) -> bool {
-        let license = terms.license.id;
-        !self.has_overdue(license) && self.over_seats_until(terms) == self.turnover(license).over_seats_until
     }
 
     /// A restore can take the cluster back to a version without permits.
     fn check_version_of(&self, check: &CheckPermit) -> Result<(), Rejection> {
-        if self.has_reached(ClusterVersion::V3) {
+        if self.supports(Feature::Activations) {
             return Ok(());
         }
         self.check_upgraded(&Command::CheckPermit(Box::new(check.clone())))

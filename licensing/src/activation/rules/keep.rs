@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::activation::{Activation, Hardware, OVER_SEATS_FOR, Part, Permit};
+use crate::activation::{Activation, Hardware, OVER_SEATS_FOR, Part, Permit, Turnover};
 use crate::catalogue::Terms;
 use crate::id::{ActivationNo, LicenseId};
 use crate::ledger::Ledger;
@@ -35,7 +35,7 @@ impl Ledger {
                 .first_beyond_seats(row.license)
                 .is_some_and(|first| first <= row.no)
         {
-            return Err(self.no_free_activation(terms));
+            return Err(self.seat_budget(terms, None).no_seat(terms.plan.terms.ttl));
         }
         Ok(())
     }
@@ -47,15 +47,6 @@ impl Ledger {
                 renewal_url: terms.product.renewal_url.clone(),
             }),
             None => Ok(()),
-        }
-    }
-
-    /// Nobody can say when a person frees a seat. The ttl keeps clients from retrying constantly.
-    pub(crate) fn no_free_activation(&self, terms: Terms<'_>) -> Rejection {
-        Rejection::SeatLimitReached {
-            limit: terms.limit(),
-            in_use: self.activations.count(terms.license.id),
-            retry_after: terms.plan.terms.ttl,
         }
     }
 
@@ -81,15 +72,26 @@ impl Ledger {
     /// Starts or ends the time in which activations may exceed the seats. After a change of the plan, it starts when the
     /// first machine calls.
     pub(crate) fn settle_over_seats(&mut self, license: LicenseId) {
-        let mut turnover = self.turnover(license);
-        if turnover.over_seats_until.is_none() && self.activations.count(license) == 0 {
-            return;
-        }
-        let until = self.over_seats_until(self.catalogue.known_terms(license));
-        if turnover.over_seats_until != until {
-            turnover.over_seats_until = until;
+        if let Some(turnover) = self.changed_turnover(license) {
             self.activations.turnover.put(turnover);
         }
+    }
+
+    /// The row with the present end of that time, if the stored one has another.
+    pub(crate) fn changed_turnover(&self, license: LicenseId) -> Option<Turnover> {
+        let stored = self
+            .activations
+            .turnover
+            .get(license)
+            .and_then(|row| row.over_seats_until);
+        if stored.is_none() && self.activations.count(license) == 0 {
+            return None;
+        }
+        let over_seats_until = self.over_seats_until(self.catalogue.known_terms(license));
+        (stored != over_seats_until).then(|| Turnover {
+            over_seats_until,
+            ..self.turnover(license)
+        })
     }
 
     /// The row after a contact; `None` if the stored one still covers what is signed for it.

@@ -1,18 +1,15 @@
 //! The kind of a plan's seats, and licenses that move to a plan of another kind.
 
-use crate::activation::{ActivationTerms, Deactivation, PlanExtras, SetPlan};
+use crate::activation::{ActivationTerms, Deactivation};
 use crate::actor::Actor;
-use crate::audit::AuditEvent;
 use crate::catalogue::{HolderPolicy, License, PlanTerms};
-use crate::command::Command;
 use crate::id::{LicenseId, PlanId};
 use crate::ledger::Ledger;
-use crate::outcome::{Kind, Outcome, Rejection};
-use crate::reject::{not_allowed, not_found};
+use crate::outcome::Rejection;
+use crate::reject::not_allowed;
 use crate::seat::EndCause;
 use crate::time::Span;
 use crate::validate::{self, invalid};
-use crate::write::Write;
 
 const SHORTEST: Span = Span::from_secs(2);
 const LONGEST: Span = Span::from_secs(3_660 * 86_400);
@@ -60,34 +57,13 @@ pub(crate) fn validate_terms(activation: &ActivationTerms, terms: &PlanTerms) ->
 }
 
 impl Ledger {
-    pub(crate) fn set_plan(&mut self, actor: Actor, set: &SetPlan) -> Result<Outcome, Rejection> {
-        let (id, activation) = (set.id(), set.activation);
-        if activation.is_some() && self.unit_terms(id).is_some() {
-            return Err(Self::units_with_activations());
+    /// Rejects another kind of seat for a plan that has licenses.
+    pub(crate) fn check_plan_keeps_kind(&self, plan: PlanId, after: Option<&ActivationTerms>) -> Result<(), Rejection> {
+        if self.changes_kind(plan, after) {
+            let problem = "the plan has licenses, so its kind of seat cannot change; create another plan";
+            return Err(invalid("seat", problem.to_owned()));
         }
-        let check = |terms| validate::optional(activation.as_ref(), |activation| validate_terms(activation, terms));
-        let (outcome, command) = match &set.plan {
-            Write::Create(create) => {
-                check(&create.terms)?;
-                (self.create_plan(create)?, Command::CreatePlan(create.clone()))
-            }
-            Write::Update(update) => {
-                let plan = self.plan(id).ok_or(not_found(Kind::Plan))?;
-                check(update.terms.as_ref().unwrap_or(&plan.terms))?;
-                if self.changes_kind(id, activation.as_ref()) {
-                    let problem = "the plan has licenses, so its kind of seat cannot change; create another plan";
-                    return Err(invalid("seat", problem.to_owned()));
-                }
-                (self.change_plan(update)?, Command::UpdatePlan(update.clone()))
-            }
-        };
-        self.catalogue.put_extras(PlanExtras {
-            plan: id,
-            activation,
-            updates_until: None,
-        });
-        self.record(actor, AuditEvent::Changed { command });
-        Ok(outcome)
+        Ok(())
     }
 
     /// Whether these settings would change the kind of a plan that has licenses.

@@ -9,7 +9,7 @@ use crate::time::Span;
 impl Ledger {
     /// The settings of a plan whose seats are activations.
     pub fn activation_terms(&self, plan: PlanId) -> Option<&ActivationTerms> {
-        self.catalogue.extras.get(plan)?.activation.as_ref()
+        self.plan_settings(plan).activation.as_ref()
     }
 
     /// Like [`Self::activation_terms`], for the plan of a license.

@@ -9,9 +9,9 @@ use crate::command::Command;
 use crate::id::{ActivationNo, LicenseId, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
-use crate::seat::rules::acquire::Claim;
-use crate::seat::rules::machine::Placement;
-use crate::seat::{Asked, EndCause};
+use crate::seat::rules::machine::{Claim, Placement};
+use crate::seat::{EndCause, SeatRequest};
+use crate::sharing::rules::demand::check_no_use;
 use crate::time::{At, SessionTime};
 
 /// The seat that a machine gets.
@@ -26,34 +26,32 @@ pub(crate) enum Seat {
     Dropping(ActivationNo),
 }
 
-impl<'a> From<Asked<'a>> for Contact<'a> {
-    fn from(asked: Asked<'a>) -> Self {
+impl<'a> From<&SeatRequest<'a>> for Contact<'a> {
+    fn from(request: &SeatRequest<'a>) -> Self {
         Self {
-            fingerprint: Part::of(asked.ask.by_fingerprint),
-            hardware: asked.permit.map(|permit| permit.hardware),
-            client: asked.ask.client.as_deref(),
-            return_hash: asked.permit.and_then(|permit| permit.return_hash),
+            fingerprint: Part::of(request.by_fingerprint),
+            hardware: request.permit.map(|permit| permit.hardware),
+            client: request.client,
+            return_hash: request.permit.and_then(|permit| permit.return_hash),
         }
     }
 }
 
 impl Ledger {
     /// Rejects an acquire on a usable license whose seats are activations, if its machine gets none. Changes nothing.
-    pub(crate) fn check_activation(&self, terms: Terms<'_>, asked: Asked<'_>) -> Result<Seat, Rejection> {
-        if asked.permit.is_some_and(|permit| permit.is_chosen) && !terms.activation_terms().allows_chosen_fingerprints {
+    pub(crate) fn check_activation(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Result<Seat, Rejection> {
+        check_no_use(request.named)?;
+        if request.permit.is_some_and(|permit| permit.is_chosen) && !terms.activation_terms().allows_chosen_fingerprints
+        {
             return Err(Rejection::FingerprintNotAllowed);
         }
-        let Some(own) = self.activation_of(terms.license.id, asked.into()) else {
-            return self.find_free_activation(terms, asked.permit.and_then(|permit| permit.replaces));
+        let Some(own) = self.activation_of(terms.license.id, request.into()) else {
+            return self.find_free_activation(terms, request.permit.and_then(|permit| permit.replaces));
         };
         self.check_may_run(terms, own)?;
-        if asked.permit.is_none() {
-            let claim = self.claim_on(own.no, asked);
-            self.check_holder_limit(
-                terms,
-                claim,
-                self.sessions.of_holder(own.license, own.no.holder()).len(),
-            )?;
+        if request.permit.is_none() {
+            let claim = self.claim_on(own.no, request);
+            self.check_holder_limit(terms, claim)?;
         }
         Ok(Seat::Own(own.no))
     }
@@ -62,7 +60,7 @@ impl Ledger {
     pub fn is_activated(&self, command: &Command) -> bool {
         let own = command
             .acquire()
-            .and_then(|asked| self.activation_of(asked.ask.license, asked.into()));
+            .and_then(|request| self.activation_of(request.license, (&request).into()));
         own.is_some()
     }
 
@@ -79,34 +77,32 @@ impl Ledger {
         measured.or(by_fingerprint.filter(|row| row.hardware.is_empty()))
     }
 
-    /// Finds a seat for a machine that holds none.
+    /// Finds a seat for a machine that holds none: a free one, that of an ended trial, or the one that it names.
     pub(crate) fn find_free_activation(
         &self,
         terms: Terms<'_>,
         replaces: Option<ActivationNo>,
     ) -> Result<Seat, Rejection> {
-        let license = terms.license.id;
-        let (in_use, limit) = (self.activations.count(license), terms.limit());
-        if terms.trial().is_some() && in_use >= limit {
-            let ended = self.activations.ended_trial(license, self.meta.at);
-            return ended.map(Seat::Dropping).ok_or_else(|| self.no_free_activation(terms));
-        }
-        let free = if in_use < limit {
-            self.check_allotment_seats(terms)
-        } else {
-            Err(self.no_free_activation(terms))
+        let Err(rejection) = self.check_free_seat(terms, None) else {
+            return Ok(Seat::Free);
         };
-        let named = replaces.filter(|no| in_use <= limit && self.activations.get(license, *no).is_some());
-        match (free, named) {
-            (Ok(()), _) => Ok(Seat::Free),
-            (Err(_), Some(no)) => self.check_move(terms, Mover::Application).map(|()| Seat::Replacing(no)),
-            (Err(rejection), None) => Err(rejection),
+        let (license, own) = (terms.license.id, self.seat_budget(terms, None));
+        if terms.trial().is_some() && own.free() == 0 {
+            return self
+                .activations
+                .ended_trial(license, self.meta.at)
+                .map(Seat::Dropping)
+                .ok_or(rejection);
         }
+        // Above the seats, the end of one activation frees none.
+        let named = replaces.filter(|no| own.in_use <= own.limit && self.activations.get(license, *no).is_some());
+        let no = named.ok_or(rejection)?;
+        self.check_move(terms, Mover::Application).map(|()| Seat::Replacing(no))
     }
 
     /// Answers an acquire with a permit, or with a session on top of the machine's activation.
-    pub(crate) fn activate(&mut self, actor: Actor, asked: Asked<'_>, seat: Seat) -> Outcome {
-        let (license, contact) = (asked.ask.license, Contact::from(asked));
+    pub(crate) fn activate(&mut self, actor: Actor, request: &SeatRequest<'_>, seat: Seat) -> Outcome {
+        let (license, contact) = (request.license, Contact::from(request));
         self.start_term(license, None);
         let trial = self.catalogue.known_terms(license).trial();
         let no = self.take(
@@ -116,12 +112,12 @@ impl Ledger {
             contact,
             trial.map(|span| self.meta.at.after(span)),
         );
-        if asked.permit.is_some() {
+        if request.permit.is_some() {
             return Outcome::Permitted(self.renew_permit(license, no, contact));
         }
         self.record_contact(license, no, contact);
-        let claim = self.claim_on(no, asked);
-        Outcome::Granted(self.take_seat(actor, asked.ask, claim, None))
+        let claim = self.claim_on(no, request);
+        Outcome::Granted(self.take_seat(actor, request, claim))
     }
 
     /// Takes a seat. A new row has no deadlines until the caller has stored the contact.
@@ -165,11 +161,11 @@ impl Ledger {
         no
     }
 
-    fn claim_on(&self, no: ActivationNo, asked: Asked<'_>) -> Claim {
-        let own = self.sessions.of_holder(asked.ask.license, no.holder());
+    fn claim_on(&self, no: ActivationNo, request: &SeatRequest<'_>) -> Claim {
+        let own = self.sessions.of_holder(request.license, no.holder());
         Claim {
             place: Placement::of(no.holder()),
-            replaced: asked.ask.replaces.filter(|session| own.contains(session)),
+            replaced: request.replaces.filter(|session| own.contains(session)),
         }
     }
 

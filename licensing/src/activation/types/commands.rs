@@ -4,29 +4,10 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::activation::{ActivationTerms, Hardware, Mover, Part};
-use crate::catalogue::{CreatePlan, UpdatePlan};
-use crate::id::{ActivationNo, LicenseId, PlanId, Seq};
+use crate::activation::{Hardware, Mover, Part};
+use crate::id::{ActivationNo, LicenseId, Seq};
 use crate::seat::ClientInfo;
 use crate::time::At;
-use crate::write::Write;
-
-/// Create or change a plan, together with the kind of its seats.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SetPlan {
-    pub plan: Write<CreatePlan, UpdatePlan>,
-    /// `None` for floating seats.
-    pub activation: Option<ActivationTerms>,
-}
-
-impl SetPlan {
-    pub const fn id(&self) -> PlanId {
-        match &self.plan {
-            Write::Create(create) => create.id,
-            Write::Update(update) => update.id,
-        }
-    }
-}
 
 /// The part of an acquire whose client takes a permit instead of a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

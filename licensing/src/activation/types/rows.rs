@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::activation::{Hardware, Part};
 use crate::catalogue::Entitlements;
-use crate::id::{ActivationNo, CustomerId, LicenseId, PlanId, Seq};
+use crate::id::{ActivationNo, CustomerId, LicenseId, Seq};
 use crate::seat::ClientInfo;
 use crate::time::{At, SessionTime, Span};
 
@@ -74,16 +74,6 @@ impl ActivationTerms {
         self.offline_for
             .map_or(DAY, |span| DAY.min(Span::from_ms(span.ms() / 2)))
     }
-}
-
-/// What a plan has beside its terms. A floating plan outside a site has no such row.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PlanExtras {
-    pub plan: PlanId,
-    /// `None` if its seats are floating.
-    pub activation: Option<ActivationTerms>,
-    /// At a site, the end of updates that the grant sets for all pools.
-    pub updates_until: Option<At>,
 }
 
 /// A machine that holds a seat.

@@ -82,14 +82,14 @@ pub(crate) fn signed_within_terms(step: Step<'_>) -> Verdict {
 
 /// No new session and no permit is granted to a build that is later than the license's updates.
 fn builds_are_covered(step: Step<'_>) -> Verdict {
-    let Some(asked) = step.proposal.command.acquire() else {
+    let Some(request) = step.proposal.command.acquire() else {
         return Ok(());
     };
     let is_new = match &step.applied.outcome {
         Outcome::Granted(allowance) => allowance.session.get() == step.applied.seq.get(),
         outcome => matches!(outcome, Outcome::Permitted(_)),
     };
-    let dates = asked.released.zip(step.after.dates(asked.ask.license).updates_until);
+    let dates = request.released.zip(step.after.dates(request.license).updates_until);
     let holds = !is_new || dates.is_none_or(|(released, until)| released <= until);
     require("SignedWithinTerms", holds, || {
         format!("(released, updates until) is {dates:?}")

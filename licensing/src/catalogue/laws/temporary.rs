@@ -1,12 +1,13 @@
 //! The invariants of extra seats and key changes.
 
-use crate::catalogue::{OldKey, SetLicense};
+use crate::catalogue::OldKey;
 use crate::command::Command;
-use crate::document::LicenseChange;
 use crate::id::LicenseId;
 use crate::laws::broken::{Verdict, require};
 use crate::laws::step::Step;
+use crate::ledger::Ledger;
 use crate::outcome::Outcome;
+use crate::seat::SeatRequest;
 use crate::time::At;
 use crate::write::Write;
 
@@ -16,8 +17,12 @@ fn accepted(step: Step<'_>) -> Option<&Command> {
     is_accepted.then_some(&step.proposal.command)
 }
 
-fn with_new_key(set: &SetLicense) -> Option<LicenseId> {
-    matches!(&set.license, Write::Update(update) if update.key.is_some()).then(|| set.id())
+/// The license that a command gives a new key without an overlap.
+fn with_new_key(command: &Command) -> Option<LicenseId> {
+    match command.license_write()?.license {
+        Write::Update(update) => update.key.map(|_| update.id),
+        Write::Create(_) => None,
+    }
 }
 
 /// The dates of the extra seats and previous keys that ended in a step, although its command did not ask for it.
@@ -26,15 +31,9 @@ pub(crate) fn ended_by_themselves(step: Step<'_>) -> Vec<At> {
         Some(Command::EndExtraSeats { license }) => (Some(*license), None),
         Some(Command::EndPreviousKey { license }) => (None, Some(*license)),
         Some(Command::ReplaceKey(replace)) => (None, Some(replace.license)),
-        Some(Command::UpdateLicense(update)) if update.key.is_some() => (None, Some(update.id)),
-        Some(Command::SetLicense(set)) => (None, with_new_key(set)),
-        Some(Command::WriteDocuments(write)) => match &write.license {
-            Some(LicenseChange::Set(set)) => (None, with_new_key(set)),
-            Some(LicenseChange::Update(update)) if update.key.is_some() => (None, Some(update.id)),
-            _ => (None, None),
-        },
+        Some(Command::WriteDocuments(write)) => (None, write.license.clone().and_then(|it| with_new_key(&it.into()))),
         Some(command) if command.installs_grant() => return Vec::new(),
-        _ => (None, None),
+        command => (None, command.and_then(with_new_key)),
     };
     let after = &step.after.catalogue.temporary;
     let seats = step.before.extra_seats.iter();
@@ -77,4 +76,22 @@ pub(crate) fn leak_is_closed(step: Step<'_>) -> Verdict {
     require("LeakIsClosed", holds, || {
         format!("{license} has a session, an activation or a previous key")
     })
+}
+
+/// ReplacedKeyGetsNothing: an acquire that names its key gets no session, permit or ticket after that key has ended.
+pub(crate) fn replaced_key_gets_nothing(step: Step<'_>) -> Verdict {
+    let request = step.proposal.command.acquire();
+    let is_replaced = request.is_some_and(|request| has_replaced_key(step.after, &request));
+    let is_refused = matches!(step.applied.outcome, Outcome::Rejected(_));
+    require(
+        "ReplacedKeyGetsNothing",
+        !is_replaced || is_refused || step.is_remembered(),
+        || format!("{:?} was answered {:?}", step.proposal.command, step.applied.outcome),
+    )
+}
+
+/// Whether a request names a key that does not find its license.
+pub(crate) fn has_replaced_key(ledger: &Ledger, request: &SeatRequest<'_>) -> bool {
+    let finds = |key| ledger.license_by_key(key).map(|license| license.id);
+    request.key.is_some_and(|key| finds(key) != Some(request.license))
 }

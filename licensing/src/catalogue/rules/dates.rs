@@ -2,11 +2,11 @@
 
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
-use crate::catalogue::{Dates, SetLicense, Term, Terms};
+use crate::catalogue::{CreateLicense, Dates, LicenseSetting, Term, Terms, UpdateLicense};
 use crate::command::Command;
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
-use crate::outcome::{Outcome, Rejection};
+use crate::outcome::Rejection;
 use crate::time::{At, Span};
 use crate::validate::{self, invalid};
 use crate::write::Write;
@@ -26,13 +26,17 @@ pub(crate) fn check_released(terms: Terms<'_>, released: Option<At>) -> Result<(
 }
 
 impl Ledger {
-    pub(crate) fn set_license(&mut self, actor: Actor, set: &SetLicense) -> Result<Outcome, Rejection> {
-        let mut dates = set.dates;
+    /// Rejects invalid dates, and returns those to store.
+    pub(crate) fn checked_dates(
+        &self,
+        license: &Write<CreateLicense, UpdateLicense>,
+        mut dates: Dates,
+    ) -> Result<Dates, Rejection> {
         validate::optional(dates.updates_until.as_ref(), |until| {
             validate::date("updates_until", *until)
         })?;
         validate::span("late_seconds", dates.late, Span::default(), LATE_MAX)?;
-        let (command, plan) = match &set.license {
+        let plan = match license {
             Write::Create(create) => {
                 if let Some(term) = &mut dates.term {
                     validate::span("term_seconds", term.length, Span::from_secs(1), TERM_MAX)?;
@@ -41,12 +45,11 @@ impl Ledger {
                         return Err(invalid("term_seconds", "give a term or an end, not both".to_owned()));
                     }
                 }
-                (Command::CreateLicense(create.clone()), Some(create.plan))
+                Some(create.plan)
             }
             Write::Update(update) => {
                 dates.term = self.dates(update.id).term;
-                let plan = self.license(update.id).map(|license| license.plan);
-                (Command::UpdateLicense(update.clone()), plan)
+                self.license(update.id).map(|license| license.plan)
             }
         };
         let activation = plan.and_then(|plan| self.activation_terms(plan));
@@ -61,17 +64,11 @@ impl Ledger {
                 "each machine's trial ends as its plan says; leave this out".to_owned(),
             ));
         }
-        let outcome = self.run(actor, &command)?;
-        self.put_dates(set.id(), dates);
-        self.record(actor, AuditEvent::Changed { command });
-        Ok(outcome)
+        Ok(dates)
     }
 
-    /// Stores the dates of a license, and moves the end of its sessions.
     pub(crate) fn put_dates(&mut self, license: LicenseId, dates: Dates) {
-        self.catalogue.put_dates(license, dates);
-        self.sessions
-            .move_license_end(license, self.catalogue.license_end(license));
+        self.change_license_settings(license, &[LicenseSetting::Dates(dates)]);
     }
 
     /// Starts a license's term if it waits for the first grant. After a restore, a permit knows when the term ends.

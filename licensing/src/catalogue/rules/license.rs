@@ -3,18 +3,45 @@
 use std::sync::Arc;
 
 use crate::actor::Actor;
-use crate::catalogue::{CreateLicense, Dates, Entitlements, License, LicenseStatus, Plan, UpdateLicense};
+use crate::catalogue::{
+    CreateLicense, Dates, Entitlements, License, LicenseSetting, LicenseStatus, Plan, PutLicense, UpdateLicense,
+};
 use crate::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{already_exists, check_version, not_allowed, not_found};
 use crate::time::At;
 use crate::validate;
+use crate::version::Feature;
+use crate::write::Write;
 
 const REVOKED: &str = "the license was revoked, which is final; create a new one";
 
 impl Ledger {
-    pub(crate) fn create_license(&mut self, create: &CreateLicense) -> Result<Outcome, Rejection> {
+    pub(crate) fn put_license(&mut self, actor: Actor, put: &PutLicense) -> Result<Outcome, Rejection> {
+        let checked = |setting: &LicenseSetting| match setting {
+            LicenseSetting::Dates(dates) => self.checked_dates(&put.license, *dates).map(LicenseSetting::Dates),
+        };
+        let settings = put.settings.iter().map(checked).collect::<Result<Vec<_>, _>>()?;
+        let outcome = match &put.license {
+            Write::Create(create) => self.create_license(create)?,
+            Write::Update(update) => self.update_license(actor, update)?,
+        };
+        if !settings.is_empty() {
+            self.change_license_settings(put.license.id(), &settings);
+        }
+        Ok(outcome)
+    }
+
+    /// Stores settings of a license, and moves the end of its sessions.
+    pub(crate) fn change_license_settings(&mut self, license: LicenseId, changes: &[LicenseSetting]) {
+        let (in_list, stored) = (self.supports(Feature::SettingLists), &mut self.catalogue.settings);
+        stored.put_license(license, stored.of_license(license).with(changes), in_list);
+        self.sessions
+            .move_license_end(license, self.catalogue.license_end(license));
+    }
+
+    fn create_license(&mut self, create: &CreateLicense) -> Result<Outcome, Rejection> {
         let starts_at = create.starts_at.unwrap_or(self.meta.at);
         validate::key_hint(&create.key_hint)?;
         validate::optional(create.seats.as_ref(), |seats| validate::seats("seats", *seats))?;
@@ -62,7 +89,7 @@ impl Ledger {
 
     /// Neither fewer seats nor a new key end a session. If more seats are in use than the license has, nothing is
     /// granted until enough were released. The old key stops working.
-    pub(crate) fn update_license(&mut self, actor: Actor, update: &UpdateLicense) -> Result<Outcome, Rejection> {
+    fn update_license(&mut self, actor: Actor, update: &UpdateLicense) -> Result<Outcome, Rejection> {
         validate::optional(update.seats.flatten().as_ref(), |seats| {
             validate::seats("seats", *seats)
         })?;

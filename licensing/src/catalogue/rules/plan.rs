@@ -1,14 +1,95 @@
-//! Plans.
+//! Plans and their settings.
 
 use crate::activation::rules::kind::validate_terms;
-use crate::catalogue::{CreatePlan, Plan, UpdatePlan};
+use crate::catalogue::{CreatePlan, Plan, PlanSetting, PlanSettings, PlanTerms, PutPlan, UpdatePlan};
+use crate::id::PlanId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
-use crate::reject::{already_exists, check_version, not_found};
-use crate::validate;
+use crate::reject::{already_exists, check_version, not_allowed, not_found};
+use crate::sharing::UnitTerms;
+use crate::validate::{self, invalid};
+use crate::version::Feature;
+use crate::write::Write;
+
+impl PlanSettings {
+    /// Rejects settings that are invalid, or contradict the terms of their plan.
+    pub(crate) fn check_terms(&self, terms: &PlanTerms) -> Result<(), Rejection> {
+        validate::optional(self.activation.as_ref(), |activation| validate_terms(activation, terms))
+    }
+
+    /// Rejects units together with activations.
+    pub fn check_units_are_floating(&self) -> Result<(), Rejection> {
+        if self.activation.is_some() && self.units.is_some() {
+            return Err(invalid(
+                "units",
+                "only a plan with floating seats can have units".to_owned(),
+            ));
+        }
+        Ok(())
+    }
+}
 
 impl Ledger {
-    pub(crate) fn create_plan(&mut self, create: &CreatePlan) -> Result<Outcome, Rejection> {
+    pub(crate) fn put_plan(&mut self, put: &PutPlan) -> Result<Outcome, Rejection> {
+        let id = put.plan.id();
+        let settings = self.plan_settings(id).clone().with(&put.settings);
+        for setting in &put.settings {
+            self.check_plan_setting(&put.plan, setting, &settings)?;
+        }
+        let outcome = match &put.plan {
+            Write::Create(create) => self.create_plan(create)?,
+            Write::Update(update) => {
+                validate::optional(update.terms.as_ref(), |terms| settings.check_terms(terms))?;
+                self.change_plan(update)?
+            }
+        };
+        if !put.settings.is_empty() {
+            self.put_plan_settings(id, settings);
+        }
+        Ok(outcome)
+    }
+
+    /// Rejects a setting that is invalid, or contradicts the plan or the other settings after the change.
+    fn check_plan_setting(
+        &self,
+        plan: &Write<CreatePlan, UpdatePlan>,
+        setting: &PlanSetting,
+        after: &PlanSettings,
+    ) -> Result<(), Rejection> {
+        match setting {
+            PlanSetting::Activation(activation) => {
+                after.check_units_are_floating()?;
+                after.check_terms(self.terms_after(plan)?)?;
+                match plan {
+                    Write::Update(update) => self.check_plan_keeps_kind(update.id, activation.as_ref()),
+                    Write::Create(_) => Ok(()),
+                }
+            }
+            PlanSetting::Units(units) => {
+                validate::optional(units.as_ref(), UnitTerms::validate)?;
+                after.check_units_are_floating()
+            }
+            PlanSetting::UpdatesUntil(_) => Err(not_allowed("only a grant sets the end of updates of a plan")),
+        }
+    }
+
+    /// The terms of a plan after a command.
+    fn terms_after<'a>(&'a self, plan: &'a Write<CreatePlan, UpdatePlan>) -> Result<&'a PlanTerms, Rejection> {
+        match plan {
+            Write::Create(create) => Ok(&create.terms),
+            Write::Update(update) => {
+                let plan = self.plan(update.id).ok_or(not_found(Kind::Plan))?;
+                Ok(update.terms.as_ref().unwrap_or(&plan.terms))
+            }
+        }
+    }
+
+    pub(crate) fn put_plan_settings(&mut self, plan: PlanId, settings: PlanSettings) {
+        let in_list = self.supports(Feature::SettingLists);
+        self.catalogue.settings.put_plan(plan, settings, in_list);
+    }
+
+    fn create_plan(&mut self, create: &CreatePlan) -> Result<Outcome, Rejection> {
         validate::code(&create.code)?;
         validate::text("name", &create.name)?;
         validate::terms(&create.terms, self.token_limits())?;
@@ -49,15 +130,8 @@ impl Ledger {
         Ok(Outcome::Changed { version: 1 })
     }
 
-    pub(crate) fn update_plan(&mut self, update: &UpdatePlan) -> Result<Outcome, Rejection> {
-        if let Some((activation, terms)) = self.activation_terms(update.id).zip(update.terms.as_ref()) {
-            validate_terms(activation, terms)?;
-        }
-        self.change_plan(update)
-    }
-
     /// New terms end no session and free no seat: they apply from each session's next heartbeat.
-    pub(crate) fn change_plan(&mut self, update: &UpdatePlan) -> Result<Outcome, Rejection> {
+    fn change_plan(&mut self, update: &UpdatePlan) -> Result<Outcome, Rejection> {
         validate::optional(update.name.as_deref(), |name| validate::text("name", name))?;
         validate::optional(update.terms.as_ref(), |terms| {
             validate::terms(terms, self.token_limits())

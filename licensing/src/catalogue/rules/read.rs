@@ -1,13 +1,13 @@
 //! Reading the catalogue. Lists are in key order and start after a given key, for pagination.
 
 use crate::catalogue::{
-    Branding, Customer, Dates, ExtraSeats, License, Plan, PreviousKey, Product, SeatLimit, TokenLimits,
+    Branding, Customer, Dates, ExtraSeats, License, Plan, PlanSettings, PreviousKey, Product, SeatLimit, TokenLimits,
 };
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::ledger::Ledger;
 use crate::row::rows::rows_after;
 use crate::time::At;
-use crate::version::ClusterVersion;
+use crate::version::Feature;
 
 impl Ledger {
     pub fn product(&self, id: ProductId) -> Option<&Product> {
@@ -25,6 +25,10 @@ impl Ledger {
 
     pub fn plan(&self, id: PlanId) -> Option<&Plan> {
         self.catalogue.plans.get(id)
+    }
+
+    pub fn plan_settings(&self, plan: PlanId) -> &PlanSettings {
+        self.catalogue.settings.of_plan(plan)
     }
 
     /// A plan by its product and code.
@@ -68,6 +72,12 @@ impl Ledger {
             let previous = self.catalogue.temporary.by_key(key)?;
             self.license(previous.license).filter(|_| previous.until > self.meta.at)
         })
+    }
+
+    /// Whether a key finds this license.
+    pub(crate) fn is_key_of(&self, license: LicenseId, key: &SecretHash) -> bool {
+        self.license(license).is_some_and(|row| row.key == *key)
+            || self.previous_key(license).is_some_and(|previous| previous.key == *key)
     }
 
     /// A license's previous key, while it works.
@@ -131,7 +141,7 @@ impl Ledger {
 
     /// The limits of the cluster version.
     pub fn token_limits(&self) -> TokenLimits {
-        if self.has_reached(ClusterVersion::V3) {
+        if self.supports(Feature::LargeEntitlements) {
             TokenLimits::LARGE
         } else {
             TokenLimits::SMALL

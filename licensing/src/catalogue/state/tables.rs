@@ -3,13 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::activation::PlanExtras;
 use crate::bulk::bulk;
 use crate::by_hash::ByHash;
+use crate::catalogue::state::settings::Settings;
 use crate::catalogue::state::temporary::Temporary;
-use crate::catalogue::{
-    Customer, Dates, Entitlements, License, LicenseDates, Plan, Product, SeatLimit, Terms, json_bytes, merge,
-};
+use crate::catalogue::{Customer, Dates, Entitlements, License, Plan, Product, SeatLimit, Terms, json_bytes, merge};
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::row::rows::Rows;
 use crate::row::{LoadError, RowKey, Table};
@@ -23,8 +21,7 @@ pub(crate) struct Catalogue {
     pub(crate) customers: Rows<Customer>,
     pub(crate) licenses: Rows<License>,
     pub(crate) temporary: Temporary,
-    pub(crate) extras: Rows<PlanExtras>,
-    pub(crate) dates: Rows<LicenseDates>,
+    pub(crate) settings: Settings,
     index: Index,
 }
 
@@ -90,23 +87,7 @@ impl Catalogue {
 
     /// The dates that are stored for a license itself.
     pub(crate) fn own_dates(&self, license: LicenseId) -> Dates {
-        self.dates.get(license).map(|row| row.dates).unwrap_or_default()
-    }
-
-    pub(crate) fn put_dates(&mut self, license: LicenseId, dates: Dates) {
-        if dates == Dates::default() {
-            self.dates.remove(license);
-        } else {
-            self.dates.put(LicenseDates { license, dates });
-        }
-    }
-
-    pub(crate) fn put_extras(&mut self, extras: PlanExtras) {
-        if extras.activation.is_none() && extras.updates_until.is_none() {
-            self.extras.remove(extras.plan);
-        } else {
-            self.extras.put(extras);
-        }
+        self.settings.of_license(license).dates
     }
 
     /// A license with its plan and product. A license's plan and a plan's product are never removed.
@@ -125,10 +106,11 @@ impl Catalogue {
         };
         let entitlements = own.or_else(|| self.index.of_plan.get(&plan.id))?;
         let extra = self.temporary.seats.get(license.id).map_or(0, |extra| extra.seats);
-        let (extras, mut dates) = (self.extras.get(plan.id), self.own_dates(license.id));
-        dates.updates_until = extras.and_then(|extras| extras.updates_until).or(dates.updates_until);
+        let (settings, mut dates) = (self.settings.of_plan(plan.id), self.own_dates(license.id));
+        dates.updates_until = settings.updates_until.or(dates.updates_until);
         Some(Terms {
-            activation: extras.and_then(|extras| extras.activation.as_ref()),
+            settings,
+            activation: settings.activation.as_ref(),
             dates,
             license,
             plan,
@@ -220,6 +202,7 @@ impl Catalogue {
             }
         }
         self.index = self.index_of_rows();
+        self.settings.build_index();
         let references = self
             .customers
             .iter()
@@ -245,7 +228,7 @@ impl Catalogue {
     }
 
     pub(crate) fn index_follows_rows(&self) -> bool {
-        self.index == self.index_of_rows() && self.temporary.index_follows_rows()
+        self.index == self.index_of_rows() && self.temporary.index_follows_rows() && self.settings.index_follows_rows()
     }
 
     fn index_of_rows(&self) -> Index {

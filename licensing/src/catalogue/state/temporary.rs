@@ -36,6 +36,12 @@ impl Temporary {
         (*until <= at).then_some(*license)
     }
 
+    /// Whether the extra seats or the previous key of a license have reached their end.
+    pub(crate) fn is_due(&self, license: LicenseId, at: At) -> bool {
+        self.seats.get(license).is_some_and(|row| row.until <= at)
+            || self.keys.get(license).is_some_and(|row| row.until <= at)
+    }
+
     pub(crate) fn put_seats(&mut self, extra: ExtraSeats) {
         self.remove_seats(extra.license);
         self.index.seat_ends.insert((extra.until, extra.license));

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::catalogue::{Entitlements, PlanTerms};
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::time::At;
+use crate::write::Write;
 
 /// Create a product.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -120,4 +121,22 @@ pub struct UpdateLicense {
     pub entitlements: Option<Entitlements>,
     /// A new key's hash and last characters. The old key stops working immediately; live sessions continue.
     pub key: Option<(SecretHash, Arc<str>)>,
+}
+
+impl Write<CreatePlan, UpdatePlan> {
+    pub const fn id(&self) -> PlanId {
+        match self {
+            Self::Create(create) => create.id,
+            Self::Update(update) => update.id,
+        }
+    }
+}
+
+impl Write<CreateLicense, UpdateLicense> {
+    pub const fn id(&self) -> LicenseId {
+        match self {
+            Self::Create(create) => create.id,
+            Self::Update(update) => update.id,
+        }
+    }
 }

@@ -2,10 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::catalogue::{CreateLicense, UpdateLicense};
-use crate::id::LicenseId;
 use crate::time::{At, Span};
-use crate::write::Write;
 
 /// The further dates of a license. The default is none.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,28 +29,5 @@ impl Dates {
         self.term
             .filter(|term| term.started_at.is_none())
             .map(|term| term.length)
-    }
-}
-
-/// The row of a license whose dates are not the default.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LicenseDates {
-    pub license: LicenseId,
-    pub dates: Dates,
-}
-
-/// Create or change a license, together with its dates. Only a new license gets a term; a change keeps the one it has.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SetLicense {
-    pub license: Write<CreateLicense, UpdateLicense>,
-    pub dates: Dates,
-}
-
-impl SetLicense {
-    pub const fn id(&self) -> LicenseId {
-        match &self.license {
-            Write::Create(create) => create.id,
-            Write::Update(update) => update.id,
-        }
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::activation::{Activation, ActivationTerms};
-use crate::catalogue::{Dates, Entitlements, License, Plan, Product, SeatLimit};
+use crate::catalogue::{Dates, Entitlements, License, Plan, PlanSettings, Product, SeatLimit};
 use crate::time::{At, Span};
 
 /// A license with all data that its grants need.
@@ -14,6 +14,8 @@ pub(crate) struct Terms<'a> {
     pub(crate) product: &'a Product,
     pub(crate) entitlements: &'a Arc<Entitlements>,
     pub(crate) seat_limit: SeatLimit,
+    /// The settings of its plan.
+    pub(crate) settings: &'a PlanSettings,
     /// `None` if its seats are floating.
     pub(crate) activation: Option<&'a ActivationTerms>,
     pub(crate) dates: Dates,
@@ -39,9 +41,7 @@ impl Terms<'_> {
     pub(crate) fn trial(&self) -> Option<Span> {
         self.activation?.trial
     }
-}
 
-impl Terms<'_> {
     pub(crate) const fn activation_terms(&self) -> &ActivationTerms {
         self.activation.expect("only licenses of such a plan have activations")
     }

@@ -3,7 +3,6 @@
 //! Deadlines that the ledger calculated keep their remaining time, and past events are dated no later than the new time.
 //! Dates that people chose, such as the end of a license, stay as they are.
 
-use crate::catalogue::LicenseDates;
 use crate::history::{DROPS_AFTER, History, days_before};
 use crate::ledger::Ledger;
 use crate::sharing::Tenure;
@@ -83,7 +82,8 @@ impl Ledger {
             row.trial_ends_at = row.trial_ends_at.map(|end| back.deadline(end));
             self.activations.put(row);
         }
-        for LicenseDates { license, mut dates } in copies(self.catalogue.dates.iter()) {
+        for license in self.catalogue.settings.license_ids().collect::<Vec<_>>() {
+            let mut dates = self.catalogue.own_dates(license);
             let Some(started_at) = dates.term.as_mut().and_then(|term| term.started_at.as_mut()) else {
                 continue;
             };

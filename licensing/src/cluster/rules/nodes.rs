@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use crate::cluster::{JoinToken, NewNode, Node};
-use crate::command::Command;
 use crate::id::{ClusterId, JoinTokenId, NodeId, SecretHash, Seq};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
@@ -133,24 +132,6 @@ impl Ledger {
             self.members.nodes.put(node);
         }
         Ok(Outcome::Done)
-    }
-
-    /// Rejects a command that is newer than the cluster version. Nodes do not propose such a command, because an older
-    /// node could not decode it.
-    pub(crate) fn check_upgraded(&self, command: &Command) -> Result<(), Rejection> {
-        // Release 0.2.0 applies these at version 1 too, and the results must stay the same.
-        let is_exempt = command.since() == ClusterVersion::V2
-            && matches!(
-                command,
-                Command::EndExtraSeats { .. }
-                    | Command::EndPreviousKey { .. }
-                    | Command::EndLoan { .. }
-                    | Command::CreateIdentityProvider(_)
-            );
-        if self.has_reached(command.since()) || is_exempt {
-            return Ok(());
-        }
-        Err(not_allowed("the command is available after the upgrade is finished"))
     }
 
     /// Does not check whether this node supports the version: a node that does not must stop, because its result would

@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 
 use crate::actor::Actor;
-use crate::audit::AuditEvent;
 use crate::catalogue::Dates;
 use crate::command::Command;
-use crate::document::{BODY_BYTES_MAX, Document, LicenseAction, LicenseChange, WRITES_MAX, WriteDocuments};
+use crate::document::{BODY_BYTES_MAX, Document, LicenseChange, WRITES_MAX, WriteDocuments};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{check_version, not_allowed, not_found};
@@ -28,7 +27,14 @@ impl Ledger {
         self.check_handovers(command)?;
         // The license comes first, because nothing after it can be rejected.
         if let Some(change) = command.license.clone() {
-            let command = self.command_for(change)?;
+            if let LicenseChange::Act {
+                license, if_version, ..
+            } = change
+            {
+                let version = self.license(license).ok_or(not_found(Kind::License))?.version;
+                check_version(Kind::License, Some(if_version), version)?;
+            }
+            let command = Command::from(change);
             self.check_kind_stays(&command)?;
             self.run(actor, &command)?;
             // An end from billing includes its own grace.
@@ -41,7 +47,6 @@ impl Ledger {
                     },
                 );
             }
-            self.record(actor, AuditEvent::Changed { command });
         }
         for write in &command.writes {
             let (key, revision) = (write.key, self.meta.seq);
@@ -55,13 +60,8 @@ impl Ledger {
 
     /// Only an operator moves a license to a plan of another kind, because that frees all its seats.
     fn check_kind_stays(&self, command: &Command) -> Result<(), Rejection> {
-        let update = match command {
-            Command::UpdateLicense(update) => update,
-            Command::SetLicense(set) => match &set.license {
-                Write::Update(update) => update,
-                Write::Create(_) => return Ok(()),
-            },
-            _ => return Ok(()),
+        let Some(Write::Update(update)) = command.license_write().map(|put| put.license) else {
+            return Ok(());
         };
         match self
             .license(update.id)
@@ -72,28 +72,6 @@ impl Ledger {
             )),
             _ => Ok(()),
         }
-    }
-
-    fn command_for(&self, change: LicenseChange) -> Result<Command, Rejection> {
-        Ok(match change {
-            LicenseChange::Create(create) => Command::CreateLicense(create),
-            LicenseChange::Update(update) => Command::UpdateLicense(update),
-            LicenseChange::Set(set) => Command::SetLicense(set),
-            LicenseChange::Act {
-                license,
-                if_version,
-                action,
-            } => {
-                let version = self.license(license).ok_or(not_found(Kind::License))?.version;
-                check_version(Kind::License, Some(if_version), version)?;
-                match action {
-                    LicenseAction::Suspend(reason) => Command::SuspendLicense { license, reason },
-                    LicenseAction::Reinstate => Command::ReinstateLicense { license },
-                    LicenseAction::Revoke(reason) => Command::RevokeLicense { license, reason },
-                    LicenseAction::Extend(expires_at) => Command::ExtendLicense { license, expires_at },
-                }
-            }
-        })
     }
 }
 

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::catalogue::{CreateLicense, SetLicense, UpdateLicense};
+use crate::catalogue::{CreateLicense, PutLicense, SetLicense, UpdateLicense};
 use crate::document::DocumentKey;
 use crate::id::{LicenseId, Seq};
 use crate::time::At;
+use crate::version::Feature;
 
 /// Write documents and change at most one license: all of it or nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,6 +57,20 @@ pub enum LicenseChange {
     },
     /// Create or change it, together with its further dates.
     Set(Box<SetLicense>),
+    /// Create or change it, with any of its settings.
+    Put(Box<PutLicense>),
+}
+
+impl WriteDocuments {
+    pub(crate) fn needs(&self) -> Feature {
+        match &self.license {
+            None | Some(LicenseChange::Create(_) | LicenseChange::Update(_) | LicenseChange::Act { .. }) => {
+                Feature::Documents
+            }
+            Some(LicenseChange::Set(_)) => Feature::LicenseDates,
+            Some(LicenseChange::Put(put)) => put.needs(),
+        }
+    }
 }
 
 /// A change of a license's state or end.

@@ -7,6 +7,7 @@ use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::seat::ClientInfo;
 use crate::time::Hour;
+use crate::version::Feature;
 
 impl Ledger {
     /// Appends a leaf to the audit log.
@@ -25,7 +26,7 @@ impl Ledger {
             event,
         };
         let leaf = match client.and_then(|client| client.hostname.clone()) {
-            Some(host) if self.has_reached(AuditLeaf::HOST_SINCE) => AuditLeaf::WithHost { content, host },
+            Some(host) if self.supports(Feature::HostNames) => AuditLeaf::WithHost { content, host },
             _ => AuditLeaf::V1(content),
         };
         let leaf = leaf.encode();

@@ -1,10 +1,9 @@
-//! Borrowing a seat, returning it and writing it off.
+//! What is special about a request for a loan, and its return or write-off.
 
 use std::sync::Arc;
 
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
-use crate::catalogue::rules::usable::check_usable;
 use crate::catalogue::{HolderPolicy, Terms};
 use crate::command::Command;
 use crate::id::{HolderKey, LicenseId, SessionNo};
@@ -12,9 +11,9 @@ use crate::ledger::Ledger;
 use crate::loan::{Borrow, Loan, days_max};
 use crate::outcome::{Allowance, Outcome, Rejection};
 use crate::reject::not_allowed;
-use crate::seat::rules::acquire::{Claim, allowance};
-use crate::seat::{Acquire, EndCause, Session, SessionState, Until, Wants};
-use crate::sharing::rules::admit::Shared;
+use crate::seat::rules::machine::Claim;
+use crate::seat::rules::start::allowance;
+use crate::seat::{EndCause, SeatRequest, Session, Until};
 use crate::time::{At, Span};
 use crate::validate;
 
@@ -22,27 +21,8 @@ use crate::validate;
 const LOANS_PER_SEAT_MAX: usize = 8;
 
 impl Ledger {
-    /// Lends a seat, or returns the loan that the same request of the machine got before.
-    pub(crate) fn borrow_seat(
-        &mut self,
-        actor: Actor,
-        borrow: &Borrow,
-        wants: Wants<'_>,
-    ) -> Result<Outcome, Rejection> {
-        self.check_served_here(borrow.license)?;
-        validate::client(borrow.client.as_deref())?;
-        wants.validate()?;
-        self.settle(borrow.license);
-        let terms = self.catalogue.known_terms(borrow.license);
-        check_usable(terms, self.meta.at)?;
-        match self.sessions.by_hash(&borrow.session, self.meta.session_time) {
-            Some(SessionState::Live(session)) if !self.was_granted_for(session.no, wants) => {
-                return Err(Rejection::RequestIdReused);
-            }
-            Some(SessionState::Live(session)) => return self.lend_again(terms, session, borrow).map(Outcome::Granted),
-            Some(SessionState::Ended(ended)) => return Err(self.why_ended(ended)),
-            None => {}
-        }
+    /// Rejects a loan that the license or the machine's other loans do not allow.
+    pub(crate) fn claim_for_loan(&self, terms: Terms<'_>, borrow: &Borrow) -> Result<Claim, Rejection> {
         check_end(terms, borrow.until, self.meta.at)?;
         let hardware = self.borrower(terms, borrow)?;
         // A loan has no mark. Among clones, an extension belongs to the seat that is borrowed already.
@@ -50,21 +30,9 @@ impl Ledger {
             .machines
             .live(borrow.license, hardware)
             .find(|no| self.loan(*no).is_some());
-        let claim = Claim {
-            place: self.place_without_mark(borrow.license, hardware, extended),
-            replaced: None,
-        };
-        self.check_other_loans(borrow, claim.place.holder)?;
-        let demand = self.demand(terms, wants, Some(borrow.until.since(self.meta.at)))?;
-        self.check_free_seat(
-            terms,
-            claim,
-            self.sessions.of_holder(borrow.license, claim.place.holder).len(),
-        )?;
-        let shared = demand
-            .map(|demand| self.admit_loan(terms, claim.place.holder, demand))
-            .transpose()?;
-        Ok(Outcome::Granted(self.lend(actor, borrow, claim, shared)))
+        let place = self.place_without_mark(borrow.license, hardware, extended);
+        self.check_other_loans(borrow, place.holder)?;
+        Ok(Claim { place, replaced: None })
     }
 
     /// A token does not name a user, so the machine is the holder. Named seats are the exception: all of them may be
@@ -107,23 +75,10 @@ impl Ledger {
         Ok(())
     }
 
-    fn lend(&mut self, actor: Actor, borrow: &Borrow, claim: Claim, shared: Option<Shared>) -> Box<Allowance> {
-        let ask = Acquire {
-            license: borrow.license,
-            session: borrow.session,
-            by_fingerprint: borrow.by_fingerprint,
-            by_instance: None,
-            fingerprint: borrow.fingerprint,
-            replaces: None,
-            client: borrow.client.clone(),
-        };
-        let until = Until::of_loan(borrow.until, self.meta.at, self.meta.session_time);
-        let allowance = match shared {
-            Some(shared) => self.take_share(actor, &ask, claim, shared, Some(until)),
-            None => self.take_seat(actor, &ask, claim, Some(until)),
-        };
+    /// Marks a new session as borrowed.
+    pub(crate) fn note_loan(&mut self, actor: Actor, session: SessionNo, borrow: &Borrow) {
         self.sessions.loans.add(Loan {
-            session: allowance.session,
+            session,
             license: borrow.license,
             by: actor,
         });
@@ -133,15 +88,12 @@ impl Ledger {
             ..borrow.clone()
         }));
         self.record(actor, AuditEvent::Changed { command });
-        allowance
     }
 
     /// The grant of an existing loan, with its original end.
-    fn lend_again(&self, terms: Terms<'_>, session: &Session, borrow: &Borrow) -> Result<Box<Allowance>, Rejection> {
-        let is_same = (session.license, session.fingerprint) == (borrow.license, borrow.fingerprint);
-        if !is_same || self.loan(session.no).is_none() {
-            return Err(Rejection::RequestIdReused);
-        }
+    pub(crate) fn lend_again(&self, no: SessionNo, in_use: u32) -> Result<Box<Allowance>, Rejection> {
+        let session = self.session(no).expect("the caller has seen that it is live");
+        let terms = self.catalogue.known_terms(session.license);
         let (token, grace, deadline) = (session.grace_until, session.grace_until, session.deadline);
         check_end(terms, token, self.meta.at)?;
         Ok(allowance(
@@ -149,7 +101,7 @@ impl Ledger {
             terms,
             None,
             Until { token, grace, deadline },
-            self.sessions.seats(session.license),
+            in_use,
         ))
     }
 
@@ -179,6 +131,15 @@ impl Ledger {
             None => Ok(()),
         }
     }
+}
+
+/// Rejects the details that only an acquire can have, if the request is for a loan.
+pub(crate) fn check_loan_details(request: &SeatRequest<'_>) -> Result<(), Rejection> {
+    let is_of_acquire = || request.mark.is_some() || request.permit.is_some() || request.may_wait;
+    if request.loan.is_some() && is_of_acquire() {
+        return Err(not_allowed("a loan has no mark, no permit and no ticket"));
+    }
+    Ok(())
 }
 
 fn check_end(terms: Terms<'_>, until: At, at: At) -> Result<(), Rejection> {

@@ -13,7 +13,7 @@ use crate::people::{
 };
 use crate::reject::{already_exists, check_version, not_allowed, not_found};
 use crate::validate;
-use crate::version::ClusterVersion;
+use crate::version::Feature;
 
 impl Ledger {
     pub(crate) fn create_person(&mut self, create: &CreatePerson) -> Result<Outcome, Rejection> {
@@ -158,7 +158,7 @@ impl Ledger {
     ) -> Result<Outcome, Rejection> {
         validate::password(password)?;
         let before = self.person_at(id, Some(if_version))?;
-        let is_removed = **password == *NO_PASSWORD && self.has_reached(ClusterVersion::V3);
+        let is_removed = **password == *NO_PASSWORD && self.supports(Feature::SignInLinks);
         let person = Person {
             password: (!is_removed).then(|| Arc::clone(password)),
             ..before.clone()

@@ -153,19 +153,19 @@ impl People {
         }
     }
 
-    /// Removes one expired login or link. Returns whether there was one.
-    pub(crate) fn end_one(&mut self, at: At) -> bool {
-        let login = self.index.login_ends.first().filter(|(end, _)| *end <= at);
-        if let Some((_, login)) = login.copied() {
+    /// Whether a login or a link has expired.
+    pub(crate) fn has_expired(&self, at: At) -> bool {
+        self.index.login_ends.first().is_some_and(|(end, _)| *end <= at)
+            || self.index.invitation_ends.first().is_some_and(|(end, _)| *end <= at)
+    }
+
+    /// Removes one expired login, or else one expired link.
+    pub(crate) fn end_one(&mut self, at: At) {
+        if let Some(&(_, login)) = self.index.login_ends.first().filter(|(end, _)| *end <= at) {
             self.end_login(login);
-            return true;
-        }
-        let invitation = self.index.invitation_ends.first().filter(|(end, _)| *end <= at);
-        if let Some((_, secret)) = invitation.copied() {
+        } else if let Some(&(_, secret)) = self.index.invitation_ends.first().filter(|(end, _)| *end <= at) {
             self.take_invitation(secret);
-            return true;
         }
-        false
     }
 
     pub(crate) fn build_index(&mut self) -> Result<(), LoadError> {

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::{CustomerId, PersonId, ProviderId, SessionNo, SubjectHash};
 use crate::time::At;
+use crate::version::Feature;
 
 /// The maximum number of identity providers for everybody. Each has a button on the sign-in page.
 pub const PROVIDERS_MAX: usize = 32;
@@ -28,6 +29,15 @@ pub enum ProviderKind {
     /// OpenID Connect at a provider whose administrators are responsible for the addresses of all accounts, so that they
     /// count as verified. Since cluster version 2.
     OidcWithTrustedEmail,
+}
+
+impl ProviderKind {
+    pub(crate) const fn needs(self) -> Feature {
+        match self {
+            Self::Oidc | Self::Google | Self::GitHub => Feature::First,
+            Self::OidcWithTrustedEmail => Feature::TrustedEmail,
+        }
+    }
 }
 
 /// An identity provider.

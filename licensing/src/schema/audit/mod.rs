@@ -24,7 +24,6 @@ use crate::people::User;
 use crate::seat::EndCause;
 use crate::sharing::{Counts, Departure, Requester, UnitUse};
 use crate::time::{At, Span};
-use crate::version::ClusterVersion;
 
 /// A leaf with its index and its canonical bytes.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -192,9 +191,6 @@ impl AuditEvent {
 }
 
 impl AuditLeaf {
-    /// The cluster version that introduced [`Self::WithHost`].
-    pub(crate) const HOST_SINCE: ClusterVersion = ClusterVersion::V2;
-
     /// The content, regardless of the layout.
     pub const fn content(&self) -> &LeafV1 {
         let (Self::V1(content) | Self::WithHost { content, .. }) = self;

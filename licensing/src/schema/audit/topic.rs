@@ -1,8 +1,7 @@
 //! The topics of a leaf: an index for finding the records of one thing without reading all of them.
 
-use crate::administration;
 use crate::audit::AuditEvent;
-use crate::command::Command;
+use crate::command::About;
 use crate::id::{LicenseId, PlanId};
 
 /// A topic to search for.
@@ -61,52 +60,11 @@ impl Topic {
             | AuditEvent::Identified { .. }
             | AuditEvent::Dropped { .. }
             | AuditEvent::Linked { .. } => Vec::new(),
-            AuditEvent::Changed { command } => match command {
-                Command::CreateLicense(create) => vec![Self::License(create.id)],
-                Command::UpdateLicense(update) => vec![Self::License(update.id)],
-                Command::SetExtraSeats { extra, .. } => vec![Self::License(extra.license)],
-                Command::ReplaceKey(replace) => vec![Self::License(replace.license)],
-                Command::SuspendLicense { license, .. }
-                | Command::ReinstateLicense { license }
-                | Command::EndExtraSeats { license }
-                | Command::EndPreviousKey { license }
-                | Command::RevokeLicense { license, .. }
-                | Command::ExtendLicense { license, .. }
-                | Command::RenewLicense { license, .. }
-                | Command::SetRules { license, .. }
-                | Command::MoveLicense { license, .. } => vec![Self::License(*license)],
-                Command::CreatePlan(create) => vec![Self::Plan(create.id)],
-                Command::UpdatePlan(update) => vec![Self::Plan(update.id)],
-                Command::SetPlan(set) => vec![Self::Plan(set.id())],
-                Command::SetPlanUnits(set) => vec![Self::Plan(set.id())],
-                Command::ChangeUnits(change) => vec![Self::License(change.license)],
-                Command::SetLicense(set) => vec![Self::License(set.id())],
-                Command::ExtendTrial { license, .. } => vec![Self::Activations(*license)],
-                Command::Tick
-                | Command::Acquire(_)
-                | Command::Heartbeat { .. }
-                | Command::Release { .. }
-                | Command::RevokeSession { .. }
-                | Command::CreateProduct(_)
-                | Command::UpdateProduct(_)
-                | Command::AcquireByUser(_)
-                | Command::AcquireByAddress(_)
-                | Command::AcquireWith(_)
-                | Command::AssignSeat { .. }
-                | Command::UnassignSeat { .. }
-                | Command::WriteDocuments(_)
-                | Command::InstallGrant(_)
-                | Command::Borrow(_)
-                | Command::EndLoan { .. }
-                | Command::CheckPermit(_)
-                | Command::EndActivation(_)
-                | Command::InstallGrantWith(_)
-                | Command::KeepTicket { .. }
-                | Command::LeaveQueue { .. }
-                | Command::RestartTurns
-                | Command::BorrowWith(_)
-                | Command::InstallGrantWithUnits(_)
-                | administration!() => Vec::new(),
+            AuditEvent::Changed { command } => match command.about() {
+                About::License(license) => vec![Self::License(license)],
+                About::Plan(plan) => vec![Self::Plan(plan)],
+                About::Activation(license) => vec![Self::Activations(license)],
+                _ => Vec::new(),
             },
         }
     }

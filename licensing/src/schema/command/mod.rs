@@ -1,25 +1,24 @@
 //! Commands to the ledger. They are stored in the log with the subjects' types that they contain: variants and fields
 //! must never be changed or removed, and new variants are added at the end.
-//! [`Command::since`] says from which cluster version on a command may be used.
+//! `table` declares each command, and `shapes` converts those that later releases have replaced.
 
-mod administration;
 mod entry;
-mod growth;
-mod name;
 mod record;
 mod shapes;
-mod since;
+mod table;
 
 pub use entry::{Entry, Proposal, Request};
+pub use table::About;
+pub(crate) use table::{AtSite, Audit};
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::activation::{CheckPermit, EndActivation, SetPlan};
+use crate::activation::{CheckPermit, EndActivation};
 use crate::catalogue::{
-    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, ExtraSeats, ReplaceKey, SetBranding, SetLicense,
-    UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, ExtraSeats, PutLicense, PutPlan, ReplaceKey, SetBranding,
+    SetLicense, SetPlan, SetPlanUnits, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
 };
 use crate::cluster::{BeginEpoch, NewNode, Scope};
 use crate::document::WriteDocuments;
@@ -28,15 +27,14 @@ use crate::id::{
     ActivationNo, ApiTokenId, ClusterId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId,
     ProviderId, SecretHash, SessionNo, TicketNo,
 };
-
-use crate::loan::{Borrow, BorrowWith};
+use crate::loan::{Borrow, BorrowWith, PutLoan};
 use crate::people::{
     AcceptInvitation, AllowUserToken, CreateIdentityProvider, CreatePerson, NewInvitation, SetProvider, SignIn,
     SignInByProvider, UpdateIdentityProvider, UpdatePerson,
 };
 use crate::seat::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith};
-use crate::sharing::{ChangeUnits, Rules, SetPlanUnits};
-use crate::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits};
+use crate::sharing::{ChangeUnits, Rules};
+use crate::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits, PutGrant};
 use crate::time::At;
 use crate::version::ClusterVersion;
 
@@ -369,4 +367,12 @@ pub enum Command {
     InstallGrantWithUnits(Box<InstallGrantWithUnits>),
     /// Add or change an identity provider, together with its customer and its claim of groups.
     SetProvider(Box<SetProvider>),
+    /// Create or change a plan, with any of its settings.
+    PutPlan(Box<PutPlan>),
+    /// Create or change a license, with any of its settings.
+    PutLicense(Box<PutLicense>),
+    /// Install a grant, with any settings of its licenses.
+    PutGrant(Box<PutGrant>),
+    /// Borrow a seat, with any details of the request.
+    PutLoan(Box<PutLoan>),
 }

@@ -2,44 +2,51 @@
 
 use std::sync::Arc;
 
+use crate::catalogue::{LicenseSetting, PlanSetting, PutLicense, PutPlan};
 use crate::command::Command;
-use crate::people::{AcceptInvitation, CreateIdentityProvider, UpdateIdentityProvider};
+use crate::people::{AcceptInvitation, UpdateIdentityProvider};
 use crate::sharing::Rules;
 use crate::write::Write;
 
 impl Command {
-    /// The command without documents, hashes of passwords and encrypted secrets of second factors and identity providers,
-    /// which readers of the audit log do not need.
-    pub(crate) fn for_audit(&self) -> Self {
-        let mut command = self.clone();
-        match &mut command {
+    /// The audit records of a command that is not recorded as it is. Readers of the log need no secrets and no documents.
+    /// They know each setting by the oldest command that has it, so a new shape of a command needs no new reader.
+    pub(crate) fn audit_records(&self) -> Vec<Self> {
+        match self {
+            Self::SetPlan(set) => PutPlan::from(&**set).parts(),
+            Self::SetPlanUnits(set) => PutPlan::from(&**set).parts(),
+            Self::PutPlan(put) => put.parts(),
+            Self::SetLicense(set) => PutLicense::from(&**set).parts(),
+            Self::PutLicense(put) => put.parts(),
+            // The grant's file has the settings.
+            Self::InstallGrantWith(with) => vec![Self::InstallGrant(with.grant.clone())],
+            Self::InstallGrantWithUnits(with) => vec![Self::InstallGrant(with.grant.grant.clone())],
+            Self::PutGrant(put) => vec![Self::InstallGrant(put.without_settings())],
+            Self::RenewLicense {
+                license, expires_at, ..
+            } => vec![Self::ExtendLicense {
+                license: *license,
+                expires_at: Some(*expires_at),
+            }],
+            _ => vec![self.clone().redacted()],
+        }
+    }
+
+    fn redacted(mut self) -> Self {
+        let erase = |secret: Option<&mut Arc<[u8]>>| secret.into_iter().for_each(|it| *it = Arc::default());
+        let erase_new = |update: &mut UpdateIdentityProvider| erase(update.client_secret.iter_mut().flatten().next());
+        match &mut self {
             Self::AcceptInvitation(AcceptInvitation { password, .. }) | Self::SetPassword { password, .. } => {
                 *password = Arc::default();
             }
-            Self::SetTotp {
-                totp: Some((encrypted, _)),
-                ..
-            }
-            | Self::CreateIdentityProvider(CreateIdentityProvider {
-                client_secret: Some(encrypted),
-                ..
-            })
-            | Self::UpdateIdentityProvider(UpdateIdentityProvider {
-                client_secret: Some(Some(encrypted)),
-                ..
-            })
-            | Self::UpdateProviderTrust {
-                update:
-                    UpdateIdentityProvider {
-                        client_secret: Some(Some(encrypted)),
-                        ..
-                    },
-                ..
-            } => *encrypted = Arc::default(),
+            Self::SetTotp { totp, .. } => erase(totp.as_mut().map(|(encrypted, _)| encrypted)),
+            Self::CreateIdentityProvider(create) => erase(create.client_secret.as_mut()),
+            Self::UpdateIdentityProvider(update) | Self::UpdateProviderTrust { update, .. } => erase_new(update),
+            Self::SetProvider(set) => match &mut set.provider {
+                Write::Create(create) => erase(create.client_secret.as_mut()),
+                Write::Update(update) => erase_new(update),
+            },
             Self::WriteDocuments(write) => (write.writes, write.license) = (Vec::new(), None),
-            // The grant's file has the rest.
-            Self::InstallGrantWith(with) => return Self::InstallGrant(with.grant.clone()),
-            Self::InstallGrantWithUnits(with) => return Self::InstallGrant(with.grant.grant.clone()),
             // Rules can be large, and they name people.
             Self::SetRules { rules, .. } => {
                 *rules = Arc::new(Rules {
@@ -47,95 +54,32 @@ impl Command {
                     ..Rules::default()
                 });
             }
-            Self::SetProvider(set) => match &mut set.provider {
-                Write::Create(create) => create.client_secret.iter_mut().for_each(|it| *it = Arc::default()),
-                Write::Update(update) => update
-                    .client_secret
-                    .iter_mut()
-                    .flatten()
-                    .for_each(|it| *it = Arc::default()),
-            },
-            // Readers of the log know one kind of record for a new end.
-            Self::RenewLicense {
-                license, expires_at, ..
-            } => {
-                return Self::ExtendLicense {
-                    license: *license,
-                    expires_at: Some(*expires_at),
-                };
-            }
-            Self::Tick
-            | Self::Acquire(_)
-            | Self::Heartbeat { .. }
-            | Self::Release { .. }
-            | Self::RevokeSession { .. }
-            | Self::CreateProduct(_)
-            | Self::UpdateProduct(_)
-            | Self::CreatePlan(_)
-            | Self::UpdatePlan(_)
-            | Self::CreateCustomer(_)
-            | Self::UpdateCustomer(_)
-            | Self::CreateLicense(_)
-            | Self::UpdateLicense(_)
-            | Self::SuspendLicense { .. }
-            | Self::ReinstateLicense { .. }
-            | Self::RevokeLicense { .. }
-            | Self::ExtendLicense { .. }
-            | Self::FoundCluster { .. }
-            | Self::CreateJoinToken { .. }
-            | Self::AdmitNode { .. }
-            | Self::UpdateNode { .. }
-            | Self::RemoveNode { .. }
-            | Self::CreateApiToken { .. }
-            | Self::RevokeApiToken { .. }
-            | Self::StepClock { .. }
-            | Self::RaiseClusterVersion { .. }
-            | Self::BeginEpoch { .. }
-            | Self::CreatePerson(_)
-            | Self::UpdatePerson(_)
-            | Self::RemovePerson { .. }
-            | Self::CreateInvitation { .. }
-            | Self::SetTotp { .. }
-            | Self::SignIn(_)
-            | Self::SignOut { .. }
-            | Self::SignOutEverywhere { .. }
-            | Self::NoteUse { .. }
-            | Self::IssueApiToken { .. }
-            | Self::SetBranding(_)
-            | Self::CreateIdentityProvider(_)
-            | Self::UpdateIdentityProvider(_)
-            | Self::UpdateProviderTrust { .. }
-            | Self::RemoveIdentityProvider { .. }
-            | Self::SignInByProvider(_)
-            | Self::UnlinkIdentities { .. }
-            | Self::AcquireByUser(_)
-            | Self::AcquireByAddress(_)
-            | Self::AcquireWith(_)
-            | Self::AssignSeat { .. }
-            | Self::UnassignSeat { .. }
-            | Self::SetRetention(_)
-            | Self::AllowUserToken(_)
-            | Self::BeginEpochFrom(_)
-            | Self::SetExtraSeats { .. }
-            | Self::EndExtraSeats { .. }
-            | Self::ReplaceKey(_)
-            | Self::EndPreviousKey { .. }
-            | Self::InstallGrant(_)
-            | Self::SetPlan(_)
-            | Self::SetLicense(_)
-            | Self::CheckPermit(_)
-            | Self::EndActivation(_)
-            | Self::ExtendTrial { .. }
-            | Self::MoveLicense { .. }
-            | Self::SetPlanUnits(_)
-            | Self::ChangeUnits(_)
-            | Self::KeepTicket { .. }
-            | Self::LeaveQueue { .. }
-            | Self::RestartTurns
-            | Self::BorrowWith(_)
-            | Self::Borrow(_)
-            | Self::EndLoan { .. } => {}
+            other => debug_assert!(false, "the table declares parts of {}", other.name()),
         }
-        command
+        self
+    }
+}
+
+impl PutPlan {
+    /// The plan itself, then each setting.
+    fn parts(&self) -> Vec<Command> {
+        let with = |settings: &[PlanSetting]| Self {
+            plan: self.plan.clone(),
+            settings: settings.to_vec(),
+        };
+        let parts = std::iter::once(&[][..]).chain(self.settings.chunks(1));
+        parts.map(|settings| with(settings).into()).collect()
+    }
+}
+
+impl PutLicense {
+    /// The license itself, then each setting.
+    fn parts(&self) -> Vec<Command> {
+        let with = |settings: &[LicenseSetting]| Self {
+            license: self.license.clone(),
+            settings: settings.to_vec(),
+        };
+        let parts = std::iter::once(&[][..]).chain(self.settings.chunks(1));
+        parts.map(|settings| with(settings).into()).collect()
     }
 }

@@ -1,58 +1,183 @@
-//! The commands that ask for the same thing in different shapes.
+//! The shapes of commands. A plan, a license, a grant, a loan and an acquire each have one shape with a list, and older
+//! ones that logs still contain.
+//!
+//! Senders and rules know only the shape with the list. A sender's value becomes the oldest command that can hold it, so
+//! that a mixed cluster can use it. The dispatch converts it back.
 
-use crate::administration;
+use std::collections::BTreeMap;
+
+use crate::catalogue::{
+    CreateLicense, CreatePlan, LicenseSetting, PlanSetting, PlanSettings, PutLicense, PutPlan, SetLicense, SetPlan,
+    SetPlanUnits, UpdateLicense, UpdatePlan,
+};
 use crate::command::Command;
-use crate::seat::{AcquireWith, Acquirer, Asked, Detail};
+use crate::document::{LicenseAction, LicenseChange};
+use crate::loan::{BorrowWith, PutLoan};
+use crate::seat::{AcquireWith, Acquirer, Detail, SeatRequest};
+use crate::site::{
+    GrantedExtras, GrantedLicense, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits, PutGrant,
+};
+use crate::version::Feature;
+use crate::write::Write;
 
-impl Command {
-    /// The requested seat, if the command is an acquire.
-    pub(crate) fn acquire(&self) -> Option<Asked<'_>> {
-        match self {
-            Self::Acquire(ask) => Some(ask.into()),
-            Self::AcquireByUser(by_user) => Some(by_user.into()),
-            Self::AcquireByAddress(by_address) => Some(by_address.into()),
-            Self::AcquireWith(with) => Some(with.as_ref().into()),
-            Self::Tick
-            | Self::Heartbeat { .. }
-            | Self::Release { .. }
-            | Self::RevokeSession { .. }
-            | Self::CreateProduct(_)
-            | Self::UpdateProduct(_)
-            | Self::CreatePlan(_)
-            | Self::UpdatePlan(_)
-            | Self::CreateLicense(_)
-            | Self::UpdateLicense(_)
-            | Self::SuspendLicense { .. }
-            | Self::ReinstateLicense { .. }
-            | Self::RevokeLicense { .. }
-            | Self::ExtendLicense { .. }
-            | Self::AssignSeat { .. }
-            | Self::UnassignSeat { .. }
-            | Self::SetExtraSeats { .. }
-            | Self::EndExtraSeats { .. }
-            | Self::ReplaceKey(_)
-            | Self::EndPreviousKey { .. }
-            | Self::WriteDocuments(_)
-            | Self::InstallGrant(_)
-            | Self::Borrow(_)
-            | Self::EndLoan { .. }
-            | Self::SetPlan(_)
-            | Self::SetLicense(_)
-            | Self::CheckPermit(_)
-            | Self::EndActivation(_)
-            | Self::ExtendTrial { .. }
-            | Self::RenewLicense { .. }
-            | Self::MoveLicense { .. }
-            | Self::SetPlanUnits(_)
-            | Self::ChangeUnits(_)
-            | Self::SetRules { .. }
-            | Self::KeepTicket { .. }
-            | Self::LeaveQueue { .. }
-            | Self::RestartTurns
-            | Self::BorrowWith(_)
-            | Self::InstallGrantWithUnits(_)
-            | Self::InstallGrantWith(_)
-            | administration!() => None,
+impl From<PutPlan> for Command {
+    fn from(PutPlan { plan, settings }: PutPlan) -> Self {
+        match (plan, &settings[..]) {
+            (Write::Create(create), []) => Self::CreatePlan(create),
+            (Write::Update(update), []) => Self::UpdatePlan(update),
+            (plan, &[PlanSetting::Activation(activation)]) => Self::SetPlan(Box::new(SetPlan { plan, activation })),
+            (plan, [PlanSetting::Units(units)]) => {
+                let units = units.clone().unwrap_or_default();
+                Self::SetPlanUnits(Box::new(SetPlanUnits { plan, units }))
+            }
+            (plan, _) => Self::PutPlan(Box::new(PutPlan { plan, settings })),
+        }
+    }
+}
+
+impl From<Write<CreatePlan, UpdatePlan>> for PutPlan {
+    fn from(plan: Write<CreatePlan, UpdatePlan>) -> Self {
+        let settings = Vec::new();
+        Self { plan, settings }
+    }
+}
+
+impl From<&SetPlan> for PutPlan {
+    fn from(set: &SetPlan) -> Self {
+        Self {
+            plan: set.plan.clone(),
+            settings: vec![PlanSetting::Activation(set.activation)],
+        }
+    }
+}
+
+impl From<&SetPlanUnits> for PutPlan {
+    fn from(set: &SetPlanUnits) -> Self {
+        Self {
+            plan: set.plan.clone(),
+            settings: vec![PlanSetting::Units(Some(set.units.clone()))],
+        }
+    }
+}
+
+impl From<PutLicense> for LicenseChange {
+    fn from(PutLicense { license, settings }: PutLicense) -> Self {
+        match (license, &settings[..]) {
+            (Write::Create(create), []) => Self::Create(create),
+            (Write::Update(update), []) => Self::Update(update),
+            (license, &[LicenseSetting::Dates(dates)]) => Self::Set(Box::new(SetLicense { license, dates })),
+            (license, _) => Self::Put(Box::new(PutLicense { license, settings })),
+        }
+    }
+}
+
+impl From<PutLicense> for Command {
+    fn from(put: PutLicense) -> Self {
+        LicenseChange::from(put).into()
+    }
+}
+
+/// The command with the same effect. Only the change checks the version that it names.
+impl From<LicenseChange> for Command {
+    fn from(change: LicenseChange) -> Self {
+        match change {
+            LicenseChange::Create(create) => Self::CreateLicense(create),
+            LicenseChange::Update(update) => Self::UpdateLicense(update),
+            LicenseChange::Set(set) => Self::SetLicense(set),
+            LicenseChange::Put(put) => Self::PutLicense(put),
+            LicenseChange::Act { license, action, .. } => match action {
+                LicenseAction::Suspend(reason) => Self::SuspendLicense { license, reason },
+                LicenseAction::Reinstate => Self::ReinstateLicense { license },
+                LicenseAction::Revoke(reason) => Self::RevokeLicense { license, reason },
+                LicenseAction::Extend(expires_at) => Self::ExtendLicense { license, expires_at },
+            },
+        }
+    }
+}
+
+impl From<Write<CreateLicense, UpdateLicense>> for PutLicense {
+    fn from(license: Write<CreateLicense, UpdateLicense>) -> Self {
+        let settings = Vec::new();
+        Self { license, settings }
+    }
+}
+
+impl From<&SetLicense> for PutLicense {
+    fn from(set: &SetLicense) -> Self {
+        Self::with_dates(set.license.clone(), set.dates)
+    }
+}
+
+impl From<PutGrant> for Command {
+    fn from(put: PutGrant) -> Self {
+        let (grant, mut extras, mut units) = (put.without_settings(), Vec::new(), BTreeMap::new());
+        for GrantedLicense { terms, settings } in &put.licenses {
+            let (id, activation, updates_until) = (terms.id, settings.activation, settings.updates_until);
+            if settings.needs().since() > Feature::GrantSettings.since() {
+                return Self::PutGrant(Box::new(put));
+            }
+            let is_set = activation.is_some() || updates_until.is_some();
+            extras.extend(is_set.then_some(GrantedExtras {
+                id,
+                activation,
+                updates_until,
+            }));
+            units.extend(settings.units.clone().map(|terms| (id, terms)));
+        }
+        let with = InstallGrantWith { grant, extras };
+        match (with.extras.is_empty(), units.is_empty()) {
+            (true, true) => Self::InstallGrant(with.grant),
+            (false, true) => Self::InstallGrantWith(Box::new(with)),
+            (_, false) => Self::InstallGrantWithUnits(Box::new(InstallGrantWithUnits { grant: with, units })),
+        }
+    }
+}
+
+impl From<&InstallGrant> for PutGrant {
+    fn from(grant: &InstallGrant) -> Self {
+        let plain = |terms: &GrantedTerms| GrantedLicense {
+            terms: terms.clone(),
+            settings: PlanSettings::default(),
+        };
+        Self {
+            serial: grant.serial,
+            file: grant.file.clone(),
+            licenses: grant.licenses.iter().map(plain).collect(),
+        }
+    }
+}
+
+impl From<&InstallGrantWith> for PutGrant {
+    fn from(with: &InstallGrantWith) -> Self {
+        let mut put = Self::from(&with.grant);
+        for GrantedLicense { terms, settings } in &mut put.licenses {
+            if let Some(extras) = with.extras.iter().find(|extras| extras.id == terms.id) {
+                (settings.activation, settings.updates_until) = (extras.activation, extras.updates_until);
+            }
+        }
+        put
+    }
+}
+
+impl From<&InstallGrantWithUnits> for PutGrant {
+    fn from(with: &InstallGrantWithUnits) -> Self {
+        let mut put = Self::from(&with.grant);
+        for GrantedLicense { terms, settings } in &mut put.licenses {
+            settings.units = with.units.get(&terms.id).cloned();
+        }
+        put
+    }
+}
+
+impl From<PutLoan> for Command {
+    fn from(PutLoan { borrow, details }: PutLoan) -> Self {
+        match &details[..] {
+            [] => Self::Borrow(Box::new(borrow)),
+            [Detail::Use(named), Detail::Facts(facts)] => {
+                let (named, facts) = (named.clone(), (**facts).clone());
+                Self::BorrowWith(Box::new(BorrowWith { borrow, named, facts }))
+            }
+            _ => Self::PutLoan(Box::new(PutLoan { borrow, details })),
         }
     }
 }
@@ -65,6 +190,30 @@ impl Acquirer {
             Self::Machine(ask) => Command::Acquire(ask),
             Self::User(by_user) => Command::AcquireByUser(by_user),
             Self::Address(by_address) => Command::AcquireByAddress(by_address),
+        }
+    }
+}
+
+impl Command {
+    /// The request, if the command is an acquire.
+    pub(crate) fn acquire(&self) -> Option<SeatRequest<'_>> {
+        match self {
+            Self::Acquire(ask) => Some(ask.into()),
+            Self::AcquireByUser(by_user) => Some(by_user.into()),
+            Self::AcquireByAddress(by_address) => Some(by_address.into()),
+            Self::AcquireWith(with) => Some((&**with).into()),
+            _ => None,
+        }
+    }
+
+    /// The license that the command creates or changes, in any of its shapes.
+    pub fn license_write(&self) -> Option<PutLicense> {
+        match self {
+            Self::CreateLicense(create) => Some(Write::Create(create.clone()).into()),
+            Self::UpdateLicense(update) => Some(Write::Update(update.clone()).into()),
+            Self::SetLicense(set) => Some((&**set).into()),
+            Self::PutLicense(put) => Some((**put).clone()),
+            _ => None,
         }
     }
 }

@@ -74,6 +74,7 @@ impl Table {
                 | Self::Customers
                 | Self::Licenses
                 | Self::LicenseDates
+                | Self::LicenseSettings
                 | Self::ExtraSeats
                 | Self::PreviousKeys
                 | Self::Activations

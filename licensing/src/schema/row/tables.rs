@@ -1,6 +1,7 @@
 //! The list of the ledger's tables. `Table`, `RowKey` and `Row`, and the ledger's changes, rows and digest follow from it.
 //!
-//! A stored type is never edited. To extend one, append a side table with the same key.
+//! A stored type is never edited. Plans and licenses are extended by a setting, other types by a side table with
+//! the same key.
 
 /// Calls a macro with the list. Each line is:
 ///
@@ -39,17 +40,19 @@ macro_rules! tables {
             27 "site" Site since V2: site::Site in site;
             28 "loans" Loans since V2: loan::Loan(session: SessionNo) in sessions.loans.rows;
             29 "session_machines" SessionMachines since V3: seat::SessionMachine(session: SessionNo) in machines.rows;
-            30 "plan_extras" PlanExtras since V3: activation::PlanExtras(plan: PlanId) in catalogue.extras;
-            31 "license_dates" LicenseDates since V3: catalogue::LicenseDates(license: LicenseId) in catalogue.dates;
+            30 "plan_extras" PlanExtras since V3: catalogue::PlanExtras(plan: PlanId) in catalogue.settings.extras;
+            31 "license_dates" LicenseDates since V3: catalogue::LicenseDates(license: LicenseId) in catalogue.settings.dates;
             32 "activations" Activations since V3: activation::Activation(license: LicenseId, no: ActivationNo) in activations.rows;
             33 "turnover" Turnover since V3: activation::Turnover(license: LicenseId) in activations.turnover;
             34 "recreated" Recreated since V3: activation::Recreated(license: LicenseId, no: ActivationNo) in activations.recreated;
-            35 "plan_units" PlanUnits since V3: sharing::PlanUnits(plan: PlanId) in sharing.plans;
+            35 "plan_units" PlanUnits since V3: catalogue::PlanUnits(plan: PlanId) in catalogue.settings.units;
             36 "license_units" LicenseUnits since V3: sharing::LicenseUnits(license: LicenseId) in sharing.licenses;
             37 "license_rules" LicenseRules since V3: sharing::LicenseRules(license: LicenseId) in sharing.rulebooks.rows;
             38 "holdings" Holdings since V3: sharing::Holding(session: SessionNo) in sharing.holdings.rows;
             39 "tickets" Tickets since V3: sharing::Ticket(no: TicketNo) in sharing.queues.rows;
             40 "provider_scopes" ProviderScopes since V3: people::ProviderScope(provider: ProviderId) in identities.scopes;
+            41 "plan_settings" PlanSettings since V4: catalogue::SettingsOfPlan(plan: PlanId) in catalogue.settings.plans;
+            42 "license_settings" LicenseSettings since V4: catalogue::SettingsOfLicense(license: LicenseId) in catalogue.settings.licenses;
         }
     };
 }

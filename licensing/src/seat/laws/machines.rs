@@ -7,7 +7,7 @@ use crate::laws::broken::{Verdict, require};
 use crate::laws::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::Outcome;
-use crate::seat::Asked;
+use crate::seat::SeatRequest;
 
 /// OneMarkPerHolder: all sessions of a holder have the same mark or none, and no two holders of a license, with a seat
 /// or as ghosts, have the same mark. No machine is stored without a session or a ghost.
@@ -40,11 +40,11 @@ pub(crate) fn marks_are_kept(step: Step<'_>) -> Verdict {
         let holds = step.after.session(before.session).is_none() || mark_of(before.session) == Some(before.mark);
         require("OneMarkPerHolder", holds, || format!("{before:?} has changed"))?;
     }
-    let (Some(asked), Outcome::Granted(allowance)) = (step.proposal.command.acquire(), &step.applied.outcome) else {
+    let (Some(request), Outcome::Granted(allowance)) = (step.proposal.command.acquire(), &step.applied.outcome) else {
         return Ok(());
     };
     let is_new = allowance.session.get() == step.applied.seq.get();
-    let sent = counted_mark(step.after, asked).filter(|_| is_new);
+    let sent = counted_mark(step.after, &request).filter(|_| is_new);
     require(
         "OneMarkPerHolder",
         sent.is_none() || sent == mark_of(allowance.session),
@@ -56,19 +56,19 @@ pub(crate) fn marks_are_kept(step: Step<'_>) -> Verdict {
 /// request's holder without marks.
 pub(crate) fn may_join(
     ledger: &Ledger,
-    asked: Asked<'_>,
+    request: &SeatRequest<'_>,
     hardware: Option<HolderKey>,
     (holder, no): (HolderKey, SessionNo),
 ) -> bool {
-    match (ledger.machines.rows.get(no), counted_mark(ledger, asked)) {
+    match (ledger.machines.rows.get(no), counted_mark(ledger, request)) {
         (None, _) => Some(holder) == hardware,
         (Some(machine), None) => Some(holder) == hardware || Some(machine.hardware) == hardware,
         (Some(machine), Some(mark)) => machine.mark == mark,
     }
 }
 
-fn counted_mark(ledger: &Ledger, asked: Asked<'_>) -> Option<HolderKey> {
-    let terms = ledger.catalogue.terms(asked.ask.license);
+fn counted_mark(ledger: &Ledger, request: &SeatRequest<'_>) -> Option<HolderKey> {
+    let terms = ledger.catalogue.terms(request.license);
     let floating = terms.filter(|terms| terms.activation.is_none())?;
-    asked.mark?.counted(floating.plan.terms.holder)
+    request.mark?.counted(floating.plan.terms.holder)
 }

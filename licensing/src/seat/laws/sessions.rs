@@ -86,7 +86,7 @@ pub(crate) fn never_expired_early(step: Step<'_>) -> Verdict {
                     || is_beyond_granted_units(step, session.license, *no)
             }
             (Some(EndCause::Replaced), command) => {
-                command.acquire().is_some_and(|asked| asked.ask.replaces == Some(*no))
+                command.acquire().is_some_and(|request| request.replaces == Some(*no))
             }
             (Some(EndCause::LicenseEnded), _) => {
                 let trial_end = activation.and_then(|row| row.trial_ends_at);

@@ -1,210 +1,152 @@
-//! Taking a seat.
+//! The path of every request for a seat, of any kind of license: all checks first, then the grant.
 
-use std::sync::Arc;
-
-use crate::activation::Activation;
 use crate::activation::rules::start::Seat;
 use crate::actor::Actor;
-use crate::audit::AuditEvent;
 use crate::catalogue::rules::dates::check_released;
 use crate::catalogue::rules::usable::check_usable;
 use crate::catalogue::{HolderPolicy, Terms};
 use crate::command::Command;
-use crate::history::state::Counted;
 use crate::id::{HolderKey, SessionNo};
 use crate::ledger::Ledger;
-use crate::outcome::{Allowance, Outcome, Rejection};
-use crate::people::SessionUser;
-use crate::seat::rules::machine::Placement;
-use crate::seat::{Acquire, AcquireByUser, Asked, ClientInfo, EndCause, Session, SessionState, Until};
-use crate::sharing::rules::admit::Shared;
+use crate::loan::rules::lend::check_loan_details;
+use crate::outcome::{Kind, Outcome, Rejection};
+use crate::reject::not_found;
+use crate::seat::rules::machine::{Claim, Placement};
+use crate::seat::{SeatRequest, Session, SessionState};
+use crate::sharing::rules::admit::Share;
+use crate::sharing::rules::demand::validate_use;
 use crate::validate;
 
-/// Where an acquire is counted, and the session that it replaces.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Claim {
-    pub(crate) place: Placement,
-    pub(crate) replaced: Option<SessionNo>,
-}
-
-/// What an acquire gets, by the kind of its plan.
+/// What a request gets.
 #[derive(Debug, Clone)]
 pub(crate) enum Admitted {
-    Floating(Claim),
+    /// A floating seat.
+    Seat(Claim),
     /// A floating seat of a license with units, rules or a queue.
-    Shared(Claim, Shared),
+    Share(Claim, Share),
+    /// A ticket for such a seat.
+    Ticket(Claim, Share),
     Activation(Seat),
 }
 
 impl Ledger {
-    /// Grants a seat, or renews the session that the same request was granted before.
-    pub(crate) fn acquire(&mut self, actor: Actor, asked: Asked<'_>) -> Result<Outcome, Rejection> {
-        let Asked { ask, user, .. } = asked;
-        self.check_asked(asked)?;
-        let in_use = self.settle(ask.license);
-        if let Some(no) = self.repeated(asked)? {
-            return self.renew(actor, no, ask.license, in_use).map(Outcome::Granted);
+    /// Grants or lends a seat. A repeated request gets the session that it was granted before.
+    pub(crate) fn request_seat(&mut self, actor: Actor, request: &SeatRequest<'_>) -> Result<Outcome, Rejection> {
+        self.check_request(request)?;
+        let in_use = self.settle(request.license);
+        if let Some(no) = self.repeated(request)? {
+            let allowance = match request.loan {
+                Some(_) => self.lend_again(no, in_use),
+                None => self.renew(actor, no, request.license, in_use),
+            };
+            return allowance.map(Outcome::Granted);
         }
-        let outcome = match self.check_claim(asked)? {
-            Admitted::Floating(claim) => Outcome::Granted(self.take_seat(actor, ask, claim, None)),
-            Admitted::Shared(claim, shared) if shared.fits => {
-                Outcome::Granted(self.take_share(actor, ask, claim, shared, None))
-            }
-            Admitted::Shared(claim, shared) => self.join_queue(ask, claim.place.holder, shared)?,
-            Admitted::Activation(seat) => self.activate(actor, asked, seat),
+        let outcome = match self.check_claim(request)? {
+            Admitted::Seat(claim) => Outcome::Granted(self.take_seat(actor, request, claim)),
+            Admitted::Share(claim, share) => Outcome::Granted(self.take_share(actor, request, claim, share)),
+            Admitted::Ticket(claim, share) => self.join_queue(request, claim.place.holder, share)?,
+            Admitted::Activation(seat) => self.activate(actor, request, seat),
         };
-        if let (Outcome::Granted(allowance), Some(by_user)) = (&outcome, user) {
-            self.identify(actor, allowance, by_user);
+        match (&outcome, request.user, request.loan) {
+            (Outcome::Granted(allowance), Some(by_user), _) => self.identify(actor, allowance, by_user),
+            (Outcome::Granted(allowance), _, Some(loan)) => self.note_loan(actor, allowance.session, loan),
+            _ => {}
         }
         Ok(outcome)
     }
 
-    /// Rejects an acquire with an unknown license or an invalid text.
-    pub(crate) fn check_asked(&self, asked: Asked<'_>) -> Result<(), Rejection> {
-        self.check_served_here(asked.ask.license)?;
-        validate::client(asked.ask.client.as_deref())?;
-        asked.wants.validate()?;
-        validate::optional(asked.user, |by_user| validate::user(&by_user.user))?;
-        if asked.by_address.is_some() {
-            validate::sign_in_email(asked.email().map_or("", |email| email))?;
+    /// Rejects a request with an unknown license, a replaced key or an invalid value.
+    pub(crate) fn check_request(&self, request: &SeatRequest<'_>) -> Result<(), Rejection> {
+        self.check_served_here(request.license)?;
+        if request.key.is_some_and(|key| !self.is_key_of(request.license, key)) {
+            return Err(not_found(Kind::License));
         }
-        Ok(())
+        validate::client(request.client)?;
+        validate_use(request.named, request.facts)?;
+        validate::optional(request.user, |by_user| validate::user(&by_user.user))?;
+        if request.by_address.is_some() {
+            validate::sign_in_email(request.email().map_or("", |email| email))?;
+        }
+        check_loan_details(request)
     }
 
     /// The live session that the same request was granted before; `None` for a new request.
-    pub(crate) fn repeated(&self, asked: Asked<'_>) -> Result<Option<SessionNo>, Rejection> {
-        match self.sessions.by_hash(&asked.ask.session, self.meta.session_time) {
+    pub(crate) fn repeated(&self, request: &SeatRequest<'_>) -> Result<Option<SessionNo>, Rejection> {
+        // The renewal of an ordinary session checks this, and ends the session. A loan does not end with its license.
+        if request.loan.is_some() {
+            check_usable(self.catalogue.known_terms(request.license), self.meta.at)?;
+        }
+        match self.sessions.by_hash(request.session, self.meta.session_time) {
             None => Ok(None),
-            Some(SessionState::Live(session)) if self.is_for(session, asked) => Ok(Some(session.no)),
+            Some(SessionState::Live(session)) if self.is_for(session, request) => Ok(Some(session.no)),
             Some(SessionState::Live(_)) => Err(Rejection::RequestIdReused),
             Some(SessionState::Ended(ended)) => Err(self.why_ended(ended)),
         }
     }
 
-    /// Whether a live session belongs to this acquire. The session's hash covers license, hardware and request, so a
+    /// Whether a live session belongs to this request. The session's hash covers license, hardware and request, so a
     /// difference means another request with the same id. A repetition may lack the mark, or be the first with it: it
     /// can reach a node that has not seen the end of the upgrade.
-    fn is_for(&self, session: &Session, asked: Asked<'_>) -> bool {
-        let Asked {
-            ask,
-            user,
-            by_address,
-            mark,
-            ..
-        } = asked;
+    fn is_for(&self, session: &Session, request: &SeatRequest<'_>) -> bool {
+        let is_same_machine = (session.license, &session.fingerprint) == (request.license, request.fingerprint);
+        if request.loan.is_some() {
+            return is_same_machine
+                && self.loan(session.no).is_some()
+                && self.was_granted_for(session.no, request.named);
+        }
         if self.activations.of_holder(session.license, session.holder).is_some() {
-            return (session.license, session.fingerprint) == (ask.license, ask.fingerprint);
+            return is_same_machine;
         }
         let holders = [
-            Some(ask.by_fingerprint),
-            ask.by_instance,
-            user.map(|by_user| by_user.by_user),
-            user.map(|by_user| by_user.by_user_and_fingerprint),
-            by_address,
+            Some(request.by_fingerprint),
+            request.by_instance,
+            request.user.map(|by_user| by_user.by_user),
+            request.user.map(|by_user| by_user.by_user_and_fingerprint),
+            request.by_address,
         ];
         let machine = self.machines.rows.get(session.no);
         let hardware = machine.map_or(session.holder, |machine| machine.hardware);
         let is_clone = machine
-            .zip(mark)
+            .zip(request.mark)
             .is_some_and(|(machine, mark)| !mark.includes(machine.mark));
-        session.license == ask.license
+        session.license == request.license
             && holders.contains(&Some(hardware))
             && !is_clone
-            && self.was_granted_for(session.no, asked.wants)
+            && self.was_granted_for(session.no, request.named)
     }
 
-    /// Rejects an acquire if the limits do not allow it. Changes nothing.
-    pub(crate) fn check_claim(&self, asked: Asked<'_>) -> Result<Admitted, Rejection> {
-        let license = asked.ask.license;
-        let terms = self.catalogue.known_terms(license);
+    /// Rejects a request if the limits do not allow it. Changes nothing.
+    pub(crate) fn check_claim(&self, request: &SeatRequest<'_>) -> Result<Admitted, Rejection> {
+        let terms = self.catalogue.known_terms(request.license);
         check_usable(terms, self.meta.at)?;
-        check_released(terms, asked.released)?;
-        if terms.activation.is_some() {
-            Self::check_seat_only(asked.wants)?;
-            return self.check_activation(terms, asked).map(Admitted::Activation);
-        }
-        let claim = self.claim(terms, asked)?;
-        let sessions = self.sessions.of_holder(license, claim.place.holder).len();
-        let seats = self
-            .check_holder_limit(terms, claim, sessions)
-            .and_then(|()| self.check_free_seat(terms, claim, sessions));
-        match self.demand(terms, asked.wants, None)? {
-            Some(demand) => Ok(Admitted::Shared(
-                claim,
-                self.admit_acquire(terms, asked, claim, demand, seats)?,
-            )),
-            None => seats.map(|()| Admitted::Floating(claim)),
-        }
-    }
-
-    /// Rejects a holder with this many sessions if it needs a seat and none is free.
-    pub(crate) fn check_free_seat(&self, terms: Terms<'_>, claim: Claim, sessions: usize) -> Result<(), Rejection> {
-        // All sessions of a holder share its seat, and a replaced session passes its seat on to the new one.
-        if sessions == 0 {
-            self.check_seat_limit(terms)?;
-            self.check_ghost_limit(terms, claim.place.ghost)?;
-            self.check_allotment(terms, claim.place.ghost)?;
-        }
-        Ok(())
-    }
-
-    fn claim(&self, terms: Terms<'_>, asked: Asked<'_>) -> Result<Claim, Rejection> {
-        let ask = asked.ask;
-        let policy = terms.plan.terms.holder;
-        let place = self
-            .place(policy, asked)
-            .ok_or_else(|| self.why_no_holder(terms, asked))?;
-        let holder = place.holder;
-        if policy == HolderPolicy::NamedUser && self.assignments.get(ask.license, holder).is_none() {
-            return Err(self.not_assigned(terms, asked));
-        }
-        let is_own = |no: &SessionNo| {
-            let session = self.sessions.live.get(*no);
-            session.is_some_and(|session| session.license == ask.license && session.holder == holder)
+        check_released(terms, request.released)?;
+        let claim = match request.loan {
+            Some(loan) => self.claim_for_loan(terms, loan)?,
+            None if terms.activation.is_some() => {
+                return self.check_activation(terms, request).map(Admitted::Activation);
+            }
+            None => self.claim(terms, request)?,
         };
-        Ok(Claim {
-            place,
-            replaced: ask.replaces.filter(|no| is_own(no) && self.loan(*no).is_none()),
-        })
-    }
-
-    /// Where a plan counts an acquire; `None` if it counts by something that no token verified.
-    fn place(&self, policy: HolderPolicy, asked: Asked<'_>) -> Option<Placement> {
-        let (ask, hardware) = (asked.ask, asked.holder(policy)?);
-        Some(match asked.mark.and_then(|mark| mark.counted(policy)) {
-            Some(mark) => self.place_with_mark(ask.license, hardware, mark),
-            None => self.place_without_mark(ask.license, hardware, ask.replaces),
-        })
-    }
-
-    /// Why an acquire has no holder. For named seats, the user's token may lack a verified address.
-    fn why_no_holder(&self, terms: Terms<'_>, asked: Asked<'_>) -> Rejection {
-        match asked.user {
-            Some(_) => self.not_assigned(terms, asked),
-            None => Rejection::UserRequired,
+        let seat = self.check_seat(terms, claim, request.loan.is_some());
+        match self.demand(terms, request)? {
+            Some(demand) => self.admit_share(terms, request, claim, demand, seat),
+            None => seat.map(|()| Admitted::Seat(claim)),
         }
     }
 
-    fn not_assigned(&self, terms: Terms<'_>, asked: Asked<'_>) -> Rejection {
-        Rejection::SeatNotAssigned {
-            email: asked.by_address.and_then(|_| asked.email().cloned()),
-            seats: terms.seats(),
-            assigned: self.assignments.count(terms.license.id),
+    /// Rejects a holder that has too many sessions, or needs a seat when none is free.
+    pub(crate) fn check_seat(&self, terms: Terms<'_>, claim: Claim, is_loan: bool) -> Result<(), Rejection> {
+        // All sessions of a holder share its seat, and a replaced session passes its seat on to the new one.
+        match self.sessions.of_holder(terms.license.id, claim.place.holder).len() {
+            0 => self.check_free_seat(terms, Some(claim.place.ghost)),
+            _ if is_loan => Ok(()),
+            _ => self.check_holder_limit(terms, claim),
         }
     }
 
-    /// The holder that requests a seat, as counted by the license's plan. If the plan's policy finds none, the user, or
-    /// else the machine. `None` if the command does not request a seat.
-    pub fn asker(&self, command: &Command) -> Option<HolderKey> {
-        let asked = command.acquire()?;
-        let terms = self.catalogue.terms(asked.ask.license);
-        let counted = terms.and_then(|terms| Some(self.place(terms.plan.terms.holder, asked)?.holder));
-        let user = || asked.user.map(|by_user| by_user.by_user);
-        Some(counted.or_else(user).unwrap_or(asked.ask.by_fingerprint))
-    }
-
-    pub(crate) fn check_holder_limit(&self, terms: Terms<'_>, claim: Claim, sessions: usize) -> Result<(), Rejection> {
+    pub(crate) fn check_holder_limit(&self, terms: Terms<'_>, claim: Claim) -> Result<(), Rejection> {
         let limit = terms.plan.terms.sessions_per_holder_max;
+        let sessions = self.sessions.of_holder(terms.license.id, claim.place.holder).len();
         let in_use = u32::try_from(sessions).unwrap_or(u32::MAX);
         if in_use < limit {
             return Ok(());
@@ -223,153 +165,57 @@ impl Ledger {
         })
     }
 
-    fn check_seat_limit(&self, terms: Terms<'_>) -> Result<(), Rejection> {
-        let (limit, in_use) = (terms.limit(), self.sessions.seats(terms.license.id));
-        if in_use < limit {
-            return Ok(());
+    fn claim(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Result<Claim, Rejection> {
+        let policy = terms.plan.terms.holder;
+        let place = self
+            .place(policy, request)
+            .ok_or_else(|| self.why_no_holder(terms, request))?;
+        let holder = place.holder;
+        if policy == HolderPolicy::NamedUser && self.assignments.get(request.license, holder).is_none() {
+            return Err(self.not_assigned(terms, request));
         }
-        // A license without seats never frees one. Its ttl is a reasonable value that keeps clients from retrying
-        // constantly.
-        let retry_after = match limit {
-            0 => terms.plan.terms.ttl,
-            _ => self.seat_frees_in(terms.license.id, in_use - limit),
+        let is_own = |no: &SessionNo| {
+            let session = self.sessions.live.get(*no);
+            session.is_some_and(|session| session.license == request.license && session.holder == holder)
         };
-        Err(Rejection::SeatLimitReached {
-            limit,
-            in_use,
-            retry_after,
+        Ok(Claim {
+            place,
+            replaced: request.replaces.filter(|no| is_own(no) && self.loan(*no).is_none()),
         })
     }
 
-    fn check_ghost_limit(&self, terms: Terms<'_>, holder: HolderKey) -> Result<(), Rejection> {
-        let Some(ghosts_max) = terms.plan.terms.ghosts_max else {
-            return Ok(());
-        };
-        let license = terms.license.id;
-        let own = self.ghosts.get(license, holder).is_some();
-        let ghosts = self.ghosts.count(license) - u32::from(own);
-        let in_use = self.sessions.seats(license);
-        let limit = terms.limit().saturating_add(ghosts_max);
-        let present = in_use.saturating_add(ghosts);
-        if present < limit {
-            return Ok(());
-        }
-        let retry_after = self.ghost_ends_in(license, holder, present - limit);
-        Err(Rejection::GhostLimitReached {
-            limit,
-            in_use,
-            ghosts,
-            retry_after,
+    /// Where a plan counts an acquire; `None` if it counts by something that no token verified.
+    fn place(&self, policy: HolderPolicy, request: &SeatRequest<'_>) -> Option<Placement> {
+        let hardware = request.holder(policy)?;
+        Some(match request.mark.and_then(|mark| mark.counted(policy)) {
+            Some(mark) => self.place_with_mark(request.license, hardware, mark),
+            None => self.place_without_mark(request.license, hardware, request.replaces),
         })
     }
 
-    /// Starts a session with the given deadlines, or else with those of its plan.
-    pub(crate) fn take_seat(
-        &mut self,
-        actor: Actor,
-        ask: &Acquire,
-        claim: Claim,
-        until: Option<Until>,
-    ) -> Box<Allowance> {
-        let license = ask.license;
-        self.start_term(license, None);
-        let hour = self.settle_hour(license);
-        let held_before = self.seats_in_use(license);
-        if let Some(replaced) = claim.replaced {
-            self.end_session(actor, replaced, EndCause::Replaced);
+    /// Why an acquire has no holder. For named seats, the user's token may lack a verified address.
+    fn why_no_holder(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Rejection {
+        match request.user {
+            Some(_) => self.not_assigned(terms, request),
+            None => Rejection::UserRequired,
         }
-        self.end_ghost(license, claim.place.ghost);
-        let terms = self.catalogue.known_terms(license);
-        let ends_at = terms.usable_until();
-        let activation = self.activations.of_holder(license, claim.place.holder);
-        let until = until.unwrap_or_else(|| Until::of_session(terms, activation, self.meta.at, self.meta.session_time));
-        let session = Session {
-            no: SessionNo::new(self.meta.seq.get()),
-            hash: ask.session,
-            license,
-            holder: claim.place.holder,
-            fingerprint: ask.fingerprint,
-            client: self.share_client(ask.client.as_deref()),
-            granted_at: self.meta.at,
-            beat_at: self.meta.at,
-            deadline: until.deadline,
-            grace_until: until.grace,
-        };
-        self.sessions.add(session.clone(), ends_at);
-        self.keep_mark(license, claim.place);
-        let in_use = self.sessions.seats(license);
-        let terms = self.catalogue.known_terms(license);
-        let activation = self.activations.of_holder(license, claim.place.holder);
-        debug_assert!(in_use <= held_before.max(terms.limit()), "NeverOversold");
-        let allowance = allowance(&session, terms, activation, until, self.seats_in_use(license));
-        self.hours.raise_peak(license, hour, in_use);
-        self.hours.count(license, hour, Counted::Allowance);
-        let (no, session) = (allowance.session, allowance.hash.public());
-        self.record_of_client(
-            actor,
-            ask.client.as_deref(),
-            AuditEvent::Granted {
-                license,
-                session,
-                no,
-                holder: claim.place.holder,
-                in_use,
-            },
-        );
-        allowance
     }
 
-    /// Stores the verified user of a new session.
-    fn identify(&mut self, actor: Actor, allowance: &Allowance, by_user: &AcquireByUser) {
-        let user = &by_user.user;
-        self.identities.users.put(SessionUser {
-            session: allowance.session,
-            user: Arc::clone(user),
-        });
-        self.record(
-            actor,
-            AuditEvent::Identified {
-                license: allowance.license,
-                session: allowance.hash.public(),
-                no: allowance.session,
-                user: Arc::clone(user),
-            },
-        );
+    fn not_assigned(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Rejection {
+        Rejection::SeatNotAssigned {
+            email: request.by_address.and_then(|_| request.email().cloned()),
+            seats: terms.seats(),
+            assigned: self.assignments.count(terms.license.id),
+        }
     }
 
-    pub(crate) fn share_client(&mut self, client: Option<&ClientInfo>) -> Option<Arc<ClientInfo>> {
-        client
-            .filter(|client| **client != ClientInfo::default())
-            .map(|client| self.texts.share_client(client))
+    /// The holder that requests a seat, as counted by the license's plan. If the plan's policy finds none, the user, or
+    /// else the machine. `None` if the command does not request a seat.
+    pub fn asker(&self, command: &Command) -> Option<HolderKey> {
+        let request = command.acquire()?;
+        let terms = self.catalogue.terms(request.license);
+        let counted = terms.and_then(|terms| Some(self.place(terms.plan.terms.holder, &request)?.holder));
+        let user = || request.user.map(|by_user| by_user.by_user);
+        Some(counted.or_else(user).unwrap_or(request.by_fingerprint))
     }
-}
-
-/// The response to the client of a live session, which may be on top of an activation.
-pub(crate) fn allowance(
-    session: &Session,
-    terms: Terms<'_>,
-    activation: Option<&Activation>,
-    until: Until,
-    in_use: u32,
-) -> Box<Allowance> {
-    let plan = terms.plan;
-    Box::new(Allowance {
-        session: session.no,
-        hash: session.hash,
-        license: session.license,
-        customer: terms.license.customer,
-        product: Arc::clone(&terms.product.code),
-        plan: Arc::clone(&plan.code),
-        plan_name: Arc::clone(&plan.name),
-        fingerprint: session.fingerprint,
-        token_until: until.token,
-        grace_until: until.grace,
-        grace: plan.terms.grace,
-        offline: plan.terms.offline,
-        heartbeat: plan.terms.heartbeat,
-        license_until: activation.map_or(terms.license.expires_at, |row| terms.ends_for(row)),
-        seats: terms.seats(),
-        in_use,
-        entitlements: Arc::clone(terms.entitlements),
-    })
 }

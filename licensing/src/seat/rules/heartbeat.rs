@@ -6,7 +6,7 @@ use crate::history::state::Counted;
 use crate::id::{LicenseId, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Allowance, Outcome, Rejection};
-use crate::seat::rules::acquire::allowance;
+use crate::seat::rules::start::allowance;
 use crate::seat::{EndCause, EndedSession, Until};
 
 impl Ledger {

@@ -19,6 +19,13 @@ pub(crate) struct Placement {
     mark: Option<HolderKey>,
 }
 
+/// Where a request is counted, and the session that it replaces.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Claim {
+    pub(crate) place: Placement,
+    pub(crate) replaced: Option<SessionNo>,
+}
+
 impl Placement {
     /// The place of a holder that needs no mark.
     pub(crate) const fn of(holder: HolderKey) -> Self {

@@ -58,11 +58,11 @@ impl Ledger {
     }
 
     /// The time until `beyond` + 1 of a license's ghosts have ended, without that of `holder`.
-    pub(crate) fn ghost_ends_in(&self, license: LicenseId, holder: HolderKey, beyond: u32) -> Span {
+    pub(crate) fn ghost_ends_in(&self, license: LicenseId, holder: Option<HolderKey>, beyond: u32) -> Span {
         let ends = self
             .ghosts
             .ends_of(license)
-            .filter(|(_, ghost)| *ghost != holder)
+            .filter(|(_, ghost)| Some(*ghost) != holder)
             .map(|(end, _)| end);
         let end = ends
             .take(STEPS_MAX.min(beyond as usize + 1))

@@ -3,11 +3,12 @@
 use serde::{Deserialize, Serialize};
 
 use crate::activation::ForPermit;
-use crate::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo};
+use crate::id::{FingerprintHash, HolderKey, LicenseId, SecretHash, SessionHash, SessionNo};
 use crate::people::User;
 use crate::seat::{ClientInfo, Mark};
 use crate::sharing::{Counts, Facts};
 use crate::time::At;
+use crate::version::Feature;
 
 use std::sync::Arc;
 
@@ -31,7 +32,7 @@ pub enum Acquirer {
     Address(AcquireByAddress),
 }
 
-/// A detail of an acquire.
+/// A detail of an acquire or a loan.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Detail {
     /// The machine's mark.
@@ -46,6 +47,42 @@ pub enum Detail {
     Facts(Box<Facts>),
     /// It gets a ticket if it does not fit.
     MayWait,
+    /// The key by which the API found the license. The acquire is refused if that key was replaced since.
+    Key(SecretHash),
+}
+
+impl Detail {
+    /// The feature that added it.
+    pub const fn needs(&self) -> Feature {
+        match self {
+            Self::Mark(_) | Self::Released(_) => Feature::RequestDetails,
+            Self::Permit(_) => Feature::Activations,
+            Self::Use(_) => Feature::Units,
+            Self::Facts(_) => Feature::Rules,
+            Self::MayWait => Feature::Queue,
+            Self::Key(_) => Feature::KeyCheck,
+        }
+    }
+}
+
+impl AcquireWith {
+    pub(crate) fn needs(&self) -> Feature {
+        self.details
+            .iter()
+            .map(Detail::needs)
+            .fold(Feature::RequestDetails, Ord::max)
+    }
+}
+
+impl Acquirer {
+    /// The seat that it asks for.
+    pub const fn seat(&self) -> &Acquire {
+        match self {
+            Self::Machine(ask) => ask,
+            Self::User(by_user) => &by_user.ask,
+            Self::Address(by_address) => &by_address.by_user.ask,
+        }
+    }
 }
 
 /// Take a seat.

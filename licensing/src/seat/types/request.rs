@@ -1,49 +1,123 @@
-//! A request for a seat, as the rules see it.
+//! A request for a seat, as the rules see it: every shape of an acquire and of a loan becomes one.
 
 use std::sync::Arc;
 
 use crate::activation::ForPermit;
 use crate::catalogue::HolderPolicy;
-use crate::id::HolderKey;
-use crate::loan::BorrowWith;
-use crate::seat::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, Detail, Mark};
+use crate::id::{FingerprintHash, HolderKey, LicenseId, SecretHash, SessionHash, SessionNo};
+use crate::loan::{Borrow, BorrowWith, PutLoan};
+use crate::seat::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, ClientInfo, Detail, Mark};
 use crate::sharing::{Counts, Facts};
 use crate::time::At;
 
-/// A requested seat, with the verified data about the user.
+/// A request for a seat.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Asked<'a> {
-    /// The seat.
-    pub(crate) ask: &'a Acquire,
+pub(crate) struct SeatRequest<'a> {
+    pub(crate) license: LicenseId,
+    /// The hash of the session that it would start.
+    pub(crate) session: &'a SessionHash,
+    pub(crate) fingerprint: &'a FingerprintHash,
+    /// The holder if counted by fingerprint.
+    pub(crate) by_fingerprint: HolderKey,
+    /// The holder if counted by fingerprint and instance.
+    pub(crate) by_instance: Option<HolderKey>,
     /// The user, if a token verified one.
     pub(crate) user: Option<&'a AcquireByUser>,
     /// The holder for the user's address, if the token contains a verified one.
     pub(crate) by_address: Option<HolderKey>,
+    /// A session of the same holder that this one replaces.
+    pub(crate) replaces: Option<SessionNo>,
+    pub(crate) client: Option<&'a ClientInfo>,
+    /// The key by which the API found the license.
+    pub(crate) key: Option<&'a SecretHash>,
     /// The machine's mark, if it sent one.
     pub(crate) mark: Option<&'a Mark>,
     /// The machine's hardware, if its client takes permits.
     pub(crate) permit: Option<&'a ForPermit>,
     /// When the application's build was released, if it says so.
     pub(crate) released: Option<At>,
-    /// Its units, its facts and whether it may wait.
-    pub(crate) wants: Wants<'a>,
+    /// The units and counted features, if it names any.
+    pub(crate) named: Option<&'a Counts>,
+    pub(crate) facts: Option<&'a Facts>,
+    /// Whether it gets a ticket if it does not fit.
+    pub(crate) may_wait: bool,
+    /// The loan, if the seat is to be borrowed.
+    pub(crate) loan: Option<&'a Borrow>,
 }
 
-impl<'a> From<&'a Acquire> for Asked<'a> {
-    fn from(ask: &'a Acquire) -> Self {
+impl<'a> SeatRequest<'a> {
+    /// The request of a machine about which nothing else is known.
+    const fn new(
+        license: LicenseId,
+        session: &'a SessionHash,
+        fingerprint: &'a FingerprintHash,
+        by_fingerprint: HolderKey,
+    ) -> Self {
         Self {
-            ask,
+            license,
+            session,
+            fingerprint,
+            by_fingerprint,
+            by_instance: None,
             user: None,
             by_address: None,
+            replaces: None,
+            client: None,
+            key: None,
             mark: None,
             permit: None,
             released: None,
-            wants: Wants::default(),
+            named: None,
+            facts: None,
+            may_wait: false,
+            loan: None,
+        }
+    }
+
+    fn with(mut self, details: &'a [Detail]) -> Self {
+        for detail in details {
+            match detail {
+                Detail::Mark(mark) => self.mark = Some(mark),
+                Detail::Permit(permit) => self.permit = Some(permit),
+                Detail::Released(at) => self.released = Some(*at),
+                Detail::Use(named) => self.named = Some(named).filter(|named| !named.is_empty()),
+                Detail::Facts(facts) => self.facts = Some(facts),
+                Detail::MayWait => self.may_wait = true,
+                Detail::Key(key) => self.key = Some(key),
+            }
+        }
+        self
+    }
+
+    /// The e-mail address in the token.
+    pub(crate) fn email(&self) -> Option<&Arc<str>> {
+        self.user.and_then(|by_user| by_user.user.email.as_ref())
+    }
+
+    /// The holder without marks; `None` if the plan counts by something that no token verified.
+    pub(crate) fn holder(&self, policy: HolderPolicy) -> Option<HolderKey> {
+        match policy {
+            HolderPolicy::Fingerprint => Some(self.by_fingerprint),
+            HolderPolicy::FingerprintAndInstance => Some(self.by_instance.unwrap_or(self.by_fingerprint)),
+            HolderPolicy::User => self.user.map(|by_user| by_user.by_user),
+            HolderPolicy::UserAndFingerprint => self.user.map(|by_user| by_user.by_user_and_fingerprint),
+            HolderPolicy::NamedUser => self.by_address,
         }
     }
 }
 
-impl<'a> From<&'a AcquireByUser> for Asked<'a> {
+impl<'a> From<&'a Acquire> for SeatRequest<'a> {
+    fn from(ask: &'a Acquire) -> Self {
+        Self {
+            by_instance: ask.by_instance,
+            replaces: ask.replaces,
+            client: ask.client.as_deref(),
+            ..Self::new(ask.license, &ask.session, &ask.fingerprint, ask.by_fingerprint)
+        }
+    }
+}
+
+impl<'a> From<&'a AcquireByUser> for SeatRequest<'a> {
     fn from(by_user: &'a AcquireByUser) -> Self {
         Self {
             user: Some(by_user),
@@ -52,7 +126,7 @@ impl<'a> From<&'a AcquireByUser> for Asked<'a> {
     }
 }
 
-impl<'a> From<&'a AcquireByAddress> for Asked<'a> {
+impl<'a> From<&'a AcquireByAddress> for SeatRequest<'a> {
     fn from(acquire: &'a AcquireByAddress) -> Self {
         Self {
             by_address: Some(acquire.by_address),
@@ -61,70 +135,44 @@ impl<'a> From<&'a AcquireByAddress> for Asked<'a> {
     }
 }
 
-impl<'a> From<&'a AcquireWith> for Asked<'a> {
+impl<'a> From<&'a AcquireWith> for SeatRequest<'a> {
     fn from(acquire: &'a AcquireWith) -> Self {
-        let mut asked = match &acquire.who {
+        let request = match &acquire.who {
             Acquirer::Machine(ask) => Self::from(ask),
             Acquirer::User(by_user) => Self::from(by_user),
             Acquirer::Address(by_address) => Self::from(by_address),
         };
-        for detail in &acquire.details {
-            match detail {
-                Detail::Mark(mark) => asked.mark = Some(mark),
-                Detail::Permit(permit) => asked.permit = Some(permit),
-                Detail::Released(at) => asked.released = Some(*at),
-                Detail::Use(named) => asked.wants.named = Some(named).filter(|named| !named.is_empty()),
-                Detail::Facts(facts) => asked.wants.facts = Some(facts),
-                Detail::MayWait => asked.wants.may_wait = true,
-            }
-        }
-        asked
+        request.with(&acquire.details)
     }
 }
 
-impl Asked<'_> {
-    /// The e-mail address in the token.
-    pub(crate) fn email(&self) -> Option<&Arc<str>> {
-        self.user.and_then(|by_user| by_user.user.email.as_ref())
-    }
-
-    /// The holder without marks; `None` if the plan counts by something that no token verified.
-    pub(crate) fn holder(&self, policy: HolderPolicy) -> Option<HolderKey> {
-        let Self {
-            ask, user, by_address, ..
-        } = self;
-        match policy {
-            HolderPolicy::Fingerprint => Some(ask.by_fingerprint),
-            HolderPolicy::FingerprintAndInstance => Some(ask.by_instance.unwrap_or(ask.by_fingerprint)),
-            HolderPolicy::User => user.map(|by_user| by_user.by_user),
-            HolderPolicy::UserAndFingerprint => user.map(|by_user| by_user.by_user_and_fingerprint),
-            HolderPolicy::NamedUser => *by_address,
+impl<'a> From<&'a Borrow> for SeatRequest<'a> {
+    fn from(borrow: &'a Borrow) -> Self {
+        Self {
+            client: borrow.client.as_deref(),
+            loan: Some(borrow),
+            ..Self::new(
+                borrow.license,
+                &borrow.session,
+                &borrow.fingerprint,
+                borrow.by_fingerprint,
+            )
         }
     }
 }
 
-/// The part of an acquire or a loan that concerns units, the queue and rules.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Wants<'a> {
-    /// The units and counted features, if it names any.
-    pub(crate) named: Option<&'a Counts>,
-    pub(crate) facts: Option<&'a Facts>,
-    pub(crate) may_wait: bool,
-}
-
-impl Wants<'_> {
-    /// Whether it names exactly this.
-    pub(crate) fn names(&self, named: &Counts) -> bool {
-        self.named.map_or(named.is_empty(), |own| own == named)
-    }
-}
-
-impl<'a> From<&'a BorrowWith> for Wants<'a> {
+impl<'a> From<&'a BorrowWith> for SeatRequest<'a> {
     fn from(with: &'a BorrowWith) -> Self {
         Self {
             named: Some(&with.named).filter(|named| !named.is_empty()),
             facts: Some(&with.facts),
-            may_wait: false,
+            ..Self::from(&with.borrow)
         }
+    }
+}
+
+impl<'a> From<&'a PutLoan> for SeatRequest<'a> {
+    fn from(put: &'a PutLoan) -> Self {
+        Self::from(&put.borrow).with(&put.details)
     }
 }

@@ -3,21 +3,26 @@
 use crate::id::HolderKey;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
-use crate::seat::Asked;
+use crate::seat::SeatRequest;
 use crate::sharing::laws::count::{Excess, Shares, Wish};
 use crate::sharing::laws::queue::{binding_saver, needs_place, places_left, seats_aside};
 use crate::sharing::{Counter, Effect, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, Tenure};
 
 /// Whether a rejection's statements about the shares of a license are true. `holder` has sent the acquire.
-pub(crate) fn is_true_of_shares(ledger: &Ledger, asked: Asked<'_>, holder: HolderKey, rejection: &Rejection) -> bool {
-    let license = asked.ask.license;
+pub(crate) fn is_true_of_shares(
+    ledger: &Ledger,
+    request: &SeatRequest<'_>,
+    holder: HolderKey,
+    rejection: &Rejection,
+) -> bool {
+    let license = request.license;
     let Some(terms) = ledger.catalogue.terms(license) else {
         return true;
     };
     match rejection {
         Rejection::UseRequired => {
             let units = ledger.unit_terms_of(license);
-            asked.wants.named.is_none() && units.is_some_and(|units| units.default_use.is_none())
+            request.named.is_none() && units.is_some_and(|units| units.default_use.is_none())
         }
         Rejection::DeniedByRule { rule, counter } => {
             let named = ledger
@@ -30,10 +35,10 @@ pub(crate) fn is_true_of_shares(ledger: &Ledger, asked: Asked<'_>, holder: Holde
             let counted = tickets.iter().filter(|ticket| !is_of_holder || ticket.holder == holder);
             let of_holder = terms.plan.terms.sessions_per_holder_max.min(TICKETS_PER_HOLDER_MAX);
             let most = if *is_of_holder { of_holder } else { TICKETS_MAX };
-            asked.wants.may_wait && *limit == most && counted.count() >= most as usize
+            request.may_wait && *limit == most && counted.count() >= most as usize
         }
         Rejection::UnitLimitReached { .. } | Rejection::RuleLimitReached { .. } | Rejection::UseTooLarge { .. } => {
-            let Ok(Some(demand)) = ledger.demand(terms, asked.wants, None) else {
+            let Ok(Some(demand)) = ledger.demand(terms, request) else {
                 return false;
             };
             let shares = Shares::of(ledger, license);
@@ -46,22 +51,28 @@ pub(crate) fn is_true_of_shares(ledger: &Ledger, asked: Asked<'_>, holder: Holde
             let wish = Wish {
                 holder,
                 demand: &demand,
-                replaces: asked.ask.replaces.filter(is_own),
+                replaces: request.replaces.filter(is_own),
             };
-            is_true_of_limit(ledger, asked, &shares, wish, rejection)
+            is_true_of_limit(ledger, request, &shares, wish, rejection)
         }
         _ => true,
     }
 }
 
-fn is_true_of_limit(ledger: &Ledger, asked: Asked<'_>, shares: &Shares, wish: Wish<'_>, rejection: &Rejection) -> bool {
-    let license = asked.ask.license;
-    let own = shares.tickets.iter().find(|ticket| ticket.hash == asked.ask.session);
+fn is_true_of_limit(
+    ledger: &Ledger,
+    request: &SeatRequest<'_>,
+    shares: &Shares,
+    wish: Wish<'_>,
+    rejection: &Rejection,
+) -> bool {
+    let license = request.license;
+    let own = shares.tickets.iter().find(|ticket| ticket.hash == *request.session);
     let used = shares.held_and_aside(|ticket| Some(ticket) != own);
     let excesses = shares.excesses(&used, wish, binding_saver(shares, wish, own, false));
     let is_possible = shares.alone(ledger, license).fits_beside(wish, |_| false);
     let wants = |counter, count| wish.demand.charge(counter).is_some_and(|charge| charge.count == count);
-    let may_be_refused = is_possible && !asked.wants.may_wait;
+    let may_be_refused = is_possible && !request.may_wait;
     match rejection {
         Rejection::UnitLimitReached {
             counter,

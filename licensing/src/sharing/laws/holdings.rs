@@ -150,7 +150,7 @@ pub(crate) fn new_grant(step: Step<'_>) -> Option<&Allowance> {
 /// The session or ghost that a step's grant has replaced.
 pub(crate) fn replaced(step: Step<'_>) -> Option<SessionNo> {
     let new = step.after.session(new_grant(step)?.session)?;
-    let no = step.proposal.command.acquire()?.ask.replaces?;
+    let no = step.proposal.command.acquire()?.replaces?;
     let (until, was_live) = match use_before(step, new.license, no) {
         Some(one) if one.holder != new.holder => return None,
         Some(&Use {

@@ -219,15 +219,12 @@ fn grant_beside_queue(step: Step<'_>) -> Option<(&Shares, Wish<'_>, Option<&Tick
 }
 
 fn may_wait(step: Step<'_>) -> bool {
-    step.proposal
-        .command
-        .acquire()
-        .is_some_and(|asked| asked.wants.may_wait)
+    step.proposal.command.acquire().is_some_and(|request| request.may_wait)
 }
 
 fn is_asked_for(step: Step<'_>, ticket: &Ticket) -> bool {
-    let asked = step.proposal.command.acquire();
-    asked.is_some_and(|asked| asked.ask.session == ticket.hash)
+    let request = step.proposal.command.acquire();
+    request.is_some_and(|request| *request.session == ticket.hash)
 }
 
 fn is_taken(step: Step<'_>, ticket: &Ticket) -> bool {

@@ -7,38 +7,53 @@ use crate::id::{HolderKey, LicenseId, Seq, SessionNo, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Rejection};
 use crate::reject::not_found;
-use crate::seat::rules::acquire::Claim;
-use crate::seat::{Asked, Wants};
+use crate::seat::SeatRequest;
+use crate::seat::rules::acquire::Admitted;
+use crate::seat::rules::machine::Claim;
 use crate::sharing::rules::capacity::{Candidate, Capacity};
-use crate::sharing::rules::demand::{charges, check_no_use, ruled, ruling};
+use crate::sharing::rules::demand::{charges, ruled, ruling, validate_use};
 use crate::sharing::rules::read::RuleTest;
 use crate::sharing::state::rulebooks::Rulebook;
 use crate::sharing::{Counter, Counts, Demand, Facts, Rules, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, Tenure, Ticket};
 
-/// A request on a shared license that is not refused.
+/// What a request on a shared license gets, or waits for.
 #[derive(Debug, Clone)]
-pub(crate) struct Shared {
-    pub(crate) demand: Demand,
+pub(crate) struct Share {
+    pub(super) demand: Demand,
     /// The holder's session or ghost that ends with the grant.
-    pub(crate) replaces: Option<SessionNo>,
+    pub(super) replaces: Option<SessionNo>,
     /// The ticket that the request has.
-    pub(crate) ticket: Option<TicketNo>,
-    /// Whether it is granted. Otherwise it waits.
-    pub(crate) fits: bool,
+    pub(super) ticket: Option<TicketNo>,
+}
+
+/// Why a request may take what is saved for the blocking ticket.
+#[derive(Debug, Clone, Copy)]
+enum Pass {
+    /// It is that ticket, or its own share is set aside.
+    HasTurn,
+    /// It waits too, and comes earlier in the queue.
+    IsAhead,
+    /// Its holder has a session from before the saving began. That session may have to grow or be replaced before it
+    /// can end, and the blocking ticket may need its units.
+    Continues,
 }
 
 impl Ledger {
-    /// Decides an acquire. `seats` is the result of the checks of a plain seat.
-    pub(crate) fn admit_acquire(
+    /// Decides a request on a shared license. `seat` is the result of the checks of a plain seat.
+    pub(crate) fn admit_share(
         &self,
         terms: Terms<'_>,
-        asked: Asked<'_>,
+        request: &SeatRequest<'_>,
         claim: Claim,
         demand: Demand,
-        seats: Result<(), Rejection>,
-    ) -> Result<Shared, Rejection> {
+        seat: Result<(), Rejection>,
+    ) -> Result<Admitted, Rejection> {
         let (license, holder) = (terms.license.id, claim.place.holder);
-        let ticket = self.ticket_by_hash(&asked.ask.session);
+        // A loan has no ticket, and hears of a missing seat even if it is too large as well.
+        let ticket = match request.loan {
+            Some(_) => seat.clone().map(|()| None)?,
+            None => self.ticket_by_hash(request.session),
+        };
         if ticket.is_some_and(|ticket| ticket.license != license || ticket.demand.named != demand.named) {
             return Err(Rejection::RequestIdReused);
         }
@@ -48,52 +63,34 @@ impl Ledger {
                 .filter(|own| (own.license, own.holder) == (license, holder));
             own.is_some_and(|own| matches!(own.tenure, Tenure::Ghost { .. }))
         };
-        let replaces = claim.replaced.or(asked.ask.replaces.filter(is_own_ghost));
+        let replaces = claim.replaced.or(request.replaces.filter(is_own_ghost));
         let candidate = Candidate {
             holder,
             demand: &demand,
             replaces,
         };
-        let verdict = seats.and_then(|()| self.check_fit(terms, candidate, ticket, asked.wants.may_wait));
-        if let Err(rejection) = &verdict {
-            self.check_possible(terms, candidate, rejection)?;
-            if !asked.wants.may_wait {
-                return Err(rejection.clone());
+        let admitted = match seat.and_then(|()| self.check_fit(terms, candidate, ticket, request.may_wait)) {
+            Ok(()) => Admitted::Share,
+            Err(rejection) => {
+                self.check_possible(terms, candidate, &rejection)?;
+                if !request.may_wait {
+                    return Err(rejection);
+                }
+                if ticket.is_none() {
+                    self.check_ticket_limits(terms, holder)?;
+                }
+                Admitted::Ticket
             }
-            if ticket.is_none() {
-                self.check_ticket_limits(terms, holder)?;
-            }
-        }
-        Ok(Shared {
-            demand,
-            replaces,
-            ticket: ticket.map(|ticket| ticket.no),
-            fits: verdict.is_ok(),
-        })
-    }
-
-    /// Decides a loan that has a seat.
-    pub(crate) fn admit_loan(&self, terms: Terms<'_>, holder: HolderKey, demand: Demand) -> Result<Shared, Rejection> {
-        let candidate = Candidate {
-            holder,
-            demand: &demand,
-            replaces: None,
         };
-        if let Err(rejection) = self.check_fit(terms, candidate, None, false) {
-            self.check_possible(terms, candidate, &rejection)?;
-            return Err(rejection);
-        }
-        Ok(Shared {
-            demand,
-            replaces: None,
-            ticket: None,
-            fits: true,
-        })
-    }
-
-    /// Rejects a use of a license whose seats are activations.
-    pub(crate) fn check_seat_only(wants: Wants<'_>) -> Result<(), Rejection> {
-        check_no_use(wants.named)
+        let ticket = ticket.map(|ticket| ticket.no);
+        Ok(admitted(
+            claim,
+            Share {
+                demand,
+                replaces,
+                ticket,
+            },
+        ))
     }
 
     /// The license with all that is set aside, except for one ticket.
@@ -106,7 +103,7 @@ impl Ledger {
         capacity
     }
 
-    /// Rejects a request that does not fit beside the queue. Only a request that waits has a place in its order.
+    /// Rejects a request that does not fit beside the queue.
     pub(crate) fn check_fit(
         &self,
         terms: Terms<'_>,
@@ -114,50 +111,37 @@ impl Ledger {
         ticket: Option<&Ticket>,
         may_wait: bool,
     ) -> Result<(), Rejection> {
-        let (license, no) = (terms.license.id, ticket.map(|ticket| ticket.no));
-        let rank = (
-            Reverse(candidate.demand.priority),
-            no.unwrap_or(TicketNo::new(u64::MAX)),
-        );
-        let is_bound_by = |blocking_ticket: &&Ticket| {
-            let is_ahead = (may_wait || ticket.is_some()) && rank < blocking_ticket.rank();
-            let has_turn = Some(blocking_ticket.no) == no || ticket.is_some_and(Ticket::is_ready);
-            !is_ahead && !has_turn && !self.continues_from_before(license, candidate, blocking_ticket.saved_since)
-        };
-        let blocking_ticket = self.sharing.queues.saving(license).filter(is_bound_by);
-        let capacity = self.capacity(terms, no);
-        capacity.check(candidate, blocking_ticket.map(Into::into))?;
-        capacity.check_places(candidate.holder, || self.places_left(terms, candidate.holder))
+        let blocking = self.sharing.queues.saving(terms.license.id);
+        let blocking = blocking.filter(|blocking| self.pass(blocking, candidate, ticket, may_wait).is_none());
+        let capacity = self.capacity(terms, ticket.map(|ticket| ticket.no));
+        capacity.check(candidate, blocking.map(Into::into))?;
+        capacity.check_seats_left(candidate.holder)
     }
 
-    /// How many new holders the seats and the limit on ghosts admit, of the license and of its site. A holder's own
-    /// ghost does not count.
-    pub(crate) fn places_left(&self, terms: Terms<'_>, holder: HolderKey) -> u32 {
-        let license = terms.license.id;
-        let own = u32::from(
-            self.ghosts
-                .get(license, self.place_of_holder(license, holder).ghost)
-                .is_some(),
-        );
-        let left = |limit: u32, in_use: u32, ghosts: u32| {
-            let ghosts_max = terms.plan.terms.ghosts_max.unwrap_or(u32::MAX);
-            limit
-                .saturating_sub(in_use)
-                .saturating_sub((ghosts - own).saturating_sub(ghosts_max))
-        };
-        let allotment = self.site().and_then(|site| site.allotment_of(license));
-        let at_site = allotment.map_or(u32::MAX, |all| {
-            left(
-                all.limit,
-                all.sum(|pool| self.seats_in_use(pool)),
-                all.sum(|pool| self.ghosts.count(pool)),
-            )
-        });
-        left(terms.limit(), self.seats_in_use(license), self.ghosts.count(license)).min(at_site)
+    /// Why a request may pass the blocking ticket, if it may. `ticket` is its own.
+    fn pass(
+        &self,
+        blocking: &Ticket,
+        candidate: Candidate<'_>,
+        ticket: Option<&Ticket>,
+        may_wait: bool,
+    ) -> Option<Pass> {
+        // A new ticket is the last of its priority. A request that does not wait has no place in the queue.
+        let no = ticket
+            .map(|ticket| ticket.no)
+            .or(may_wait.then_some(TicketNo::new(u64::MAX)));
+        if ticket.is_some_and(|ticket| ticket.no == blocking.no || ticket.is_ready()) {
+            Some(Pass::HasTurn)
+        } else if no.is_some_and(|no| (Reverse(candidate.demand.priority), no) < blocking.rank()) {
+            Some(Pass::IsAhead)
+        } else if self.continues_from_before(blocking.license, candidate, blocking.saved_since) {
+            Some(Pass::Continues)
+        } else {
+            None
+        }
     }
 
-    /// Whether a request extends or replaces a session from before a saving began. It may take what is saved, because
-    /// that session may have to end before the saving ticket fits.
+    /// Whether a request extends or replaces a session from before a saving began.
     pub(crate) fn continues_from_before(
         &self,
         license: LicenseId,
@@ -217,13 +201,9 @@ impl Ledger {
         facts: &Facts,
     ) -> Result<RuleTest<'a>, Rejection> {
         let terms = self.catalogue.terms(license).ok_or(not_found(Kind::License))?;
-        let wants = Wants {
-            named: Some(named).filter(|named| !named.is_empty()),
-            facts: Some(facts),
-            may_wait: false,
-        };
-        wants.validate()?;
-        let charges = match charges(self.unit_terms(terms.plan.id), wants.named) {
+        let given = Some(named).filter(|named| !named.is_empty());
+        validate_use(given, Some(facts))?;
+        let charges = match charges(self.unit_terms(terms.plan.id), given) {
             Err(refusal @ Rejection::UseRequired) => {
                 return Ok(RuleTest {
                     met: Vec::new(),

@@ -1,18 +1,19 @@
-//! Whether a demand fits: all of its charges, or none.
+//! The counters of a license, with what is taken of them. `fit` decides from these numbers.
 //!
-//! A counter's *commitment* is its use plus the unused part of its reservations. A charge fits if it raises neither the
-//! use nor the commitment above the amount, and no use under a rule above that rule's maximum. Shares that are set aside
-//! count as used. What is saved for a ticket counts as committed, so it never keeps anybody from their own reservation,
-//! and it counts under the ticket's maxima.
-//!
-//! A share may never be taken, so it covers no other request, not even one of the same holder.
+//! | amount | meaning |
+//! |---|---|
+//! | held | by sessions, loans and ghosts |
+//! | set aside | for tickets whose turn has come. It may never be taken, so it covers no other request of its holder |
+//! | used | held or set aside |
+//! | saved | for the blocking ticket, which does not fit yet |
+//! | committed | used, plus the unused part of the reservations, plus what is saved outside them |
+//! | free | the license's amount less what is committed: what a request without a reservation can get |
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::catalogue::Terms;
 use crate::id::{HolderKey, SessionNo};
 use crate::ledger::Ledger;
-use crate::outcome::Rejection;
 use crate::sharing::state::rulebooks::{Limit, Rulebook};
 use crate::sharing::state::tallies::{Bucket, Tallies};
 use crate::sharing::{Charge, Counter, Counting, Demand, Level, RuleKey, Tenure, Ticket};
@@ -36,7 +37,7 @@ impl<'a> From<&'a Ticket> for Candidate<'a> {
     }
 }
 
-/// Who holds a seat in a room.
+/// Who holds a seat.
 #[derive(Debug)]
 enum Seated {
     /// All holders with a session. Not every session has a holding.
@@ -49,10 +50,10 @@ enum Seated {
 /// The counters of a license, with some or all of their use.
 #[derive(Debug)]
 pub(crate) struct Capacity<'a> {
-    ledger: &'a Ledger,
-    terms: Terms<'a>,
+    pub(super) ledger: &'a Ledger,
+    pub(super) terms: Terms<'a>,
     book: &'a Rulebook,
-    held: &'a Tallies,
+    pub(super) held: &'a Tallies,
     seated: Seated,
     amounts: BTreeMap<Counter, i64>,
     /// What is set aside, beyond what is held.
@@ -63,18 +64,27 @@ pub(crate) struct Capacity<'a> {
 
 /// What is saved of one counter.
 #[derive(Debug, Clone, Copy, Default)]
-struct Saved {
+pub(super) struct Saved {
     count: i64,
     /// The reservation that covers a part of it, and that part.
     covered: Option<(RuleKey, i64)>,
 }
 
+impl Saved {
+    /// The part that this reservation covers.
+    pub(super) fn covered_by(self, rule: RuleKey) -> i64 {
+        self.covered
+            .filter(|(own, _)| *own == rule)
+            .map_or(0, |(_, count)| count)
+    }
+}
+
 /// What a request without a reservation can get of each counter. It decides most tickets of a long queue cheaply.
 #[derive(Debug)]
-pub(crate) struct Spare(BTreeMap<Counter, i64>);
+pub(crate) struct Free(BTreeMap<Counter, i64>);
 
-impl Spare {
-    fn of(&self, counter: &Counter) -> i64 {
+impl Free {
+    pub(super) fn of(&self, counter: &Counter) -> i64 {
         self.0.get(counter).copied().unwrap_or(0)
     }
 }
@@ -160,76 +170,19 @@ impl<'a> Capacity<'a> {
         }
     }
 
-    /// Rejects a candidate that does not fit beside what is saved for the ticket `first`. A maximum is reported before an amount.
-    pub(crate) fn check(&self, candidate: Candidate<'_>, first: Option<Candidate<'_>>) -> Result<(), Rejection> {
-        let charges = || candidate.demand.charges.iter();
-        charges().try_for_each(|charge| self.check_maxima(candidate, charge, first))?;
-        charges().try_for_each(|charge| {
-            let saved = self.saved(first, &charge.counter);
-            self.check_amount(candidate, &self.resolved(candidate.holder, charge), saved)
-        })
-    }
-
-    /// Rejects a new holder if the `places` that other limits leave are all set aside.
-    pub(crate) fn check_places(&self, holder: HolderKey, places: impl FnOnce() -> u32) -> Result<(), Rejection> {
-        let seats = Bucket::Total(Counter::Seats);
-        let aside = self.aside.get(&seats).copied().unwrap_or(0);
-        if aside == 0 || self.is_seated(holder) || aside < places().into() {
-            return Ok(());
-        }
-        let (amount, in_use) = (self.amount(&Counter::Seats), self.held(&seats));
-        Err(Rejection::UnitLimitReached {
-            counter: Counter::Seats,
-            wanted: 1,
-            limit: clamp(amount),
-            in_use: clamp(in_use),
-            kept: clamp(amount - in_use),
-        })
-    }
-
-    /// What is free beside what is saved for the ticket `first`.
-    pub(crate) fn spare(&self, first: Option<Candidate<'_>>) -> Spare {
+    /// What is free beside what is saved for the blocking ticket.
+    pub(crate) fn free(&self, blocking: Option<Candidate<'_>>) -> Free {
         let free = |(counter, amount): (&Counter, &i64)| {
-            let committed = self.commitment(counter, self.saved(first, counter));
+            let committed = self.commitment(counter, self.saved(blocking, counter));
             (counter.clone(), (amount - committed).max(0))
         };
-        Spare(self.amounts.iter().map(free).collect())
-    }
-
-    /// Whether a candidate certainly does not fit. If not, only [`Self::check`] can tell.
-    pub(crate) fn lacks(&self, spare: &Spare, candidate: Candidate<'_>) -> bool {
-        let counts_in_full = |charge: &Charge| match (&charge.counter, charge.counting) {
-            (_, Counting::Sum) => true,
-            (Counter::Seats, _) => !self.is_seated(candidate.holder),
-            (unit, _) => self
-                .held
-                .share(&Bucket::Total(unit.clone()), candidate.holder)
-                .is_empty(),
-        };
-        let is_short = |charge: &Charge| {
-            let missing = i64::from(charge.count) - spare.of(&charge.counter);
-            missing > 0 && charge.reserve.is_none_or(|rule| missing > self.unused_of(rule, 0)) && counts_in_full(charge)
-        };
-        candidate.replaces.is_none() && candidate.demand.charges.iter().any(is_short)
-    }
-
-    /// Whether a candidate fits a room without any use.
-    pub(crate) fn is_possible(&self, spare: &Spare, candidate: Candidate<'_>) -> bool {
-        let is_small = |charge: &Charge| {
-            let mut maxima = charge
-                .maximum
-                .into_iter()
-                .chain(charge.each.as_ref().map(|(rule, _)| *rule));
-            i64::from(charge.count) <= spare.of(&charge.counter)
-                && maxima.all(|rule| self.limit(rule).is_none_or(|limit| charge.count <= limit.count))
-        };
-        candidate.demand.charges.iter().all(is_small) || self.check(candidate, None).is_ok()
+        Free(self.amounts.iter().map(free).collect())
     }
 
     /// A counter as users see it.
-    pub(crate) fn level(&self, counter: &Counter, first: Option<Candidate<'_>>) -> Level {
+    pub(crate) fn level(&self, counter: &Counter, blocking: Option<Candidate<'_>>) -> Level {
         let (amount, total) = (self.amount(counter), Bucket::Total(counter.clone()));
-        let (saved, in_use) = (self.saved(first, counter), self.held(&total));
+        let (saved, in_use) = (self.saved(blocking, counter), self.held(&total));
         let free = (amount - self.commitment(counter, saved)).max(0);
         let reserved = (self.commitment(counter, saved) - self.used(&total) - saved.count)
             .min(amount - in_use)
@@ -255,102 +208,31 @@ impl<'a> Capacity<'a> {
         charge
     }
 
-    fn check_maxima(
-        &self,
-        candidate: Candidate<'_>,
-        charge: &Charge,
-        first: Option<Candidate<'_>>,
-    ) -> Result<(), Rejection> {
-        for bucket in Bucket::maxima_of(charge) {
-            let Some(Limit { count, position }) = bucket.rule().and_then(|rule| self.limit(rule)) else {
-                continue;
-            };
-            let saved =
-                first.and_then(|first| Some(self.growth(first, first.demand.charge(&charge.counter)?, &bucket)));
-            let (used, growth) = (
-                self.used(&bucket) + saved.unwrap_or(0).max(0),
-                self.growth(candidate, charge, &bucket),
-            );
-            if growth > 0 && used + growth > count.into() {
-                return Err(Rejection::RuleLimitReached {
-                    rule: position,
-                    counter: charge.counter.clone(),
-                    wanted: charge.count,
-                    limit: count,
-                    in_use: clamp(used),
-                });
-            }
-        }
-        Ok(())
-    }
-
-    fn check_amount(&self, candidate: Candidate<'_>, charge: &Charge, saved: Saved) -> Result<(), Rejection> {
-        let (counter, total) = (&charge.counter, Bucket::Total(charge.counter.clone()));
-        let (amount, growth) = (self.amount(counter), self.growth(candidate, charge, &total));
-        let left = self.leaving(candidate, counter).and_then(|leaving| leaving.reserve);
-        let reservations = charge
-            .reserve
-            .into_iter()
-            .chain(left.filter(|rule| Some(*rule) != charge.reserve));
-        let unused_growth = |rule| {
-            let saved = saved
-                .covered
-                .filter(|(own, _)| *own == rule)
-                .map_or(0, |(_, count)| count);
-            let growth = self.growth(candidate, charge, &Bucket::Rule(rule));
-            self.unused_of(rule, saved + growth) - self.unused_of(rule, saved)
+    /// By how much a grant changes the use of a bucket. A plan can change how it counts a unit while sessions run, so the
+    /// charge that joins and the one that leaves may be counted differently.
+    pub(super) fn growth(&self, candidate: Candidate<'_>, charge: &Charge, bucket: &Bucket) -> i64 {
+        let leaving = self.leaving(candidate, &charge.counter);
+        let count = |charge: Option<&Charge>, counting| {
+            let counts_here = |it: &&Charge| it.counting == counting && Bucket::of(it).any(|own| own == *bucket);
+            charge.filter(counts_here).map_or(0, |it| it.count)
         };
-        let (commitment, commits) = (
-            self.commitment(counter, saved),
-            growth + reservations.map(unused_growth).sum::<i64>(),
-        );
-        let stays_within = |now: i64, growth: i64| growth <= 0 || now + growth <= amount;
-        if stays_within(self.used(&total), growth) && stays_within(commitment, commits) {
-            return Ok(());
-        }
-        let in_use = self.held(&total);
-        let own = charge.reserve.map_or(0, |rule| self.unused_of(rule, 0));
-        let own = own
-            - saved
-                .covered
-                .filter(|(rule, _)| Some(*rule) == charge.reserve)
-                .map_or(0, |(_, count)| count);
-        let available = ((amount - commitment).max(0) + own)
-            .min(amount - self.used(&total))
-            .max(0);
-        Err(Rejection::UnitLimitReached {
-            counter: counter.clone(),
-            wanted: charge.count,
-            limit: clamp(amount),
-            in_use: clamp(in_use),
-            kept: clamp(amount - in_use - available),
-        })
+        let swap = |counting| (count(Some(charge), counting), count(leaving, counting));
+        growth_of_sum(swap(Counting::Sum)) + self.growth_of_largest(candidate.holder, bucket, swap(Counting::Largest))
     }
 
-    /// By how much a grant changes the use of a bucket.
-    fn growth(&self, candidate: Candidate<'_>, charge: &Charge, bucket: &Bucket) -> i64 {
-        let is_in_bucket = |charge: &&Charge| Bucket::of(charge).any(|own| own == *bucket);
-        let joining = Some(charge).filter(is_in_bucket);
-        let leaving = self.leaving(candidate, &charge.counter).filter(is_in_bucket);
-        let count =
-            |charge: Option<&Charge>, counting| charge.filter(|it| it.counting == counting).map_or(0, |it| it.count);
-        let holder = candidate.holder;
-        let mut others = self.held.share(bucket, holder).iter().rev().map(|(count, _)| *count);
-        let has_seat = *bucket == Bucket::Total(Counter::Seats) && self.is_seated(holder);
-        let floor = u32::from(has_seat);
-        let largest = others.next().unwrap_or(0);
-        let staying = if count(leaving, Counting::Largest) == largest {
-            others.next().unwrap_or(0)
-        } else {
-            largest
-        };
-        let after = staying.max(floor).max(count(joining, Counting::Largest));
-        let sums = i64::from(count(joining, Counting::Sum)) - i64::from(count(leaving, Counting::Sum));
-        sums + i64::from(after) - i64::from(largest.max(floor))
+    /// Only a holder's largest use counts. If its sessions use 8 and 2, and one of 4 replaces that of 8, it is 4 less.
+    fn growth_of_largest(&self, holder: HolderKey, bucket: &Bucket, (joining, leaving): (u32, u32)) -> i64 {
+        let mut descending = self.held.share(bucket, holder).iter().rev().map(|(count, _)| *count);
+        let (largest, second) = (descending.next().unwrap_or(0), descending.next().unwrap_or(0));
+        let staying = if leaving == largest { second } else { largest };
+        // A plain session has a seat and no holding.
+        let seat = u32::from(*bucket == Bucket::Total(Counter::Seats) && self.is_seated(holder));
+        let (before, after) = (largest.max(seat), staying.max(seat).max(joining));
+        i64::from(after) - i64::from(before)
     }
 
-    /// The charge that ends with a grant, if this room counts it.
-    fn leaving(&self, candidate: Candidate<'_>, counter: &Counter) -> Option<&'a Charge> {
+    /// The charge that ends with a grant, if it is counted here.
+    pub(super) fn leaving(&self, candidate: Candidate<'_>, counter: &Counter) -> Option<&'a Charge> {
         let holding = self.ledger.holding(candidate.replaces?)?;
         let is_counted = match self.seated {
             Seated::Live => true,
@@ -360,33 +242,34 @@ impl<'a> Capacity<'a> {
         holding.demand.charge(counter).filter(|_| is_counted)
     }
 
-    fn saved(&self, first: Option<Candidate<'_>>, counter: &Counter) -> Saved {
-        let Some((first, charge)) = first.and_then(|first| Some((first, first.demand.charge(counter)?))) else {
+    pub(super) fn saved(&self, blocking: Option<Candidate<'_>>, counter: &Counter) -> Saved {
+        let Some((blocking, charge)) = blocking.and_then(|blocking| Some((blocking, blocking.demand.charge(counter)?)))
+        else {
             return Saved::default();
         };
-        let charge = self.resolved(first.holder, charge);
-        let count = self.growth(first, &charge, &Bucket::Total(counter.clone())).max(0);
+        let charge = self.resolved(blocking.holder, charge);
+        let count = self.growth(blocking, &charge, &Bucket::Total(counter.clone())).max(0);
         let covered = charge.reserve.map(|rule| (rule, count.min(self.unused_of(rule, 0))));
         Saved { count, covered }
     }
 
-    fn commitment(&self, counter: &Counter, saved: Saved) -> i64 {
+    pub(super) fn commitment(&self, counter: &Counter, saved: Saved) -> i64 {
         let unused = self.unused.get(counter).copied().unwrap_or(0);
         let uncovered = saved.count - saved.covered.map_or(0, |(_, count)| count);
         self.used(&Bucket::Total(counter.clone())) + unused + uncovered
     }
 
     /// The unused part of a reservation if `more` of it were used.
-    fn unused_of(&self, rule: RuleKey, more: i64) -> i64 {
+    pub(super) fn unused_of(&self, rule: RuleKey, more: i64) -> i64 {
         let reserved = self.limit(rule).map_or(0, |limit| i64::from(limit.count));
         (reserved - self.used(&Bucket::Rule(rule)) - more).max(0)
     }
 
-    fn used(&self, bucket: &Bucket) -> i64 {
+    pub(super) fn used(&self, bucket: &Bucket) -> i64 {
         self.held(bucket) + self.aside.get(bucket).copied().unwrap_or(0)
     }
 
-    fn held(&self, bucket: &Bucket) -> i64 {
+    pub(super) fn held(&self, bucket: &Bucket) -> i64 {
         let held = match (bucket, &self.seated) {
             (Bucket::Total(Counter::Seats), Seated::Live) => self.ledger.seats_in_use(self.terms.license.id).into(),
             (Bucket::Total(Counter::Seats), Seated::Borrowers(holders)) => holders.len() as u64,
@@ -395,7 +278,7 @@ impl<'a> Capacity<'a> {
         i64::try_from(held).unwrap_or(i64::MAX)
     }
 
-    fn is_seated(&self, holder: HolderKey) -> bool {
+    pub(super) fn is_seated(&self, holder: HolderKey) -> bool {
         match &self.seated {
             Seated::Live => !self.ledger.sessions.of_holder(self.terms.license.id, holder).is_empty(),
             Seated::Borrowers(holders) => holders.contains(&holder),
@@ -403,15 +286,20 @@ impl<'a> Capacity<'a> {
         }
     }
 
-    fn amount(&self, counter: &Counter) -> i64 {
+    pub(super) fn amount(&self, counter: &Counter) -> i64 {
         self.amounts.get(counter).copied().unwrap_or(0)
     }
 
-    fn limit(&self, rule: RuleKey) -> Option<Limit> {
+    pub(super) fn limit(&self, rule: RuleKey) -> Option<Limit> {
         self.book.limits.get(&rule).copied()
     }
 }
 
-fn clamp(count: i64) -> u32 {
+/// Uses add up. If one of 4 replaces one of 8, it is 4 less.
+fn growth_of_sum((joining, leaving): (u32, u32)) -> i64 {
+    i64::from(joining) - i64::from(leaving)
+}
+
+pub(super) fn clamp(count: i64) -> u32 {
     u32::try_from(count.max(0)).unwrap_or(u32::MAX)
 }

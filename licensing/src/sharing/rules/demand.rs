@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::catalogue::Terms;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
-use crate::seat::Wants;
+use crate::seat::SeatRequest;
 use crate::sharing::{
     COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, Requester, Rules, Ruling,
     UNITS_MAX, UnitTerms, is_unit_name,
@@ -18,30 +18,25 @@ use crate::validate::{self, invalid};
 pub(crate) const FACT_CHARS_MAX: usize = 255;
 
 impl Ledger {
-    /// The demand of a request; `None` for a plain seat of a license without units, rules and tickets. `loan` is the
-    /// length of a loan.
-    pub(crate) fn demand(
-        &self,
-        terms: Terms<'_>,
-        wants: Wants<'_>,
-        loan: Option<Span>,
-    ) -> Result<Option<Demand>, Rejection> {
-        let (license, units) = (terms.license.id, self.unit_terms(terms.plan.id));
+    /// The demand of a request; `None` for a plain seat of a license without units, rules and tickets.
+    pub(crate) fn demand(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Result<Option<Demand>, Rejection> {
+        let (license, units) = (terms.license.id, terms.settings.units.as_ref());
         let rules = self.rules(license).map(|row| &*row.rules);
         let is_plain = units.is_none()
             && rules.is_none()
             && self.sharing.queues.len(license) == 0
-            && !wants.may_wait
-            && wants.named.is_none()
-            && wants.facts.is_none_or(|facts| facts.project.is_none());
+            && !request.may_wait
+            && request.named.is_none()
+            && request.facts.is_none_or(|facts| facts.project.is_none());
         if is_plain {
             return Ok(None);
         }
         let unknown = Facts::default();
-        let facts = wants.facts.unwrap_or(&unknown);
-        let charges = charges(units, wants.named)?;
+        let facts = request.facts.unwrap_or(&unknown);
+        let charges = charges(units, request.named)?;
         let ruling = ruling(rules, facts, &charges);
-        let named = wants.named.cloned().unwrap_or_default();
+        let named = request.named.cloned().unwrap_or_default();
+        let loan = request.loan.map(|loan| loan.until.since(self.meta.at));
         ruled(named, charges, facts, &ruling, loan).map(Some)
     }
 }
@@ -177,27 +172,25 @@ pub(crate) fn validate_name(field: &str, name: &str) -> Result<(), Rejection> {
     Err(invalid(field, problem.to_owned()))
 }
 
-impl Wants<'_> {
-    /// Rejects values beyond their limits.
-    pub(crate) fn validate(&self) -> Result<(), Rejection> {
-        validate::optional(self.named, |named| validate_counts("use", named))?;
-        let Some(facts) = self.facts else { return Ok(()) };
-        let groups = facts.groups.as_deref().unwrap_or_default();
-        if groups.len() > GROUPS_MAX {
-            return Err(invalid("groups", format!("give at most {GROUPS_MAX}")));
-        }
-        let texts = [
-            ("user", facts.user.as_slice()),
-            ("system_user", facts.system_user.as_slice()),
-            ("host", facts.host.as_slice()),
-            ("project", facts.project.as_slice()),
-            ("groups", groups),
-        ];
-        for (field, texts) in texts {
-            texts
-                .iter()
-                .try_for_each(|text| validate::bounded_text(field, text, FACT_CHARS_MAX))?;
-        }
-        Ok(())
+/// Rejects a use or facts beyond their limits.
+pub(crate) fn validate_use(named: Option<&Counts>, facts: Option<&Facts>) -> Result<(), Rejection> {
+    validate::optional(named, |named| validate_counts("use", named))?;
+    let Some(facts) = facts else { return Ok(()) };
+    let groups = facts.groups.as_deref().unwrap_or_default();
+    if groups.len() > GROUPS_MAX {
+        return Err(invalid("groups", format!("give at most {GROUPS_MAX}")));
     }
+    let texts = [
+        ("user", facts.user.as_slice()),
+        ("system_user", facts.system_user.as_slice()),
+        ("host", facts.host.as_slice()),
+        ("project", facts.project.as_slice()),
+        ("groups", groups),
+    ];
+    for (field, texts) in texts {
+        texts
+            .iter()
+            .try_for_each(|text| validate::bounded_text(field, text, FACT_CHARS_MAX))?;
+    }
+    Ok(())
 }

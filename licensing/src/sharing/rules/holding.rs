@@ -5,30 +5,28 @@ use crate::audit::AuditEvent;
 use crate::id::SessionNo;
 use crate::ledger::Ledger;
 use crate::outcome::Allowance;
-use crate::seat::rules::acquire::Claim;
-use crate::seat::{Acquire, EndCause, Session, Until, Wants};
-use crate::sharing::rules::admit::Shared;
+use crate::seat::rules::machine::Claim;
+use crate::seat::{EndCause, SeatRequest, Session};
+use crate::sharing::rules::admit::Share;
 use crate::sharing::rules::capacity::Capacity;
-use crate::sharing::{Counter, Holding, Tenure, UnitUse};
+use crate::sharing::{Counter, Counts, Holding, Tenure, UnitUse};
 use crate::time::{At, REMEMBERED_FOR};
 
 impl Ledger {
-    /// Starts a session with its holding. `loan` has the deadlines of a loan.
+    /// Starts a session with its holding.
     pub(crate) fn take_share(
         &mut self,
         actor: Actor,
-        ask: &Acquire,
+        request: &SeatRequest<'_>,
         claim: Claim,
-        shared: Shared,
-        loan: Option<Until>,
+        share: Share,
     ) -> Box<Allowance> {
-        let (license, holder) = (ask.license, claim.place.holder);
-        let Shared {
+        let (license, holder) = (request.license, claim.place.holder);
+        let Share {
             mut demand,
             replaces,
             ticket,
-            ..
-        } = shared;
+        } = share;
         let capacity = Capacity::now(self, self.catalogue.known_terms(license));
         demand.charges = demand
             .charges
@@ -41,7 +39,7 @@ impl Ledger {
         }
         // A grant can put a saving out of reach, or let its holder's other tickets fit.
         self.touch_queue(license);
-        let allowance = self.take_seat(actor, ask, claim, loan);
+        let allowance = self.take_seat(actor, request, claim);
         let (no, named, requester) = (allowance.session, demand.named.clone(), demand.requester.clone());
         let charges: Vec<_> = demand.unit_charges().cloned().collect();
         self.sharing.holdings.put(Holding {
@@ -49,7 +47,7 @@ impl Ledger {
             license,
             holder,
             demand,
-            tenure: loan.map_or(Tenure::Session, |_| Tenure::Loan),
+            tenure: request.loan.map_or(Tenure::Session, |_| Tenure::Loan),
             since: self.meta.at,
         });
         let units = charges.into_iter().map(|charge| UnitUse {
@@ -73,10 +71,10 @@ impl Ledger {
         allowance
     }
 
-    /// Whether a live session was granted for what a request names.
-    pub(crate) fn was_granted_for(&self, no: SessionNo, wants: Wants<'_>) -> bool {
-        self.holding(no)
-            .map_or(wants.named.is_none(), |holding| wants.names(&holding.demand.named))
+    /// Whether a live session was granted for exactly these units and counted features.
+    pub(crate) fn was_granted_for(&self, no: SessionNo, named: Option<&Counts>) -> bool {
+        let granted = self.holding(no).map(|holding| &holding.demand.named);
+        granted.filter(|named| !named.is_empty()) == named
     }
 
     /// Ends the holding of a session that has ended. Returns until when a ghost keeps its units, if one does.

@@ -25,7 +25,7 @@ pub struct RuleTest<'a> {
 impl Ledger {
     /// The units of a plan, if it has any.
     pub fn unit_terms(&self, plan: PlanId) -> Option<&UnitTerms> {
-        self.sharing.plans.get(plan).map(|row| &row.terms)
+        self.plan_settings(plan).units.as_ref()
     }
 
     /// The units of a license's plan, if it has any.
@@ -168,7 +168,7 @@ impl Ledger {
     pub fn has_turn(&self, command: &Command) -> bool {
         let ticket = command
             .acquire()
-            .and_then(|asked| self.ticket_by_hash(&asked.ask.session));
+            .and_then(|request| self.ticket_by_hash(request.session));
         ticket.is_some_and(Ticket::is_ready)
     }
 

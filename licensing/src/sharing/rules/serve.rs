@@ -12,7 +12,7 @@ use crate::catalogue::rules::usable::check_usable;
 use crate::id::{LicenseId, PlanId, Seq, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
-use crate::seat::rules::acquire::Claim;
+use crate::seat::rules::machine::Claim;
 use crate::sharing::rules::capacity::{Candidate, Capacity};
 use crate::sharing::{Departure, TURN, Ticket, Turn};
 
@@ -69,10 +69,10 @@ impl Ledger {
         let license = terms.license.id;
         let (mut capacity, kept) = self.kept_shares(terms);
         let empty = LazyCell::new(|| Capacity::empty(self, terms, self.sharing.rulebooks.of(license)));
-        let most = LazyCell::new(|| empty.spare(None));
+        let most = LazyCell::new(|| empty.free(None));
         let reach = LazyCell::new(|| Capacity::within_reach(self, terms));
         let mut blocking_ticket: Option<(Candidate<'_>, Seq)> = None;
-        let (mut spare, mut beside_blocking) = (capacity.spare(None), capacity.spare(None));
+        let (mut free, mut beside_blocking) = (capacity.free(None), capacity.free(None));
         let mut changes = Vec::new();
         let waits = |ticket: &&Ticket| ticket.turn != Turn::Missed && !kept.contains(&ticket.no);
         for ticket in self.sharing.queues.of(license).filter(waits) {
@@ -81,10 +81,12 @@ impl Ledger {
                 blocking_ticket.filter(|(_, since)| !self.continues_from_before(license, candidate, Some(*since)));
             let blocks_next = blocking_ticket.is_none() && ticket.patient_until.is_none();
             let may_save = || {
-                blocks_next && self.check_ticket_holder(terms, ticket).is_ok() && reach.check(candidate, None).is_ok()
+                blocks_next
+                    && self.check_holder_limit(terms, self.claim_of(ticket)).is_ok()
+                    && reach.check(candidate, None).is_ok()
             };
             let is_short =
-                !blocks_next && capacity.lacks(if binding.is_some() { &beside_blocking } else { &spare }, candidate);
+                !blocks_next && capacity.lacks(if binding.is_some() { &beside_blocking } else { &free }, candidate);
             let turn = match (!is_short)
                 .then(|| capacity.check(candidate, binding.map(|(blocking_ticket, _)| blocking_ticket)))
             {
@@ -102,9 +104,9 @@ impl Ledger {
                 None | Some(_) => Some(Turn::Waiting),
             };
             if matches!(turn, Some(Turn::Ready { .. } | Turn::Saving)) {
-                (spare, beside_blocking) = (
-                    capacity.spare(None),
-                    capacity.spare(blocking_ticket.map(|(blocking_ticket, _)| blocking_ticket)),
+                (free, beside_blocking) = (
+                    capacity.free(None),
+                    capacity.free(blocking_ticket.map(|(blocking_ticket, _)| blocking_ticket)),
                 );
             }
             if turn != Some(ticket.turn) {
@@ -128,23 +130,14 @@ impl Ledger {
 
     /// The checks of a plain seat, for a ticket.
     fn check_ticket_seat(&self, terms: Terms<'_>, capacity: &Capacity<'_>, ticket: &Ticket) -> Result<(), Rejection> {
-        let (claim, sessions) = self.claim_of(ticket);
-        self.check_holder_limit(terms, claim, sessions)?;
-        self.check_free_seat(terms, claim, sessions)?;
-        capacity.check_places(ticket.holder, || self.places_left(terms, ticket.holder))
+        self.check_seat(terms, self.claim_of(ticket), false)?;
+        capacity.check_seats_left(ticket.holder)
     }
 
-    fn check_ticket_holder(&self, terms: Terms<'_>, ticket: &Ticket) -> Result<(), Rejection> {
-        let (claim, sessions) = self.claim_of(ticket);
-        self.check_holder_limit(terms, claim, sessions)
-    }
-
-    /// A ticket's claim, and the number of its holder's sessions.
-    fn claim_of(&self, ticket: &Ticket) -> (Claim, usize) {
-        let claim = Claim {
+    fn claim_of(&self, ticket: &Ticket) -> Claim {
+        Claim {
             place: self.place_of_holder(ticket.license, ticket.holder),
             replaced: ticket.replaces.filter(|no| self.session(*no).is_some()),
-        };
-        (claim, self.sessions.of_holder(ticket.license, ticket.holder).len())
+        }
     }
 }

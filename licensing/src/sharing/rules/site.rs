@@ -13,7 +13,7 @@ use crate::outcome::Rejection;
 use crate::reject::not_allowed;
 use crate::seat::EndCause;
 use crate::sharing::state::tallies::{Bucket, Tallies};
-use crate::sharing::{ChangeUnits, Counter, Tenure, UnitChange, UnitTerms};
+use crate::sharing::{ChangeUnits, Counter, Tenure, UnitChange};
 use crate::site::{Allotment, NOT_GRANTED};
 
 impl Ledger {
@@ -77,10 +77,10 @@ impl Ledger {
         self.put_units(row);
     }
 
-    /// Sets the units of an allotment whose pools are known, and fits their amounts and sessions into them.
-    pub(crate) fn fit_units(&mut self, allotment: &Allotment, terms: UnitTerms) {
-        let names: Vec<_> = terms.units.keys().cloned().collect();
-        self.put_unit_terms(allotment.plan, terms);
+    /// Fits the amounts and the sessions of an allotment's pools into its units.
+    pub(crate) fn fit_units(&mut self, allotment: &Allotment) {
+        let terms = self.unit_terms(allotment.plan).into_iter();
+        let names: Vec<_> = terms.flat_map(|terms| terms.units.keys().cloned()).collect();
         for pool in &allotment.pools {
             let mut row = self.current_units(*pool);
             row.additions.clear();
@@ -93,7 +93,7 @@ impl Ledger {
                 .map(|pool| (*pool, self.pooled_units(*pool, name)));
             for (license, share) in Allotment::reduced_shares(pools.collect(), self.granted(allotment.plan, name)) {
                 let change = UnitChange::Own([(Arc::clone(name), Some(share))].into());
-                self.run_for_grant(Command::ChangeUnits(Box::new(ChangeUnits {
+                self.run_for_grant(&Command::ChangeUnits(Box::new(ChangeUnits {
                     license,
                     if_version: None,
                     change,

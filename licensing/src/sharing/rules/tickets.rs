@@ -6,25 +6,24 @@ use crate::id::{HolderKey, LicenseId, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::not_found;
-use crate::seat::Acquire;
-use crate::sharing::rules::admit::Shared;
+use crate::seat::SeatRequest;
+use crate::sharing::rules::admit::Share;
 use crate::sharing::{Departure, Rules, TURN, Ticket, Turn};
 
 impl Ledger {
     /// Gives an acquire a ticket, or updates the one that it has.
     pub(crate) fn join_queue(
         &mut self,
-        ask: &Acquire,
+        request: &SeatRequest<'_>,
         holder: HolderKey,
-        shared: Shared,
+        share: Share,
     ) -> Result<Outcome, Rejection> {
-        let (license, now) = (ask.license, self.meta.session_time);
-        let Shared {
+        let (license, now) = (request.license, self.meta.session_time);
+        let Share {
             demand,
             replaces,
             ticket,
-            ..
-        } = shared;
+        } = share;
         let patience = self
             .rules(license)
             .map_or(Rules::default().patience, |row| row.rules.patience);
@@ -32,7 +31,7 @@ impl Ledger {
         let new = Ticket {
             license,
             no: TicketNo::new(self.meta.seq.get()),
-            hash: ask.session,
+            hash: *request.session,
             holder,
             replaces,
             demand,

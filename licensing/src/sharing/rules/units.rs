@@ -1,21 +1,18 @@
-//! Sets the units of plans and the amounts of licenses. No change ends a session: its cost was fixed at its grant.
+//! Checks the units of plans, and sets the amounts of licenses. No change ends a session: its cost was fixed at its grant.
 
 use std::sync::Arc;
 
-use crate::actor::Actor;
-use crate::audit::AuditEvent;
-use crate::command::Command;
-use crate::id::{AdditionNo, LicenseId, PlanId};
+use crate::id::{AdditionNo, LicenseId};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{check_version, not_allowed};
 use crate::sharing::rules::demand::{validate_counts, validate_name};
 use crate::sharing::{
-    ADDITIONS_MAX, Addition, COUNT_MAX, ChangeUnits, Counts, FEATURES_MAX, LicenseUnits, PlanUnits, SetPlanUnits,
-    UNITS_MAX, UnitChange, UnitTerms,
+    ADDITIONS_MAX, Addition, COUNT_MAX, ChangeUnits, Counts, FEATURES_MAX, LicenseUnits, UNITS_MAX, UnitChange,
+    UnitTerms,
 };
+
 use crate::validate::{self, invalid};
-use crate::write::Write;
 
 impl UnitTerms {
     /// Rejects values beyond their limits, and names that refer to nothing.
@@ -83,33 +80,6 @@ impl UnitTerms {
 }
 
 impl Ledger {
-    pub(crate) fn set_plan_units(&mut self, actor: Actor, set: &SetPlanUnits) -> Result<Outcome, Rejection> {
-        set.units.validate()?;
-        if self.activation_terms(set.id()).is_some() {
-            return Err(Self::units_with_activations());
-        }
-        let (outcome, command) = match &set.plan {
-            Write::Create(create) => (self.create_plan(create)?, Command::CreatePlan(create.clone())),
-            Write::Update(update) => (self.change_plan(update)?, Command::UpdatePlan(update.clone())),
-        };
-        self.put_unit_terms(set.id(), set.units.clone());
-        self.record(actor, AuditEvent::Changed { command });
-        Ok(outcome)
-    }
-
-    /// The rejection of a plan with both.
-    pub fn units_with_activations() -> Rejection {
-        invalid("units", "only a plan with floating seats can have units".to_owned())
-    }
-
-    pub(crate) fn put_unit_terms(&mut self, plan: PlanId, terms: UnitTerms) {
-        if terms.units.is_empty() {
-            self.sharing.plans.remove(plan);
-        } else {
-            self.sharing.plans.put(PlanUnits { plan, terms });
-        }
-    }
-
     pub(crate) fn change_units(&mut self, change: &ChangeUnits) -> Result<Outcome, Rejection> {
         let license = self.standing_license(change.license)?;
         check_version(Kind::License, change.if_version, license.version)?;
@@ -173,10 +143,8 @@ impl Ledger {
 
     /// Removes such additions, so that the queue is served once with the smaller amounts.
     pub(crate) fn end_additions(&mut self, license: LicenseId) {
-        if self.has_ended_addition(license) {
-            self.put_units(self.current_units(license));
-            self.touch_queue(license);
-        }
+        self.put_units(self.current_units(license));
+        self.touch_queue(license);
     }
 
     pub(crate) fn put_units(&mut self, row: LicenseUnits) {

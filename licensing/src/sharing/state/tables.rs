@@ -4,15 +4,14 @@ use std::collections::BTreeSet;
 
 use crate::id::LicenseId;
 use crate::row::rows::Rows;
+use crate::sharing::LicenseUnits;
 use crate::sharing::state::holdings::Holdings;
 use crate::sharing::state::queues::Queues;
 use crate::sharing::state::rulebooks::Rulebooks;
-use crate::sharing::{LicenseUnits, PlanUnits};
 
 /// The tables of units, rules and queues.
 #[derive(Debug, Default)]
 pub(crate) struct Sharing {
-    pub(crate) plans: Rows<PlanUnits>,
     pub(crate) licenses: Rows<LicenseUnits>,
     pub(crate) rulebooks: Rulebooks,
     pub(crate) holdings: Holdings,

@@ -5,27 +5,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::catalogue::{CreatePlan, UpdatePlan};
-use crate::id::{AdditionNo, LicenseId, PlanId};
-use crate::sharing::UnitTerms;
+use crate::id::{AdditionNo, LicenseId};
 use crate::time::At;
-use crate::write::Write;
-
-/// Create or change a plan with floating seats, together with its units.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SetPlanUnits {
-    pub plan: Write<CreatePlan, UpdatePlan>,
-    pub units: UnitTerms,
-}
-
-impl SetPlanUnits {
-    pub const fn id(&self) -> PlanId {
-        match &self.plan {
-            Write::Create(create) => create.id,
-            Write::Update(update) => update.id,
-        }
-    }
-}
 
 /// Change what a license has of its units.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,11 +1,11 @@
-//! Counted units, such as cores or credits: what a plan defines, and what a license has of them.
+//! Counted units, such as cores or points: what a plan defines, and what a license has of them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{AdditionNo, LicenseId, PlanId};
+use crate::id::{AdditionNo, LicenseId};
 use crate::sharing::{Counter, Counts};
 use crate::time::At;
 
@@ -75,13 +75,6 @@ impl UnitTerms {
         }
         Ok(cost)
     }
-}
-
-/// The row of a plan with units.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PlanUnits {
-    pub plan: PlanId,
-    pub terms: UnitTerms,
 }
 
 /// More of a unit until a date.

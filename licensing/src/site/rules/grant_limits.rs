@@ -1,9 +1,8 @@
 //! Keeps commands at a site within its grant.
 
-use crate::administration;
-use crate::catalogue::{CreateLicense, Entitlements, LicenseStatus, SeatLimit, Terms, UpdateLicense};
-use crate::command::Command;
-use crate::id::{HolderKey, LicenseId, PlanId};
+use crate::catalogue::{CreateLicense, Entitlements, LicenseStatus, SeatLimit, UpdateLicense};
+use crate::command::{AtSite, Command};
+use crate::id::{LicenseId, PlanId};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::reject::not_allowed;
@@ -12,8 +11,6 @@ use crate::time::At;
 
 type Checked = Result<(), Rejection>;
 
-const SET_BY_GRANT: &str =
-    "the grant sets the products, plans and entitlements of a site; ask the vendor for a new grant";
 const NOT_COVERED: &str = "the grant does not cover this plan; `usher grant status` shows what it covers";
 
 impl Ledger {
@@ -32,16 +29,22 @@ impl Ledger {
     /// Rejects a change of the catalogue that would exceed the grant.
     pub fn check_grant(&self, command: &Command) -> Checked {
         let Some(site) = self.site() else { return Ok(()) };
+        match command.at_site() {
+            AtSite::Allowed => Ok(()),
+            AtSite::WithinGrant => self.check_within_grant(site, command),
+            AtSite::Refused(problem) => Err(not_allowed(problem)),
+        }
+    }
+
+    fn check_within_grant(&self, site: &Site, command: &Command) -> Checked {
         let covering = |pool| site.allotment_of(pool).ok_or_else(|| not_allowed(NOT_COVERED));
         match command {
-            Command::CreateProduct(_)
-            | Command::CreatePlan(_)
-            | Command::SetPlan(_)
-            | Command::SetPlanUnits(_)
-            | Command::SetLicense(_) => Err(not_allowed(SET_BY_GRANT)),
             Command::UpdatePlan(update) => {
                 let granted = self.plan(update.id).map(|plan| &plan.terms);
-                require(update.terms.is_none() || update.terms.as_ref() == granted, SET_BY_GRANT)
+                require(
+                    update.terms.is_none() || update.terms.as_ref() == granted,
+                    AtSite::SET_BY_GRANT,
+                )
             }
             Command::CreateLicense(create) => self.check_new_pool(site, create),
             Command::UpdateLicense(update) => self.check_changed_pool(covering(update.id)?, update),
@@ -50,52 +53,15 @@ impl Ledger {
                 license, expires_at, ..
             } => check_end(covering(*license)?, Some(*expires_at)),
             Command::ChangeUnits(change) => self.check_pool_units(covering(change.license)?, change),
-            Command::MoveLicense { .. } => Err(not_allowed(
-                "a pool of a site cannot move to another customer; create a new pool instead",
-            )),
             Command::ReinstateLicense { license } => covering(*license).map(drop),
-            Command::SetExtraSeats { .. } => Err(not_allowed(
-                "the grant of a site has no extra seats; change the seats of the pool instead",
-            )),
-            // Acquires and loans are checked with their seats, and a change inside `WriteDocuments` when it runs.
-            Command::Tick
-            | Command::Acquire(_)
-            | Command::Heartbeat { .. }
-            | Command::Release { .. }
-            | Command::RevokeSession { .. }
-            | Command::UpdateProduct(_)
-            | Command::SuspendLicense { .. }
-            | Command::RevokeLicense { .. }
-            | Command::AcquireByUser(_)
-            | Command::AcquireByAddress(_)
-            | Command::AcquireWith(_)
-            | Command::AssignSeat { .. }
-            | Command::UnassignSeat { .. }
-            | Command::EndExtraSeats { .. }
-            | Command::ReplaceKey(_)
-            | Command::EndPreviousKey { .. }
-            | Command::WriteDocuments(_)
-            | Command::InstallGrant(_)
-            | Command::Borrow(_)
-            | Command::EndLoan { .. }
-            | Command::CheckPermit(_)
-            | Command::EndActivation(_)
-            | Command::ExtendTrial { .. }
-            | Command::InstallGrantWith(_)
-            | Command::SetRules { .. }
-            | Command::KeepTicket { .. }
-            | Command::LeaveQueue { .. }
-            | Command::RestartTurns
-            | Command::BorrowWith(_)
-            | Command::InstallGrantWithUnits(_)
-            | administration!() => Ok(()),
+            _ => Err(not_allowed(AtSite::SET_BY_GRANT)),
         }
     }
 
     fn check_new_pool(&self, site: &Site, create: &CreateLicense) -> Checked {
         let allotment = site.allotments.iter().find(|allotment| allotment.plan == create.plan);
         let allotment = allotment.ok_or_else(|| not_allowed(NOT_COVERED))?;
-        require(create.entitlements.is_empty(), SET_BY_GRANT)?;
+        require(create.entitlements.is_empty(), AtSite::SET_BY_GRANT)?;
         let too_many = format!("a license of the grant can have at most {POOLS_MAX} pools; use an existing one");
         require(allotment.pools.len() < POOLS_MAX, &too_many)?;
         check_end(allotment, create.expires_at.or(Some(allotment.ends_at)))?;
@@ -103,10 +69,13 @@ impl Ledger {
     }
 
     fn check_changed_pool(&self, allotment: &Allotment, update: &UpdateLicense) -> Checked {
-        require(update.plan.is_none_or(|plan| plan == allotment.plan), SET_BY_GRANT)?;
+        require(
+            update.plan.is_none_or(|plan| plan == allotment.plan),
+            AtSite::SET_BY_GRANT,
+        )?;
         require(
             update.entitlements.as_ref().is_none_or(Entitlements::is_empty),
-            SET_BY_GRANT,
+            AtSite::SET_BY_GRANT,
         )?;
         update
             .seats
@@ -134,46 +103,6 @@ impl Ledger {
         let ends_at = allotment.ends_at;
         self.site.put(site);
         Some(ends_at)
-    }
-
-    /// Rejects a new holder if all pools together have reached a limit. A pool that was reduced or revoked keeps its
-    /// sessions, so the limits of the pools alone are not enough.
-    pub(crate) fn check_allotment(&self, terms: Terms<'_>, holder: HolderKey) -> Checked {
-        self.check_allotment_seats(terms)?;
-        let allotment = self.site().and_then(|site| site.allotment_of(terms.license.id));
-        let Some((allotment, ghosts_max)) = allotment.zip(terms.plan.terms.ghosts_max) else {
-            return Ok(());
-        };
-        let (limit, retry_after) = (allotment.limit, terms.plan.terms.ttl);
-        let in_use = allotment.sum(|pool| self.seats_in_use(pool));
-        let own = self.ghosts.get(terms.license.id, holder).is_some();
-        let ghosts = allotment.sum(|pool| self.ghosts.count(pool)) - u32::from(own);
-        let limit = limit.saturating_add(ghosts_max);
-        if in_use.saturating_add(ghosts) >= limit {
-            return Err(Rejection::GhostLimitReached {
-                limit,
-                in_use,
-                ghosts,
-                retry_after,
-            });
-        }
-        Ok(())
-    }
-
-    /// Like [`Self::check_allotment`], without the limit on ghosts.
-    pub(crate) fn check_allotment_seats(&self, terms: Terms<'_>) -> Checked {
-        let Some(allotment) = self.site().and_then(|site| site.allotment_of(terms.license.id)) else {
-            return Ok(());
-        };
-        let in_use = allotment.sum(|pool| self.seats_in_use(pool));
-        if in_use < allotment.limit {
-            return Ok(());
-        }
-        Err(Rejection::SeatLimitReached {
-            limit: allotment.limit,
-            in_use,
-            retry_after: terms.plan.terms.ttl,
-        })
     }
 }
 

@@ -6,7 +6,7 @@ use crate::ledger::Ledger;
 use crate::outcome::{Kind, Rejection};
 use crate::reject::{not_allowed, not_found};
 use crate::site::AT_SITE;
-use crate::version::ClusterVersion;
+use crate::version::Feature;
 
 impl Ledger {
     /// Whether a license is granted to a site.
@@ -19,7 +19,7 @@ impl Ledger {
 
     /// Rejects a new session of a license that is unknown or granted to a site.
     pub(crate) fn check_served_here(&self, license: LicenseId) -> Result<(), Rejection> {
-        let is_away = self.has_reached(ClusterVersion::V3) && self.is_at_site(license);
+        let is_away = self.supports(Feature::Handover) && self.is_at_site(license);
         if is_away || !self.catalogue.licenses.contains(license) {
             return Err(not_found(Kind::License));
         }
@@ -36,7 +36,7 @@ impl Ledger {
         let marks = command.writes.iter().filter(|write| write.key.collection == AT_SITE);
         let new = marks.filter(|write| write.if_revision.is_none() && write.body.is_some());
         let mut licenses = new.map(|write| LicenseId::from_bytes(*write.key.id.as_bytes()));
-        if self.has_reached(ClusterVersion::V3) && licenses.any(|license| self.may_be_running(license)) {
+        if self.supports(Feature::Handover) && licenses.any(|license| self.may_be_running(license)) {
             return Err(not_allowed(
                 "a license of the grant has seats in use on this cluster; revoke its sessions and try again",
             ));

@@ -2,15 +2,14 @@
 //!
 //! The audit log shows each consequence like the command with the same effect, so its readers need no rules for grants.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::activation::PlanExtras;
-use crate::activation::rules::kind::validate_terms;
+use crate::activation::ActivationTerms;
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
 use crate::catalogue::{
-    CreatePlan, CreateProduct, Dates, Entitlements, License, LicenseStatus, Plan, PlanTerms, TokenLimits,
+    CreatePlan, CreateProduct, Dates, Entitlements, License, LicenseStatus, Plan, PlanSettings, PlanTerms, TokenLimits,
     UpdateLicense, UpdatePlan,
 };
 use crate::command::Command;
@@ -20,7 +19,7 @@ use crate::outcome::{Outcome, Rejection};
 use crate::reject::not_allowed;
 use crate::seat::EndCause;
 use crate::sharing::UnitTerms;
-use crate::site::{Allotment, GrantedExtras, GrantedTerms, InstallGrant, NOT_GRANTED, Named, Site};
+use crate::site::{Allotment, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant, Site};
 use crate::time::At;
 use crate::validate;
 
@@ -46,52 +45,49 @@ impl GrantedTerms {
     }
 }
 
-impl GrantedExtras {
-    /// Rejects further terms that a site could not install.
-    pub fn validate(&self, terms: &PlanTerms) -> Result<(), Rejection> {
-        validate::optional(self.updates_until.as_ref(), |until| {
+impl GrantedLicense {
+    /// Rejects settings that a site could not install, apart from the units.
+    pub fn validate_settings(&self) -> Result<(), Rejection> {
+        let settings = &self.settings;
+        validate::optional(settings.updates_until.as_ref(), |until| {
             validate::date("updates_until", *until)
         })?;
-        let Some(activation) = &self.activation else {
-            return Ok(());
-        };
-        if activation.trial.is_some() || activation.offline_for.is_none() {
+        if settings
+            .activation
+            .is_some_and(|terms| terms.trial.is_some() || terms.offline_for.is_none())
+        {
             return Err(not_allowed("trials and endless permits cannot be granted to a site"));
         }
-        validate_terms(activation, terms)
+        settings.check_terms(self.plan_terms())
     }
 }
 
 impl Ledger {
-    pub(crate) fn install_grant(
-        &mut self,
-        grant: &InstallGrant,
-        extras: &[GrantedExtras],
-        units: &BTreeMap<LicenseId, UnitTerms>,
-    ) -> Result<Outcome, Rejection> {
-        let extras_of = |id| extras.iter().find(|extras| extras.id == id);
+    pub(crate) fn install_grant(&mut self, grant: &PutGrant) -> Result<Outcome, Rejection> {
         self.check_installable(grant)?;
         for granted in &grant.licenses {
-            self.check_granted_kind(granted, extras_of(granted.id))?;
-            validate::optional(units.get(&granted.id), UnitTerms::validate)?;
-            if units.contains_key(&granted.id) && extras_of(granted.id).is_some_and(|it| it.activation.is_some()) {
-                return Err(Self::units_with_activations());
-            }
+            granted.validate_settings()?;
+            self.check_granted_kind(&granted.terms, granted.settings.activation.as_ref())?;
+            validate::optional(granted.settings.units.as_ref(), UnitTerms::validate)?;
+            granted.settings.check_units_are_floating()?;
         }
         // Nothing is rejected from here on. Without the row, the old grant does not restrict the changes.
         let old = self.site.remove(());
-        let mut allotments: Vec<Allotment> = grant.licenses.iter().map(|granted| self.allot(granted)).collect();
-        for allotment in &allotments {
-            let extras = extras_of(allotment.id);
-            self.catalogue.put_extras(PlanExtras {
-                plan: allotment.plan,
-                activation: extras.and_then(|extras| extras.activation),
-                updates_until: extras.and_then(|extras| extras.updates_until),
-            });
+        let mut allotments: Vec<Allotment> = grant.licenses.iter().map(|it| self.allot(&it.terms)).collect();
+        for (allotment, granted) in allotments.iter().zip(&grant.licenses) {
+            // The units follow when the pools are known.
+            let units = self.unit_terms(allotment.plan).cloned();
+            self.put_plan_settings(
+                allotment.plan,
+                PlanSettings {
+                    units,
+                    ..granted.settings.clone()
+                },
+            );
         }
         let licenses: Vec<License> = self.licenses(None).cloned().collect();
         for license in licenses {
-            self.run_for_grant(Command::EndExtraSeats { license: license.id });
+            self.run_for_grant(&Command::EndExtraSeats { license: license.id });
             let former = old.as_ref().and_then(|old| old.allotment_of(license.id));
             match self.place_of(&license, former, &allotments) {
                 Some(place) => {
@@ -103,10 +99,11 @@ impl Ledger {
                 None => self.exclude(license.id),
             }
         }
-        for allotment in &allotments {
+        for (allotment, granted) in allotments.iter().zip(&grant.licenses) {
             self.shrink_pools(allotment);
+            self.put_plan_settings(allotment.plan, granted.settings.clone());
             // Units come first, because the sessions that they end free seats.
-            self.fit_units(allotment, units.get(&allotment.id).cloned().unwrap_or_default());
+            self.fit_units(allotment);
             self.end_seats_beyond(allotment.limit, &allotment.pools);
         }
         self.touch_queues(None);
@@ -118,14 +115,15 @@ impl Ledger {
         Ok(Outcome::Changed { version: grant.serial })
     }
 
-    fn check_installable(&self, grant: &InstallGrant) -> Result<(), Rejection> {
+    fn check_installable(&self, grant: &PutGrant) -> Result<(), Rejection> {
         if let Some(site) = self.site().filter(|site| site.serial >= grant.serial) {
             return Err(not_allowed(&format!(
                 "the grant has serial {}, but serial {} is installed; only a newer grant can replace it",
                 grant.serial, site.serial
             )));
         }
-        for (place, granted) in grant.licenses.iter().enumerate() {
+        let all = || grant.licenses.iter().map(|license| &license.terms);
+        for (place, granted) in all().enumerate() {
             granted.validate()?;
             let GrantedTerms { id, product, plan, .. } = granted;
             let repeats = |other: &GrantedTerms| {
@@ -135,7 +133,7 @@ impl Ledger {
                     || (other.product.code == product.code && other.plan.code == plan.code)
             };
             let is_taken = self.product(product.new_id).is_some() || self.plan(plan.new_id).is_some();
-            if is_taken || grant.licenses[..place].iter().any(repeats) {
+            if is_taken || all().take(place).any(repeats) {
                 return Err(not_allowed("the licenses of a grant must have different ids and plans"));
             }
         }
@@ -143,9 +141,11 @@ impl Ledger {
     }
 
     /// Rejects a kind of seat that the site's plan or loans do not allow.
-    fn check_granted_kind(&self, granted: &GrantedTerms, extras: Option<&GrantedExtras>) -> Result<(), Rejection> {
-        validate::optional(extras, |extras| extras.validate(&granted.terms))?;
-        let activation = extras.and_then(|extras| extras.activation.as_ref());
+    fn check_granted_kind(
+        &self,
+        granted: &GrantedTerms,
+        activation: Option<&ActivationTerms>,
+    ) -> Result<(), Rejection> {
         let product = self.product_by_code(&granted.product.code);
         let plan = product.and_then(|product| self.plan_by_code(product.id, &granted.plan.code));
         if plan.is_some_and(|plan| self.changes_kind(plan.id, activation)) {
@@ -172,10 +172,8 @@ impl Ledger {
     }
 
     /// Runs and records a command. It is rejected only if there is nothing to do.
-    pub(crate) fn run_for_grant(&mut self, command: Command) {
-        if self.run(Actor::System, &command).is_ok() {
-            self.record_for_grant(command);
-        }
+    pub(crate) fn run_for_grant(&mut self, command: &Command) {
+        _ = self.run(Actor::System, command);
     }
 
     fn record_for_grant(&mut self, command: Command) {
@@ -186,7 +184,7 @@ impl Ledger {
         let Named { new_id: id, code, name } = granted.product.clone();
         let product = self.product_by_code(&code).map_or(id, |product| product.id);
         let key_prefix = Arc::clone(&granted.key_prefix);
-        self.run_for_grant(Command::CreateProduct(CreateProduct {
+        self.run_for_grant(&Command::CreateProduct(CreateProduct {
             id,
             code,
             name,
@@ -209,7 +207,7 @@ impl Ledger {
             ..granted.terms.clone()
         };
         let Some(plan) = self.plan_by_code(product, &code).cloned() else {
-            self.run_for_grant(Command::CreatePlan(CreatePlan {
+            self.run_for_grant(&Command::CreatePlan(CreatePlan {
                 id,
                 product,
                 code,
@@ -250,7 +248,7 @@ impl Ledger {
     }
 
     fn exclude(&mut self, license: LicenseId) {
-        self.run_for_grant(Command::SuspendLicense {
+        self.run_for_grant(&Command::SuspendLicense {
             license,
             reason: NOT_GRANTED.into(),
         });
@@ -266,14 +264,14 @@ impl Ledger {
         }
         self.put_dates(license, Dates::default());
         if pool.plan != allotment.plan || !pool.entitlements.is_empty() {
-            self.run_for_grant(Command::UpdateLicense(UpdateLicense {
+            self.run_for_grant(&Command::UpdateLicense(UpdateLicense {
                 plan: Some(allotment.plan),
                 entitlements: Some(Entitlements::new()),
                 ..unchanged(license)
             }));
         }
         if pool.status.is_suspended_for(NOT_GRANTED) {
-            self.run_for_grant(Command::ReinstateLicense { license });
+            self.run_for_grant(&Command::ReinstateLicense { license });
         }
         self.set_pool_end(
             license,
@@ -297,7 +295,7 @@ impl Ledger {
         let stands = |pool: &&LicenseId| !self.license(**pool).is_some_and(is_revoked);
         let pools = allotment.pools.iter().filter(stands).map(seats_of).collect();
         for (pool, share) in Allotment::reduced_shares(pools, allotment.limit) {
-            self.run_for_grant(Command::UpdateLicense(UpdateLicense {
+            self.run_for_grant(&Command::UpdateLicense(UpdateLicense {
                 seats: Some(Some(share)),
                 ..unchanged(pool)
             }));

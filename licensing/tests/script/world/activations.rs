@@ -2,11 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use licensing::activation::{
-    ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented, SetPlan,
-};
+use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented};
 use licensing::actor::Actor;
-use licensing::catalogue::{Dates, SetLicense, Term};
+use licensing::catalogue::{Dates, SetLicense, SetPlan, Term};
 use licensing::command::Command;
 use licensing::id::{FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SessionHash};
 use licensing::ledger::Ledger;

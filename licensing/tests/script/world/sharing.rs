@@ -4,14 +4,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use licensing::actor::Actor;
+use licensing::catalogue::SetPlanUnits;
 use licensing::command::{Command, Proposal};
 use licensing::id::TicketNo;
 use licensing::loan::BorrowWith;
 use licensing::outcome::Outcome;
 use licensing::seat::Detail;
 use licensing::sharing::{
-    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Level, Per, Rule, SetPlanUnits, Subject,
-    Turn, Unit, UnitChange, UnitTerms,
+    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Level, Per, Rule, Subject, Turn, Unit,
+    UnitChange, UnitTerms,
 };
 use licensing::write::Write;
 

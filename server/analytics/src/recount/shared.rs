@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use licensing::audit::Topic;
-use licensing::catalogue::UpdatePlan;
+use licensing::catalogue::{SetPlanUnits, UpdatePlan};
 use licensing::command::Command;
 use licensing::id::{PlanId, TicketNo};
 use licensing::outcome::Outcome;
 use licensing::seat::{Acquirer, Detail};
-use licensing::sharing::{ChangeUnits, Counter, Counting, Facts, Holding, SetPlanUnits, Unit, UnitChange, UnitTerms};
+use licensing::sharing::{ChangeUnits, Counter, Counting, Facts, Holding, Unit, UnitChange, UnitTerms};
 use licensing::time::{At, SessionTime, Span};
 use licensing::version::ClusterVersion;
 use licensing::write::Write;

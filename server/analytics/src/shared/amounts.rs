@@ -57,7 +57,7 @@ impl AmountChanges {
                     .units
                     .iter()
                     .map(|(name, unit)| (Arc::clone(name), unit.amount));
-                self.plans.insert(set.id(), amounts.collect());
+                self.plans.insert(set.plan.id(), amounts.collect());
             }
             Command::ChangeUnits(change) => self.change(&change.change, AdditionNo::new(leaf.seq.get())),
             _ => return,

@@ -6,7 +6,7 @@ use licensing::id::{DocumentId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use licensing::people::Role;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
@@ -190,7 +190,7 @@ pub(crate) async fn share_license_key(
     let mut transaction = Transaction::default();
     match (request.value.shared, stored) {
         (true, None) => {
-            api.require_version(ClusterVersion::V3, "shared")?;
+            api.require(Feature::SharedKeys, "shared")?;
             key.ok_or_else(shown_once)?;
             transaction
                 .put(id, None, &SharedKey {})

@@ -4,7 +4,7 @@ use axum::extract::State;
 use licensing::id;
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -280,7 +280,7 @@ pub(crate) async fn set_offer(
     let mut offer = request.value.checked(plan)?;
     let is_once = offer.kind == OfferKind::OneTime;
     if is_once {
-        api.require_version(ClusterVersion::V3, "kind")?;
+        api.require(Feature::OneTimePurchases, "kind")?;
     }
     if offer.kind != OfferKind::NotForSale {
         require_sellable(&api, "kind", plan)?;

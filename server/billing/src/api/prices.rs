@@ -3,7 +3,7 @@
 use axum::extract::State;
 use licensing::id;
 use licensing::outcome::Kind;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -45,7 +45,7 @@ pub(super) async fn fetch_price(api: &Api, stripe: &Stripe, field: &str, id: &st
     let price = price
         .ok_or_else(|| ApiError::field(field, "expected a fixed price that is neither metered nor for packages"))?;
     if price.tiers.is_some() || price.is_once() {
-        api.require_version(ClusterVersion::V3, field)?;
+        api.require(Feature::OneTimePurchases, field)?;
     }
     Ok((price, fetched.active))
 }
@@ -117,7 +117,9 @@ pub(crate) async fn list_prices(
     caller: Caller,
     _: NoQuery,
 ) -> Result<Resource<Page<StripePrice>>, ApiError> {
-    let sells_once = api.cluster().ledger(|ledger| ledger.has_reached(ClusterVersion::V3));
+    let sells_once = api
+        .cluster()
+        .ledger(|ledger| ledger.supports(Feature::OneTimePurchases));
     let filter = Form::of("active", true)
         .maybe("type", (!sells_once).then_some("recurring"))
         .with("expand[]", "data.product")
@@ -199,7 +201,7 @@ impl NewPrice {
             PriceInterval::Month => Some("month"),
             PriceInterval::Year => Some("year"),
             PriceInterval::Once if self.volume.is_empty() => {
-                api.require_version(ClusterVersion::V3, "interval")?;
+                api.require(Feature::OneTimePurchases, "interval")?;
                 None
             }
             PriceInterval::Once => return Err(ApiError::field("volume", "only for recurring prices; leave it out")),
@@ -209,7 +211,7 @@ impl NewPrice {
         if self.volume.is_empty() {
             return Ok(form.with("unit_amount", amount));
         }
-        api.require_version(ClusterVersion::V3, "volume")?;
+        api.require(Feature::OneTimePurchases, "volume")?;
         if self.volume.len() > DISCOUNTS_MAX {
             return Err(ApiError::field("volume", format!("expected at most {DISCOUNTS_MAX}")));
         }

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -204,7 +204,7 @@ impl BillingSettingsChange {
     /// Sets the rules that nodes of cluster version 2 would drop.
     fn set_later_rules(&self, api: &Api, settings: &mut Settings) -> Result<(), ApiError> {
         if self.on_refund == Some(OnRefund::Keep) {
-            api.require_version(ClusterVersion::V3, "on_refund")?;
+            api.require(Feature::SellerRules, "on_refund")?;
         }
         for (field, given, rule) in [
             (
@@ -216,7 +216,7 @@ impl BillingSettingsChange {
             ("require_address", self.require_address, &mut settings.require_address),
         ] {
             if given == Some(true) {
-                api.require_version(ClusterVersion::V3, field)?;
+                api.require(Feature::SellerRules, field)?;
             }
             *rule = given.unwrap_or(*rule);
         }

@@ -3,7 +3,7 @@
 use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
 use licensing::time::At;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -100,5 +100,7 @@ impl Order {
 /// Whether a buyer has completed a page that this cluster opened for a one-time payment.
 pub(crate) fn was_placed(ledger: &Ledger, page: &CheckoutSession) -> bool {
     let is_ours = |metadata: &Metadata| metadata.contains_key(BUYS) && named(metadata, CLUSTER) == ledger.cluster_id();
-    page.status == "complete" && page.metadata.as_ref().is_some_and(is_ours) && ledger.has_reached(ClusterVersion::V3)
+    page.status == "complete"
+        && page.metadata.as_ref().is_some_and(is_ours)
+        && ledger.supports(Feature::OneTimePurchases)
 }

@@ -4,7 +4,7 @@ use licensing::catalogue::Product;
 use licensing::document::Collection;
 use licensing::id::{DocumentId, ProductId};
 use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::link::Link;
@@ -52,7 +52,7 @@ impl Activation {
         text: Edit<ActivationText>,
     ) -> Result<Transaction, ApiError> {
         if download_url.is_set() {
-            api.require_version(ClusterVersion::V3, "download_url")?;
+            api.require(Feature::Branding, "download_url")?;
         }
         let stored = api
             .cluster()
@@ -66,7 +66,7 @@ impl Activation {
             Edit::Keep => {}
             Edit::Clear => after.text = None,
             Edit::Set(text) => {
-                api.require_version(ClusterVersion::V3, "activation_text")?;
+                api.require(Feature::Branding, "activation_text")?;
                 check(&text).map_err(|problem| ApiError::field("activation_text", problem))?;
                 after.text = Some(text.replace("\r\n", "\n"));
             }

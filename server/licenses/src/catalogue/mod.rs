@@ -5,6 +5,8 @@ pub mod customers;
 pub(crate) mod entitlement_edits;
 pub mod entitlements;
 pub mod license_status;
+mod plan_change;
+pub mod plan_fields;
 pub mod plan_terms;
 pub mod plan_units;
 pub mod plans;

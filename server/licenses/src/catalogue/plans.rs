@@ -2,15 +2,16 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::activation::{ActivationTerms, SetPlan};
-use licensing::catalogue::{CreatePlan, Entitlements, OfflineMode, Plan as Row, TokenLimits, UpdatePlan};
+use licensing::activation::ActivationTerms;
+use licensing::catalogue::{
+    CreatePlan, Entitlements, Plan as Row, PlanSetting, PlanSettings, PutPlan, TokenLimits, UpdatePlan,
+};
 use licensing::command::Command;
 use licensing::id::{PlanId, ProductId};
 use licensing::ledger::Ledger;
 use licensing::loan::{DAYS_MAX, days_max};
 use licensing::outcome::Kind;
-use licensing::sharing::{SetPlanUnits, UnitTerms};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use licensing::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -29,11 +30,12 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::entitlement_edits::{Edits, check_confirmed, merged, with_borrow_days};
 use super::entitlements::{EntitlementsBody, check_field};
-use super::plan_terms::{Holder, OfflineModeName, Terms, TermsChange};
-use super::plan_units::{ByName, NewCountedFeature, PlanUnit, PlanUnits, UnitsChange};
+use super::plan_fields::{PlanFields, ShownSettings};
+use super::plan_terms::{Holder, OfflineModeName, Terms};
+use super::plan_units::{ByName, NewCountedFeature, PlanUnit, UnitsChange};
 use super::products::product_id;
-use super::seat_kind::{ActivationSettings, SeatKind, SeatKindChange, TRIAL_MACHINES};
-use crate::{request_with_seat_kind, request_with_terms};
+use super::seat_kind::SeatKind;
+use crate::{plan_fields, plan_request};
 
 /// The maximum number of attempts for a change without a version, when a plan or license is changed concurrently.
 pub(crate) const TRIES_MAX: usize = 4;
@@ -53,11 +55,7 @@ pub(crate) struct Plan {
     #[serde(flatten)]
     terms: Terms,
     #[serde(flatten)]
-    units: PlanUnits,
-    /// The kind of its seats.
-    seat: SeatKind,
-    /// The settings of activations; `null` for floating seats.
-    activation: Option<ActivationSettings>,
+    settings: ShownSettings,
     /// The longest loan in days, from the entitlement `usher.borrow_days`; 0 if seats cannot be borrowed.
     borrow_days: u64,
     created_at: Timestamp,
@@ -77,9 +75,7 @@ impl Plan {
             code: plan.code.to_string(),
             name: plan.name.to_string(),
             terms: Terms::of(&plan.terms),
-            units: ledger.unit_terms(plan.id).map(PlanUnits::of).unwrap_or_default(),
-            seat: SeatKind::of(ledger, plan.id),
-            activation: ledger.activation_terms(plan.id).map(ActivationSettings::of),
+            settings: ShownSettings::of(ledger.plan_settings(plan.id)),
             borrow_days: days_max(&plan.terms.entitlements),
             created_at: Timestamp(plan.created_at),
             version: plan.version,
@@ -87,7 +83,7 @@ impl Plan {
     }
 }
 
-request_with_seat_kind! {
+plan_fields!(plan_request {
     /// A plan to create. Product, code and name are required; everything else has a default.
     pub(crate) struct NewPlan {
         /// The product's id or code.
@@ -98,9 +94,9 @@ request_with_seat_kind! {
         #[schema(maximum = 365)]
         borrow_days: Option<u64>,
     }
-}
+});
 
-request_with_seat_kind! {
+plan_fields!(plan_request {
     /// Changes to a plan. Missing members are not changed. New terms apply to live sessions from their next heartbeat.
     pub(crate) struct PlanChange {
         /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
@@ -120,7 +116,7 @@ request_with_seat_kind! {
         #[serde(default)]
         confirm_large_entitlements: bool,
     }
-}
+});
 
 /// Filters for the list of plans.
 #[derive(Deserialize, IntoParams)]
@@ -321,23 +317,17 @@ pub(crate) async fn create_plan(
     request: Json<NewPlan>,
 ) -> Result<Resource<Plan>, ApiError> {
     let id = PlanId::from_bytes(caller.derive(&api, "id"));
-    let mut terms = request.value.terms().make();
+    let (fields, none) = (request.value.fields(), PlanSettings::default());
+    let settings = fields.settings(&request.value.units(), &none)?;
+    let mut terms = fields.new_terms(&settings);
     check_field(&terms.entitlements, &Entitlements::new())?;
-    let activation = request.value.seat_kind().apply(None)?;
-    if activation.is_some_and(|activation| activation.trial.is_some()) {
-        terms.seats = request.value.seats.unwrap_or(TRIAL_MACHINES);
-    }
-    terms.entitlements = with_borrow_days(terms.entitlements, checked_days(request.value.borrow_days, activation)?);
-    let units = request.value.units().apply(&UnitTerms::default());
-    check_units(&api, &units, activation)?;
-    if !units.units.is_empty() && request.value.offline.is_none() {
-        terms.offline = OfflineMode::Strict;
-    }
+    let days = checked_days(request.value.borrow_days, settings.activation)?;
+    terms.entitlements = with_borrow_days(terms.entitlements, days);
     let new = request.value;
     api.cluster().barrier().await?;
     let product = api.cluster().ledger(|ledger| product_id(ledger, &new.product));
     let product = product.ok_or_else(|| ApiError::field("product", "no product has this id or code"))?;
-    check_activation(&api, product, None, activation)?;
+    let settings = checked_changes(&api, product, &none, &settings)?;
     let create = CreatePlan {
         id,
         product,
@@ -345,18 +335,10 @@ pub(crate) async fn create_plan(
         name: new.name.into(),
         terms,
     };
-    let command = match activation {
-        None if units.units.is_empty() => Command::CreatePlan(create),
-        None => Command::SetPlanUnits(Box::new(SetPlanUnits {
-            plan: Write::Create(create),
-            units,
-        })),
-        Some(_) => Command::SetPlan(Box::new(SetPlan {
-            plan: Write::Create(create),
-            activation,
-        })),
-    };
-    caller.change(&api, &request.bytes, command).await?;
+    let plan = Write::Create(create);
+    caller
+        .change(&api, &request.bytes, PutPlan { plan, settings }.into())
+        .await?;
     Ok(shown(&api, id)?.created(&format!("/plans/{id}")))
 }
 
@@ -411,56 +393,32 @@ pub(crate) async fn change_plan(
 /// The command with the complete new terms. Without a version from the caller, it applies only to the version that was
 /// read.
 fn update_of(api: &Api, id: PlanId, request: &PlanChange, if_version: Option<u32>) -> Result<Command, ApiError> {
-    let read = |ledger: &Ledger| Some((ledger.plan(id)?.clone(), ledger.activation_terms(id).copied()));
+    let read = |ledger: &Ledger| Some((ledger.plan(id)?.clone(), ledger.plan_settings(id).clone()));
     let (plan, before) = api.cluster().ledger(read).ok_or_else(|| not_found(Kind::Plan))?;
-    let (change, kind) = (request.terms(), request.seat_kind());
-    let activation = kind.apply(before)?;
-    check_activation(api, plan.product, before, activation)?;
-    let units_before = api
-        .cluster()
-        .ledger(|ledger| ledger.unit_terms(id).cloned())
-        .unwrap_or_default();
-    let units = request.units().apply(&units_before);
-    check_units(api, &units, activation)?;
+    let fields = request.fields();
+    let after = fields.settings(&request.units(), &before)?;
+    let settings = checked_changes(api, plan.product, &before, &after)?;
     let edits = Edits {
-        all: change.entitlements.as_ref(),
+        all: fields.entitlements.as_ref(),
         set: request.set_entitlements.as_ref(),
         remove: &request.remove_entitlements,
     };
-    let mut terms = change.apply(plan.terms.clone());
-    let days = checked_days(request.borrow_days, activation)?;
+    let mut terms = fields.terms(plan.terms.clone());
+    let days = checked_days(request.borrow_days, after.activation)?;
     terms.entitlements = with_borrow_days(edits.apply(&plan.terms.entitlements)?, days);
     let outgrowing = api
         .cluster()
         .ledger(|ledger| outgrowing(ledger, &plan, &terms.entitlements));
     check_confirmed(api, outgrowing, request.confirm_large_entitlements)?;
-    let changes_terms = change != TermsChange::default() || terms != plan.terms;
+    let changes_terms = fields.has_terms() || terms != plan.terms;
     let update = UpdatePlan {
         id,
-        if_version: if_version
-            .or((changes_terms || activation != before || units != units_before).then_some(plan.version)),
+        if_version: if_version.or((changes_terms || !settings.is_empty()).then_some(plan.version)),
         name: request.name.clone().map(Into::into),
         terms: changes_terms.then_some(terms),
     };
-    Ok(if units != units_before {
-        if activation != before {
-            return Err(ApiError::field(
-                "seat",
-                "change the kind of seat and the units one after the other",
-            ));
-        }
-        Command::SetPlanUnits(Box::new(SetPlanUnits {
-            plan: Write::Update(update),
-            units,
-        }))
-    } else if activation == before {
-        Command::UpdatePlan(update)
-    } else {
-        Command::SetPlan(Box::new(SetPlan {
-            plan: Write::Update(update),
-            activation,
-        }))
-    })
+    let plan = Write::Update(update);
+    Ok(PutPlan { plan, settings }.into())
 }
 
 /// The number of a plan's licenses that fit the small token, and would not with these entitlements.
@@ -501,27 +459,25 @@ fn checked_days(days: Option<u64>, activation: Option<ActivationTerms>) -> Resul
     }
 }
 
-/// Rejects invalid units, units with activations, and units before the upgrade is finished.
-fn check_units(api: &Api, units: &UnitTerms, activation: Option<ActivationTerms>) -> Result<(), ApiError> {
-    units.validate()?;
-    match activation {
-        _ if units.units.is_empty() => Ok(()),
-        Some(_) => Err(Ledger::units_with_activations().into()),
-        None => api.require_version(ClusterVersion::V3, "units"),
-    }
-}
-
-/// Rejects activations before the upgrade is finished, and new endless permits without their certificate.
-fn check_activation(
+/// The settings that change. Rejects those that wait for the upgrade, and new endless permits without their certificate.
+fn checked_changes(
     api: &Api,
     product: ProductId,
-    before: Option<ActivationTerms>,
-    after: Option<ActivationTerms>,
-) -> Result<(), ApiError> {
-    let is_endless = |terms: Option<ActivationTerms>| terms.is_some_and(|terms| terms.offline_for.is_none());
-    if after.is_some() {
-        api.require_version(ClusterVersion::V3, "seat")?;
+    before: &PlanSettings,
+    after: &PlanSettings,
+) -> Result<Vec<PlanSetting>, ApiError> {
+    let changes = after.changes_from(before);
+    for setting in &changes {
+        let is_kind = matches!(setting, PlanSetting::Activation(_));
+        api.require(setting.needs(), if is_kind { "seat" } else { setting.name() })?;
     }
+    if changes.len() > 1 && !api.cluster().ledger(|ledger| ledger.supports(Feature::SettingLists)) {
+        return Err(ApiError::field(
+            "seat",
+            "change the kind of seat and the units one after the other",
+        ));
+    }
+    let is_endless = |settings: &PlanSettings| settings.activation.is_some_and(|terms| terms.offline_for.is_none());
     let code = api
         .cluster()
         .ledger(|ledger| Some(ledger.product(product)?.code.clone()));
@@ -532,6 +488,6 @@ fn check_activation(
                 "forever needs an endless certificate for {code}: see `usher key install-endless --help`; or give a duration"
             ),
         )),
-        None => Ok(()),
+        None => Ok(changes),
     }
 }

@@ -233,8 +233,6 @@ impl<'a> Builder<'a> {
 }
 
 fn creates(command: &Command) -> bool {
-    match command {
-        Command::SetLicense(set) => matches!(set.license, Write::Create(_)),
-        other => matches!(other, Command::CreateCustomer(_) | Command::CreateLicense(_)),
-    }
+    let license = command.license_write().map(|put| put.license);
+    matches!(command, Command::CreateCustomer(_)) || matches!(license, Some(Write::Create(_)))
 }

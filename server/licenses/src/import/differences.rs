@@ -1,13 +1,13 @@
 //! Compares rows with the stored customers and licenses, and makes the commands that apply the differences.
 
 use licensing::catalogue::{
-    self, Dates, Entitlements, LicenseStatus, SetLicense, TokenLimits, UpdateCustomer, UpdateLicense,
+    self, Dates, Entitlements, LicenseStatus, PutLicense, TokenLimits, UpdateCustomer, UpdateLicense,
 };
 use licensing::command::Command;
 use licensing::id::{PlanId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use licensing::write::Write;
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
@@ -243,9 +243,7 @@ impl<'a> Comparison<'a> {
         let dates = self.dates();
         if dates != self.ledger.dates(stored.id) {
             let license = Write::Update(update);
-            self.result
-                .commands
-                .push(Command::SetLicense(Box::new(SetLicense { license, dates })));
+            self.result.commands.push(PutLicense::with_dates(license, dates).into());
         } else if update != unchanged {
             self.result.commands.push(Command::UpdateLicense(update));
         }
@@ -264,7 +262,7 @@ impl<'a> Comparison<'a> {
         let (terms, mut dates) = (&self.license.terms, self.ledger.dates(self.stored.id));
         let obstacle = match self.ledger.site() {
             Some(_) => Some("the grant sets the dates of a site"),
-            None => (!self.ledger.has_reached(ClusterVersion::V3)).then_some("the upgrade is not finished"),
+            None => (!self.ledger.supports(Feature::LicenseDates)).then_some("the upgrade is not finished"),
         };
         if let Some(late) = terms.late.filter(|late| *late != dates.late)
             && self.differs(Field::Late, [dates.late, late].map(duration), obstacle)

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use licensing::catalogue::{CreateLicense, Dates, SetLicense, Term};
+use licensing::catalogue::{CreateLicense, Dates, PutLicense, Term};
 use licensing::command::Command;
 use licensing::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::site::POOLS_MAX;
 use licensing::time::At;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use licensing::write::Write;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
@@ -102,16 +102,16 @@ impl NewLicenses {
             return Command::CreateLicense(create);
         }
         let license = Write::Create(create);
-        Command::SetLicense(Box::new(SetLicense { license, dates }))
+        PutLicense::with_dates(license, dates).into()
     }
 
     fn check_key(&mut self, ledger: &Ledger, License { row, terms, .. }: &License<'_>, create: &CreateLicense) {
         // Earlier nodes refuse such keys, so the customer would be locked out by some nodes.
         let needed = terms.key.as_ref().map(|key| match key.reveal().len() {
-            ..=EARLIER_KEY_CHARS_MAX => ClusterVersion::V2,
-            _ => ClusterVersion::V3,
+            ..=EARLIER_KEY_CHARS_MAX => Feature::ImportedKeys,
+            _ => Feature::LongKeys,
         });
-        if needed.is_some_and(|version| !ledger.has_reached(version)) {
+        if needed.is_some_and(|feature| !ledger.supports(feature)) {
             row.refuse(Field::Key, AFTER_UPGRADE);
         }
         let stored = ledger.license_by_key(&create.key).filter(|other| other.id != create.id);
@@ -180,7 +180,7 @@ fn check_dates(ledger: &Ledger, license: &License<'_>, dates: Dates) {
     let Some(field) = fields.find(|field| dates != Dates::default() && license.row.get(*field).is_some()) else {
         return;
     };
-    if !ledger.has_reached(ClusterVersion::V3) {
+    if !ledger.supports(Feature::LicenseDates) {
         license.row.refuse(field, AFTER_UPGRADE);
     } else if ledger.site().is_some() {
         license

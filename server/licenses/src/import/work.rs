@@ -90,14 +90,11 @@ async fn propose(api: &Api, caller: &Caller, (row, command): &Step) -> Result<()
             .filter(|known| known.key == create.key)
             .map(|_| ())
     };
-    let exists = |ledger: &Ledger| match command {
-        Command::CreateCustomer(create) => ledger.customer(create.id).map(|_| ()),
-        Command::CreateLicense(create) => is_created(ledger, create),
-        Command::SetLicense(set) => match &set.license {
-            Write::Create(create) => is_created(ledger, create),
-            Write::Update(_) => None,
-        },
-        Command::SuspendLicense { license, .. } => {
+    let license = command.license_write().map(|put| put.license);
+    let exists = |ledger: &Ledger| match (command, &license) {
+        (Command::CreateCustomer(create), _) => ledger.customer(create.id).map(|_| ()),
+        (_, Some(Write::Create(create))) => is_created(ledger, create),
+        (Command::SuspendLicense { license, .. }, _) => {
             let stored = ledger.license(*license);
             stored
                 .filter(|stored| stored.status != LicenseStatus::Active)

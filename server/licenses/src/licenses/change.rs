@@ -1,7 +1,7 @@
 //! Changes to licenses.
 
 use axum::extract::State;
-use licensing::catalogue::{Dates, SetLicense, TokenLimits, UpdateLicense};
+use licensing::catalogue::{Dates, PutLicense, TokenLimits, UpdateLicense};
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
@@ -20,7 +20,7 @@ use usher_api::http::text::{EntitlementName, Handle};
 use usher_api::http::time::{Timestamp, end};
 use utoipa::ToSchema;
 
-use super::dates::require_version;
+use super::dates::require_dates;
 use super::view::{License, named, shown};
 use crate::catalogue::entitlement_edits::{Edits, check_confirmed, merged};
 use crate::catalogue::entitlements::EntitlementsBody;
@@ -153,7 +153,7 @@ impl LicenseChange {
         if dates == before {
             return Ok((Command::UpdateLicense(update), has_read));
         }
-        require_version(api, dates)?;
+        require_dates(api, dates)?;
         if dates.late > before.late && api.cluster().ledger(|ledger| api.renews(ledger, &license)) {
             return Err(ApiError::field(
                 "late_seconds",
@@ -161,7 +161,7 @@ impl LicenseChange {
             ));
         }
         let license = Write::Update(update);
-        Ok((Command::SetLicense(Box::new(SetLicense { license, dates })), has_read))
+        Ok((PutLicense::with_dates(license, dates).into(), has_read))
     }
 }
 

@@ -97,6 +97,7 @@ impl Column for LicenseColumn {
             | Change::Row(
                 RowKey::License(id)
                 | RowKey::LicenseDates(id)
+                | RowKey::SettingsOfLicense(id)
                 | RowKey::ExtraSeats(id)
                 | RowKey::PreviousKey(id)
                 | RowKey::Activation(id, _)

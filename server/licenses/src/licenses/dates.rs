@@ -1,10 +1,10 @@
 //! The term, the late period and the end of updates of a license, in requests and responses.
 
-use licensing::catalogue::{CreateLicense, Dates, License, SetLicense, Term};
+use licensing::catalogue::{CreateLicense, Dates, License, PutLicense, Term};
 use licensing::command::Command;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use licensing::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -106,16 +106,13 @@ impl NewDates {
         if dates == Dates::default() {
             return Ok(Command::CreateLicense(create));
         }
-        require_version(api, dates)?;
-        Ok(Command::SetLicense(Box::new(SetLicense {
-            license: Write::Create(create),
-            dates,
-        })))
+        require_dates(api, dates)?;
+        Ok(PutLicense::with_dates(Write::Create(create), dates).into())
     }
 }
 
 /// Rejects dates before the upgrade is finished.
-pub(super) fn require_version(api: &Api, dates: Dates) -> Result<(), ApiError> {
+pub(super) fn require_dates(api: &Api, dates: Dates) -> Result<(), ApiError> {
     let field = match dates {
         Dates { term: Some(_), .. } => "term_from",
         Dates {
@@ -123,5 +120,5 @@ pub(super) fn require_version(api: &Api, dates: Dates) -> Result<(), ApiError> {
         } => "updates_until",
         _ => "late_seconds",
     };
-    api.require_version(ClusterVersion::V3, field)
+    api.require(Feature::LicenseDates, field)
 }

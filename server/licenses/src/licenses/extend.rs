@@ -5,7 +5,7 @@ use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -55,7 +55,7 @@ pub(crate) async fn extend_license(
             "missing; give a date, null for no end, or `by`",
         )),
         (Edit::Keep, Some(by)) => {
-            api.require_version(ClusterVersion::V3, "by")?;
+            api.require(Feature::Renewals, "by")?;
             Ok((api.cluster().ledger(|ledger| renewal(ledger, license, by))?, true))
         }
         (_, Some(_)) => Err(ApiError::field("by", "give this or `expires_at`, not both")),

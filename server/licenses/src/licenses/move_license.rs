@@ -5,7 +5,7 @@ use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -43,7 +43,7 @@ pub(crate) async fn move_license(
     request: Json<LicenseMove>,
 ) -> Result<Resource<License>, ApiError> {
     let id = named(&api, &caller, &text).await?;
-    api.require_version(ClusterVersion::V3, "customer")?;
+    api.require(Feature::LicenseMoves, "customer")?;
     let read = |ledger: &Ledger| Ok((command(&api, ledger, id, &request.value.customer)?, true));
     apply_to_current(&api, caller, &request.bytes, id, || api.cluster().ledger(read)).await
 }

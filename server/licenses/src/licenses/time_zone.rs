@@ -4,7 +4,7 @@ use axum::extract::State;
 use jiff::tz::TimeZone;
 use licensing::id::Seq;
 use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -69,7 +69,7 @@ pub(crate) async fn set_time_zone(
         name: name(&zone.ok_or_else(|| ApiError::field("time_zone", unknown))?),
         version: version + 1,
     };
-    api.require_version(ClusterVersion::V3, "time_zone")?;
+    api.require(Feature::TimeZone, "time_zone")?;
     let mut transaction = Transaction::default();
     transaction
         .put(ONLY, expected(seen, version, revision), &new)

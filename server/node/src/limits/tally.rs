@@ -13,7 +13,7 @@ use licensing::history::Refusal;
 use licensing::id::{CustomerId, DocumentId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::time::{At, Hour};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use raft::{Cluster, ProposeError};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -237,7 +237,7 @@ impl Tally {
     async fn store(&self, worker: &Worker) -> Result<(), CommitError> {
         let kept = worker.cluster.ledger(days_kept);
         self.unstored().retain(|(day, _), _| *day >= kept.start);
-        if !worker.cluster.ledger(|ledger| ledger.has_reached(ClusterVersion::V3)) {
+        if !worker.cluster.ledger(|ledger| ledger.supports(Feature::StoredRefusals)) {
             return Ok(());
         }
         while self.store_some(worker).await? {}

@@ -5,8 +5,6 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, Notify, watch};
@@ -18,6 +16,8 @@ use super::seal_key::SealKey;
 use super::sealer::{Passphrase, Sealer};
 use crate::config::{ApiUrl, Config};
 use crate::keys::{KeyFile, Keys, TOKEN_FILE};
+
+use licensing::version::Feature;
 
 /// How often a seal key is read, or tried again after a failure.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -199,7 +199,7 @@ impl Keeper {
         let ((keys, cluster), seal_key) = (self.running()?, self.wanted());
         // The first release cannot read a sealed file, and the node must be able to return to it.
         ensure!(
-            self.recorded() != SealKey::Off || cluster.ledger(Ledger::cluster_version) > ClusterVersion::V1,
+            self.recorded() != SealKey::Off || cluster.ledger(|ledger| ledger.supports(Feature::Sealing)),
             "sealing is available after the upgrade is finished"
         );
         let (key, data) = (sealer.new_key(&seal_key).await?, self.data.clone());

@@ -6,7 +6,7 @@ use licensing::catalogue::{License, LicenseStatus};
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Hour, Span};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::outbox::Worker;
 
@@ -30,7 +30,7 @@ const LICENSES_PER_LOCK: usize = 1_000;
 pub async fn run((worker, is_manual): (Worker, IsManual)) {
     let wanted = |ledger: &Ledger| {
         let template = Template::of(ledger, Kind::Ending);
-        let is_on = !template.disabled && ledger.has_reached(ClusterVersion::V3);
+        let is_on = !template.disabled && ledger.supports(Feature::LicenseMails);
         (is_on && has_room_for_bulk(ledger)).then(|| (Hour::of(ledger.at()), template.version))
     };
     let (mut done, mut after) = (None, None);

@@ -4,7 +4,7 @@ use licensing::document::Collection;
 use licensing::id::{DocumentId, Seq};
 use licensing::ledger::Ledger;
 use licensing::time::At;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::http::time::Timestamp;
 use usher_node::documents::{self, Document, ONLY, Stored, Transaction};
@@ -45,7 +45,7 @@ impl Health {
 
     /// Whether the settings wait for their test.
     pub(crate) fn is_untested(ledger: &Ledger) -> bool {
-        ledger.has_reached(ClusterVersion::V3) && Settings::active(ledger).is_some() && Self::current(ledger).is_none()
+        ledger.supports(Feature::MailHealth) && Settings::active(ledger).is_some() && Self::current(ledger).is_none()
     }
 
     pub(crate) fn fault(ledger: &Ledger) -> Option<Fault> {

@@ -1,8 +1,9 @@
 //! The kinds of mail, with their default wording.
 
-use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
+
+use licensing::version::Feature;
 
 /// The kind of a mail.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -99,15 +100,14 @@ impl Kind {
         )
     }
 
-    /// The cluster version that it needs, if that is later than the outbox's.
-    pub(crate) const fn since(self) -> Option<ClusterVersion> {
+    /// The feature that it needs, if that is later than the outbox.
+    pub(crate) const fn needs(self) -> Option<Feature> {
         match self {
-            Self::Ending
-            | Self::SignIn
-            | Self::PurchaseFailed
-            | Self::SeatsAdded
-            | Self::UpdatesEnding
-            | Self::UpdatesRenewed => Some(ClusterVersion::V3),
+            Self::Ending => Some(Feature::LicenseMails),
+            Self::SignIn => Some(Feature::SignInLinks),
+            Self::PurchaseFailed | Self::SeatsAdded | Self::UpdatesEnding | Self::UpdatesRenewed => {
+                Some(Feature::OneTimePurchases)
+            }
             _ => None,
         }
     }

@@ -110,7 +110,7 @@ pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool
 /// Adds the mail that a purchase gives no license, once for each `purchase`. It needs cluster version 3.
 pub fn queue_failed_purchase(ledger: &Ledger, transaction: &mut Transaction, customer: CustomerId, purchase: &str) {
     let kind = Kind::PurchaseFailed;
-    if kind.since().is_none_or(|version| ledger.has_reached(version)) {
+    if kind.needs().is_none_or(|feature| ledger.supports(feature)) {
         let message = Message {
             customer: Some(customer),
             ..Message::new(kind, recipient(ledger, customer), "/buy", ledger.at())

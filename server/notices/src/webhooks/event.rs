@@ -1,7 +1,7 @@
 //! Events.
 
 use licensing::id::encode_base32;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use usher_node::documents;
@@ -71,11 +71,11 @@ pub enum EventType {
 }
 
 impl EventType {
-    /// The first cluster version whose leaders can read an endpoint with this type.
-    pub const fn since(self) -> ClusterVersion {
+    /// What a leader needs to read an endpoint with this type.
+    pub const fn needs(self) -> Feature {
         match self {
-            Self::ActivationCreated | Self::ActivationEnded | Self::LicenseUnitLimitReached => ClusterVersion::V3,
-            _ => ClusterVersion::V2,
+            Self::ActivationCreated | Self::ActivationEnded | Self::LicenseUnitLimitReached => Feature::SeatEvents,
+            _ => Feature::Documents,
         }
     }
 }

@@ -32,7 +32,9 @@ pub(super) async fn changed_licenses(worker: &Worker, leaf: &LeafV1) -> Vec<Lice
         AuditEvent::Changed {
             command: command @ Command::SetPlanUnits(set),
         } => {
-            let old = earlier(worker, set.id(), leaf.index, amounts).await.unwrap_or_default();
+            let old = earlier(worker, set.plan.id(), leaf.index, amounts)
+                .await
+                .unwrap_or_default();
             let new = amounts(command).unwrap_or_default();
             let is_changed = |ledger: &Ledger, license: &License| {
                 let own = ledger.current_units(license.id).own;
@@ -41,7 +43,7 @@ pub(super) async fn changed_licenses(worker: &Worker, leaf: &LeafV1) -> Vec<Lice
                     .chain(new.keys())
                     .any(|name| of(&old, name) != of(&new, name))
             };
-            licenses(worker, set.id(), leaf, is_changed).await
+            licenses(worker, set.plan.id(), leaf, is_changed).await
         }
         _ => Vec::new(),
     }

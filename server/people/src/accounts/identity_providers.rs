@@ -12,7 +12,7 @@ use licensing::outcome::Kind;
 use licensing::people::{
     CreateIdentityProvider, IdentityProvider as Row, ProviderKind, ProviderTerms, SetProvider, UpdateIdentityProvider,
 };
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use licensing::write::Write;
 use pasted::name;
 use serde::{Deserialize, Serialize};
@@ -340,7 +340,7 @@ fn protocol(api: &Api, new: &NewIdentityProvider) -> Result<ProviderKind, ApiErr
     match (new.trust_email, new.kind) {
         (false, kind) => Ok(kind.into()),
         (true, IdentityProviderKind::Oidc) => {
-            api.require_version(ClusterVersion::V2, "trust_email")?;
+            api.require(Feature::TrustedEmail, "trust_email")?;
             Ok(ProviderKind::OidcWithTrustedEmail)
         }
         (true, _) => Err(ApiError::field("trust_email", "only for the kind `oidc`")),
@@ -419,7 +419,7 @@ pub(crate) async fn create_identity_provider(
         } else {
             "groups_claim"
         };
-        api.require_version(ClusterVersion::V3, field)?;
+        api.require(Feature::ProviderSettings, field)?;
         api.cluster().barrier().await?;
         Command::SetProvider(Box::new(SetProvider {
             provider: Write::Create(create),
@@ -485,7 +485,7 @@ pub(crate) async fn change_identity_provider(
     let groups_claim = edited(&mut change.groups_claim, claim.clone());
     let command = match change.trust_email.filter(|wanted| *wanted != is_trusted) {
         trust_email if groups_claim != claim => {
-            api.require_version(ClusterVersion::V3, "groups_claim")?;
+            api.require(Feature::ProviderSettings, "groups_claim")?;
             Command::SetProvider(Box::new(SetProvider {
                 provider: Write::Update(update),
                 trust_email,

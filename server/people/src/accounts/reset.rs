@@ -13,7 +13,7 @@ use licensing::id::{ApiTokenId, PersonId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::people::{NO_PASSWORD, Person, UpdatePerson};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use usher_api::auth::caller::has_ended;
 use usher_api::auth::steps::Steps;
 use usher_api::http::code::Code;
@@ -89,7 +89,7 @@ async fn remove_credentials(steps: &Steps<'_>, person: PersonId, version: u32) -
         Resets::add(ledger, &mut transaction, person);
         Confirmed::forget(ledger, &mut transaction, person);
         transaction.audit("reset_access", Some(&person.to_string()));
-        ledger.has_reached(ClusterVersion::V2).then(|| transaction.command())
+        ledger.supports(Feature::EndedUserTokens).then(|| transaction.command())
     });
     if let Some(command) = documents {
         step(steps, "end user tokens", command).await?;

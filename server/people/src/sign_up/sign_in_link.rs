@@ -7,7 +7,7 @@ use licensing::id::PersonId;
 use licensing::ledger::Ledger;
 use licensing::people::Person;
 use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction};
 use usher_node::keyed_hash::LookupKey;
@@ -42,7 +42,7 @@ impl Document for SignInLink {
 
 impl SignInLink {
     pub(crate) fn is_offered(ledger: &Ledger) -> bool {
-        can_send(ledger) && ledger.has_reached(ClusterVersion::V3)
+        can_send(ledger) && ledger.supports(Feature::SignInLinks)
     }
 
     /// The link and its mail. The transaction is empty if the address gets none.

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, Topic};
-use licensing::catalogue::Entitlements;
+use licensing::catalogue::{Entitlements, PlanSettings};
 use licensing::command::Command;
 use licensing::sharing::{Counting, UnitChange, UnitTerms};
 use licensing::time::At;
@@ -18,6 +18,7 @@ use usher_api::auth::role::RoleName;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::entitlements::EntitlementsBody;
+use usher_licenses::catalogue::plan_fields::ShownSettings;
 use usher_licenses::catalogue::plan_terms::Terms;
 use usher_licenses::catalogue::seat_kind::ActivationSettings;
 use usher_licenses::licenses::view::ExtraSeats;
@@ -63,6 +64,7 @@ pub(super) fn of_edit(command: &Command) -> Vec<Change> {
             | Command::SetPlan(_)
             | Command::SetLicense(_)
             | Command::SetPlanUnits(_)
+            | Command::PutPlan(_)
             | Command::ChangeUnits(_)
             | Command::SetProvider(_)
     );
@@ -144,6 +146,11 @@ fn fields(command: &Command) -> Map<String, Value> {
             ),
         ],
         Command::SetPlanUnits(set) => return unit_fields(&set.units),
+        Command::PutPlan(put) => {
+            let mut fields = object(&ShownSettings::of(&PlanSettings::default().with(&put.settings)));
+            fields.retain(|name, _| put.settings.iter().any(|setting| setting.name() == name));
+            return fields;
+        }
         Command::ChangeUnits(change) => {
             let UnitChange::Own(amounts) = &change.change else {
                 return Map::new();

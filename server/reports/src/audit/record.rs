@@ -7,7 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafError, LeafV1, Topic};
 use licensing::catalogue::OldKey;
-use licensing::command::Command;
+use licensing::command::{About, Command};
 use licensing::history::SetRetention;
 use licensing::id::{ActivationNo, LicenseId};
 use licensing::people::{AllowUserToken, UserTokenStep};
@@ -329,84 +329,23 @@ pub(super) fn action(command: &Command) -> &str {
 
 /// The id of the object that was changed.
 pub(super) fn subject(command: &Command) -> Option<String> {
-    Some(match command {
-        Command::CreateProduct(create) => create.id.to_string(),
-        Command::UpdateProduct(update) => update.id.to_string(),
-        Command::CreatePlan(create) => create.id.to_string(),
-        Command::UpdatePlan(update) => update.id.to_string(),
-        Command::CreateCustomer(create) => create.id.to_string(),
-        Command::UpdateCustomer(update) => update.id.to_string(),
-        Command::CreateLicense(create) => create.id.to_string(),
-        Command::UpdateLicense(update) => update.id.to_string(),
-        Command::SetExtraSeats { extra, .. } => extra.license.to_string(),
-        Command::ReplaceKey(replace) => replace.license.to_string(),
-        Command::SuspendLicense { license, .. }
-        | Command::ReinstateLicense { license }
-        | Command::EndExtraSeats { license }
-        | Command::EndPreviousKey { license }
-        | Command::RevokeLicense { license, .. }
-        | Command::ExtendLicense { license, .. }
-        | Command::RenewLicense { license, .. }
-        | Command::MoveLicense { license, .. }
-        | Command::SetRules { license, .. }
-        | Command::ExtendTrial { license, .. }
-        | Command::AssignSeat { license, .. }
-        | Command::UnassignSeat { license, .. } => license.to_string(),
-        Command::FoundCluster { cluster, .. } => cluster.to_string(),
-        Command::CreateJoinToken { id, .. } => id.to_string(),
-        Command::AdmitNode { token, .. } => token.to_string(),
-        Command::UpdateNode { node, .. } | Command::RemoveNode { node } => node.to_string(),
-        Command::CreateApiToken { id, .. } | Command::RevokeApiToken { id } | Command::IssueApiToken { id, .. } => {
-            id.to_string()
-        }
-        Command::CreatePerson(create) => create.id.to_string(),
-        Command::UpdatePerson(update) => update.id.to_string(),
-        Command::RemovePerson { id, .. } => id.to_string(),
-        Command::CreateInvitation { person, .. } => return person.map(|id| id.to_string()),
-        Command::AcceptInvitation(accept) => accept.person.to_string(),
-        Command::SetPassword { person, .. }
-        | Command::SetTotp { person, .. }
-        | Command::SignOutEverywhere { person }
-        | Command::UnlinkIdentities { person, .. } => person.to_string(),
-        Command::SignIn(sign_in) => sign_in.login.to_string(),
-        Command::SignOut { login } => login.to_string(),
-        Command::CreateIdentityProvider(create) => create.id.to_string(),
-        Command::UpdateIdentityProvider(update) | Command::UpdateProviderTrust { update, .. } => update.id.to_string(),
-        Command::RemoveIdentityProvider { id, .. } => id.to_string(),
-        Command::SignInByProvider(sign_in) => sign_in.login.to_string(),
-        Command::AllowUserToken(allow) => allow.person.to_string(),
-        Command::WriteDocuments(write) => write.note.as_ref()?.subject.as_deref()?.to_owned(),
-        Command::InstallGrant(grant) => format!("serial {}", grant.serial),
-        Command::Borrow(borrow) => borrow.license.to_string(),
-        Command::SetPlan(set) => set.id().to_string(),
-        Command::SetLicense(set) => set.id().to_string(),
-        Command::SetPlanUnits(set) => set.id().to_string(),
-        Command::SetProvider(set) => set.id().to_string(),
-        Command::ChangeUnits(change) => change.license.to_string(),
-        Command::Tick
-        | Command::CheckPermit(_)
-        | Command::EndActivation(_)
-        | Command::InstallGrantWith(_)
-        | Command::KeepTicket { .. }
-        | Command::LeaveQueue { .. }
-        | Command::RestartTurns
-        | Command::BorrowWith(_)
-        | Command::InstallGrantWithUnits(_)
-        | Command::EndLoan { .. }
-        | Command::Acquire(_)
-        | Command::AcquireByUser(_)
-        | Command::AcquireByAddress(_)
-        | Command::AcquireWith(_)
-        | Command::Heartbeat { .. }
-        | Command::Release { .. }
-        | Command::RevokeSession { .. }
-        | Command::StepClock { .. }
-        | Command::NoteUse { .. }
-        | Command::RaiseClusterVersion { .. }
-        | Command::BeginEpoch { .. }
-        | Command::BeginEpochFrom(_)
-        | Command::SetBranding(_)
-        | Command::SetRetention(_) => return None,
+    if let Command::WriteDocuments(write) = command {
+        return write.note.as_ref()?.subject.as_deref().map(str::to_owned);
+    }
+    Some(match command.about() {
+        About::Nothing => return None,
+        About::Product(id) => id.to_string(),
+        About::Plan(id) => id.to_string(),
+        About::Customer(id) => id.to_string(),
+        About::License(id) | About::Seat(id) | About::Activation(id) => id.to_string(),
+        About::Grant(serial) => format!("serial {serial}"),
+        About::Person(id) => id.to_string(),
+        About::Login(id) => id.to_string(),
+        About::Provider(id) => id.to_string(),
+        About::ApiToken(id) => id.to_string(),
+        About::Cluster(id) => id.to_string(),
+        About::JoinToken(id) => id.to_string(),
+        About::Node(id) => id.to_string(),
     })
 }
 

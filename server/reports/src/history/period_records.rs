@@ -95,7 +95,7 @@ mod tests {
     use licensing::time::At;
     use storage::MemoryDisk;
     use storage::checkpoint::Checkpoint;
-    use usher_licenses::catalogue::plan_terms::TermsChange;
+    use usher_licenses::catalogue::plan_fields::PlanFields;
 
     use super::*;
     use crate::history::license_history::live;
@@ -122,7 +122,7 @@ mod tests {
                 product,
                 code: "pro".into(),
                 name: "Pro".into(),
-                terms: TermsChange::default().make(),
+                terms: PlanFields::default().new_terms(&licensing::catalogue::PlanSettings::default()),
             }),
             Command::CreateCustomer(CreateCustomer {
                 id: customer,

@@ -7,8 +7,9 @@ use axum::extract::State;
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::loan::{Borrow, BorrowWith, DAYS_ENTITLEMENT};
+use licensing::loan::{Borrow, DAYS_ENTITLEMENT, PutLoan};
 use licensing::outcome::{Allowance, Outcome, Rejection};
+use licensing::seat::Detail;
 use licensing::sharing::Facts;
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
@@ -129,7 +130,11 @@ fn command(api: &Api, borrow: Borrow, request: &BorrowRequest) -> Command {
     let (license, named) = (borrow.license, request.named.clone().unwrap_or_default().0);
     let is_shared = |ledger: &Ledger| ledger.rules(license).is_some() || ledger.unit_terms_of(license).is_some();
     if named.is_empty() && request.project.is_none() && !api.cluster().ledger(is_shared) {
-        return Command::Borrow(Box::new(borrow));
+        return PutLoan {
+            borrow,
+            details: Vec::new(),
+        }
+        .into();
     }
     let facts = Facts {
         user: request.email.as_deref().and_then(fact),
@@ -143,7 +148,8 @@ fn command(api: &Api, borrow: Borrow, request: &BorrowRequest) -> Command {
         address: Some(Ipv6Addr::UNSPECIFIED.to_bits()),
         groups: Some(Vec::new()),
     };
-    Command::BorrowWith(Box::new(BorrowWith { borrow, named, facts }))
+    let details = vec![Detail::Use(named), Detail::Facts(Box::new(facts))];
+    PutLoan { borrow, details }.into()
 }
 
 /// The end of a loan in whole seconds, as in its token. A caller whose clock is slightly ahead gets the longest loan.

@@ -1,13 +1,10 @@
 //! A site's own grant: requesting, installing and showing it.
 
-use std::collections::BTreeMap;
-
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::command::Command;
 use licensing::ledger::Ledger;
-use licensing::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits};
-use licensing::version::ClusterVersion;
+use licensing::site::PutGrant;
 use serde::Serialize;
 use trust::{GrantClaims, SiteFileError, VerifyError};
 use usher_api::Api;
@@ -22,7 +19,7 @@ use utoipa::ToSchema;
 use super::file::{SiteFile, impossible, invalid};
 use super::pools::{Pool, pools, reductions};
 use crate::view::SiteGrant;
-use crate::{expiry, request, spare_seats, terms, units};
+use crate::{expiry, request, spare_seats, terms};
 
 /// The grant under which this cluster runs.
 #[derive(Serialize, ToSchema)]
@@ -109,35 +106,19 @@ pub(super) async fn install_grant(
     Ok(installed)
 }
 
-/// The oldest command that can install a grant.
 fn install(api: &Api, claims: &GrantClaims, file: &str) -> Result<Command, ApiError> {
-    let (mut licenses, mut units) = (Vec::new(), BTreeMap::new());
-    for license in &claims.licenses {
-        let granted = terms::from_claims(license, api.draw()).ok_or_else(|| invalid("a license has a malformed id"))?;
-        units.extend(
-            license
-                .units
-                .as_ref()
-                .map(|claims| (granted.id, units::from_claims(claims))),
-        );
-        licenses.push(granted);
+    let licenses = claims
+        .licenses
+        .iter()
+        .map(|license| terms::from_claims(license, api.draw()));
+    let licenses: Vec<_> = licenses
+        .collect::<Option<_>>()
+        .ok_or_else(|| invalid("a license has a malformed id"))?;
+    for license in &licenses {
+        api.require(license.settings.needs(), "file")?;
     }
-    let grant = InstallGrant {
-        serial: claims.serial,
-        file: file.into(),
-        licenses,
-    };
-    let extras: Vec<_> = claims.licenses.iter().filter_map(terms::extras).collect();
-    if extras.is_empty() && units.is_empty() {
-        return Ok(Command::InstallGrant(grant));
-    }
-    api.require_version(ClusterVersion::V3, "file")?;
-    let grant = InstallGrantWith { grant, extras };
-    Ok(if units.is_empty() {
-        Command::InstallGrantWith(Box::new(grant))
-    } else {
-        Command::InstallGrantWithUnits(Box::new(InstallGrantWithUnits { grant, units }))
-    })
+    let (serial, file) = (claims.serial, file.into());
+    Ok(PutGrant { serial, file, licenses }.into())
 }
 
 /// The claims of a valid grant under this cluster's root.

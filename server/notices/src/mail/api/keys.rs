@@ -7,7 +7,7 @@ use licensing::document::Collection;
 use licensing::id::{DocumentId, encode_base32};
 use licensing::ledger::Ledger;
 use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -101,7 +101,7 @@ pub(super) async fn mail_license_keys(
     if !(1..=KEYS_MAX).contains(&license_keys.len()) {
         return Err(ApiError::field("license_keys", "expected 1 to 100 keys"));
     }
-    api.require_version(ClusterVersion::V3, "license_keys")?;
+    api.require(Feature::LicenseMails, "license_keys")?;
     api.cluster().barrier().await?;
     require_server(&api)?;
     api.cluster()

@@ -112,8 +112,7 @@ fn shown(api: &Api, caller: &Caller, id: &str) -> Result<Resource<Mail>, ApiErro
 
 /// Nodes of an earlier release could not read a mail of a new kind.
 pub(super) fn require_kind(api: &Api, kind: Kind, field: &'static str) -> Result<(), ApiError> {
-    kind.since()
-        .map_or(Ok(()), |version| api.require_version(version, field))
+    kind.needs().map_or(Ok(()), |feature| api.require(feature, field))
 }
 
 pub(super) fn require_server(api: &Api) -> Result<(), ApiError> {

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use axum::extract::State;
 use axum::http::StatusCode;
 use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, ServerName};
 use serde::{Deserialize, Serialize};
@@ -185,7 +185,7 @@ impl NewSmtpServer {
         // A stored secret is never sent to another server, which could reveal it.
         let before = before.filter(|before| is_same_server(before, &settings));
         if let Some(oauth) = &self.oauth {
-            api.require_version(ClusterVersion::V3, "oauth")?;
+            api.require(Feature::MailOAuth, "oauth")?;
             let mailbox = self.username.as_deref().unwrap_or(&settings.from);
             settings.oauth = Some(oauth.application(api, mailbox, before.and_then(|before| before.oauth.as_ref()))?);
         } else if let Some(username) = self.username.as_deref() {

@@ -9,7 +9,7 @@ use licensing::id::DocumentId;
 use licensing::ledger::Ledger;
 use licensing::people::Role;
 use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -163,8 +163,13 @@ pub(super) async fn list_webhooks(State(api): State<Api>, caller: Caller, _: NoQ
 
 /// The types, if every node knows them.
 fn known(api: &Api, events: Vec<EventType>) -> Result<BTreeSet<EventType>, ApiError> {
-    if events.iter().any(|kind| kind.since() == ClusterVersion::V3) {
-        api.require_version(ClusterVersion::V3, "events")?;
+    // Without documents the whole call is refused, and not only this field.
+    for feature in events
+        .iter()
+        .map(|kind| kind.needs())
+        .filter(|it| *it != Feature::Documents)
+    {
+        api.require(feature, "events")?;
     }
     Ok(events.into_iter().collect())
 }

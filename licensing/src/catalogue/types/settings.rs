@@ -1,0 +1,160 @@
+//! The settings of plans and licenses. They are stored and sent as lists, so a new setting is one line here.
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::activation::ActivationTerms;
+use crate::catalogue::{CreateLicense, CreatePlan, Dates, UpdateLicense, UpdatePlan};
+use crate::id::{LicenseId, PlanId};
+use crate::sharing::UnitTerms;
+use crate::time::At;
+use crate::version::Feature;
+use crate::write::Write;
+
+/// Defines an enum of settings, and a struct with all of them that is stored as the list of those that are not at their
+/// default. A line is `Variant(field: Type) needs Feature;`. Lines are only appended, and their types never change.
+macro_rules! settings {
+    (
+        $(#[$one_doc:meta])* enum $one:ident;
+        $(#[$all_doc:meta])* struct $all:ident;
+        $($(#[$doc:meta])* $variant:ident($field:ident: $type:ty) needs $feature:ident;)+
+    ) => {
+        $(#[$one_doc])*
+        #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+        pub enum $one {
+            $($(#[$doc])* $variant($type),)+
+        }
+
+        impl $one {
+            /// The name of its field.
+            pub const fn name(&self) -> &'static str {
+                match self {
+                    $(Self::$variant(_) => stringify!($field),)+
+                }
+            }
+
+            /// The feature that added it.
+            pub const fn needs(&self) -> Feature {
+                match self {
+                    $(Self::$variant(_) => Feature::$feature,)+
+                }
+            }
+        }
+
+        $(#[$all_doc])*
+        #[derive(Debug, Clone, Default, PartialEq, Eq)]
+        pub struct $all {
+            $($(#[$doc])* pub $field: $type,)+
+        }
+
+        impl $all {
+            /// These settings after some changes.
+            #[must_use]
+            pub fn with(mut self, changes: &[$one]) -> Self {
+                for change in changes {
+                    match change.clone() {
+                        $($one::$variant(value) => self.$field = value,)+
+                    }
+                }
+                self
+            }
+
+            /// The changes that lead from `before` to these settings.
+            pub fn changes_from(&self, before: &Self) -> Vec<$one> {
+                let changes = [$((self.$field != before.$field).then(|| $one::$variant(self.$field.clone()))),+];
+                changes.into_iter().flatten().collect()
+            }
+
+            /// The settings that are not at their default.
+            pub fn to_list(&self) -> Vec<$one> {
+                self.changes_from(&Self::default())
+            }
+
+            /// The newest feature among those.
+            pub fn needs(&self) -> Feature {
+                self.to_list().iter().map($one::needs).fold(Feature::First, Ord::max)
+            }
+        }
+
+        impl Serialize for $all {
+            fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+                self.to_list().serialize(to)
+            }
+        }
+
+        impl<'de> Deserialize<'de> for $all {
+            fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+                Vec::deserialize(from).map(|list: Vec<$one>| Self::default().with(&list))
+            }
+        }
+    };
+}
+
+settings! {
+    /// A setting of a plan, with its new value.
+    enum PlanSetting;
+    /// What a plan has beside its terms.
+    struct PlanSettings;
+    /// The settings of activations; `None` for floating seats.
+    Activation(activation: Option<ActivationTerms>) needs Activations;
+    /// The counted units.
+    Units(units: Option<UnitTerms>) needs Units;
+    /// At a site, the end of updates that the grant sets for all pools.
+    UpdatesUntil(updates_until: Option<At>) needs GrantSettings;
+}
+
+settings! {
+    /// A setting of a license, with its new value.
+    enum LicenseSetting;
+    /// What a license has beside its row.
+    struct LicenseSettings;
+    /// Its further dates. Only a new license gets a term; a change keeps the one that it has.
+    Dates(dates: Dates) needs LicenseDates;
+}
+
+/// Create or change a plan. The settings that it does not name stay as they are.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PutPlan {
+    pub plan: Write<CreatePlan, UpdatePlan>,
+    pub settings: Vec<PlanSetting>,
+}
+
+impl PutPlan {
+    pub(crate) fn needs(&self) -> Feature {
+        let settings = self.settings.iter().map(PlanSetting::needs);
+        settings.fold(Feature::SettingLists, Ord::max)
+    }
+}
+
+/// Create or change a license. The settings that it does not name stay as they are.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PutLicense {
+    pub license: Write<CreateLicense, UpdateLicense>,
+    pub settings: Vec<LicenseSetting>,
+}
+
+impl PutLicense {
+    /// The command that also sets the dates.
+    pub fn with_dates(license: Write<CreateLicense, UpdateLicense>, dates: Dates) -> Self {
+        let settings = vec![LicenseSetting::Dates(dates)];
+        Self { license, settings }
+    }
+
+    pub(crate) fn needs(&self) -> Feature {
+        let settings = self.settings.iter().map(LicenseSetting::needs);
+        settings.fold(Feature::SettingLists, Ord::max)
+    }
+}
+
+/// The row of a plan whose settings are not the default.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingsOfPlan {
+    pub plan: PlanId,
+    pub settings: PlanSettings,
+}
+
+/// The row of a license whose settings are not the default.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingsOfLicense {
+    pub license: LicenseId,
+    pub settings: LicenseSettings,
+}

@@ -1,0 +1,160 @@
+//! Whether a demand fits: all of its charges, or none.
+//!
+//! A charge fits if it raises neither what is used nor what is committed above the amount, and no use under a rule above
+//! that rule's maximum. What is saved for a ticket is committed, not used, so it never keeps anybody from their own
+//! reservation. It also counts under the ticket's maxima.
+
+use crate::id::HolderKey;
+use crate::outcome::Rejection;
+use crate::sharing::rules::capacity::{Candidate, Capacity, Free, Saved, clamp};
+use crate::sharing::state::rulebooks::Limit;
+use crate::sharing::state::tallies::Bucket;
+use crate::sharing::{Charge, Counter, Counting};
+
+impl Capacity<'_> {
+    /// Rejects a candidate that does not fit beside what is saved for the blocking ticket. A maximum is reported before an amount.
+    pub(crate) fn check(&self, candidate: Candidate<'_>, blocking: Option<Candidate<'_>>) -> Result<(), Rejection> {
+        let charges = || candidate.demand.charges.iter();
+        charges().try_for_each(|charge| self.check_maxima(candidate, charge, blocking))?;
+        charges().try_for_each(|charge| {
+            let saved = self.saved(blocking, &charge.counter);
+            self.check_amount(candidate, &self.resolved(candidate.holder, charge), saved)
+        })
+    }
+
+    /// Rejects a new holder if the seats that the limit on ghosts and the site leave are all set aside.
+    pub(crate) fn check_seats_left(&self, holder: HolderKey) -> Result<(), Rejection> {
+        let (ledger, seats) = (self.ledger, Bucket::Total(Counter::Seats));
+        let (amount, in_use) = (self.amount(&Counter::Seats), self.held(&seats));
+        let set_aside = self.used(&seats) - in_use;
+        let left = || {
+            ledger.free_seats(
+                self.terms,
+                Some(ledger.place_of_holder(self.terms.license.id, holder).ghost),
+            )
+        };
+        if set_aside == 0 || self.is_seated(holder) || set_aside < left().into() {
+            return Ok(());
+        }
+        Err(Rejection::UnitLimitReached {
+            counter: Counter::Seats,
+            wanted: 1,
+            limit: clamp(amount),
+            in_use: clamp(in_use),
+            kept: clamp(amount - in_use),
+        })
+    }
+
+    /// Whether a candidate certainly does not fit. If not, only [`Self::check`] can tell.
+    pub(crate) fn lacks(&self, free: &Free, candidate: Candidate<'_>) -> bool {
+        let counts_in_full = |charge: &Charge| match (&charge.counter, charge.counting) {
+            (_, Counting::Sum) => true,
+            (Counter::Seats, _) => !self.is_seated(candidate.holder),
+            (unit, _) => self
+                .held
+                .share(&Bucket::Total(unit.clone()), candidate.holder)
+                .is_empty(),
+        };
+        let is_short = |charge: &Charge| {
+            let missing = i64::from(charge.count) - free.of(&charge.counter);
+            missing > 0 && charge.reserve.is_none_or(|rule| missing > self.unused_of(rule, 0)) && counts_in_full(charge)
+        };
+        candidate.replaces.is_none() && candidate.demand.charges.iter().any(is_short)
+    }
+
+    /// Whether a candidate fits if nothing is used.
+    pub(crate) fn is_possible(&self, free: &Free, candidate: Candidate<'_>) -> bool {
+        let is_small = |charge: &Charge| {
+            let mut maxima = charge
+                .maximum
+                .into_iter()
+                .chain(charge.each.as_ref().map(|(rule, _)| *rule));
+            i64::from(charge.count) <= free.of(&charge.counter)
+                && maxima.all(|rule| self.limit(rule).is_none_or(|limit| charge.count <= limit.count))
+        };
+        candidate.demand.charges.iter().all(is_small) || self.check(candidate, None).is_ok()
+    }
+
+    fn check_maxima(
+        &self,
+        candidate: Candidate<'_>,
+        charge: &Charge,
+        blocking: Option<Candidate<'_>>,
+    ) -> Result<(), Rejection> {
+        for bucket in Bucket::maxima_of(charge) {
+            let Some(Limit { count, position }) = bucket.rule().and_then(|rule| self.limit(rule)) else {
+                continue;
+            };
+            let saved = blocking
+                .and_then(|blocking| Some(self.growth(blocking, blocking.demand.charge(&charge.counter)?, &bucket)));
+            let (used, growth) = (
+                self.used(&bucket) + saved.unwrap_or(0).max(0),
+                self.growth(candidate, charge, &bucket),
+            );
+            if growth > 0 && used + growth > count.into() {
+                return Err(Rejection::RuleLimitReached {
+                    rule: position,
+                    counter: charge.counter.clone(),
+                    wanted: charge.count,
+                    limit: count,
+                    in_use: clamp(used),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Rejects a charge that would oversell its counter.
+    ///
+    /// Of 10 cores, 4 are reserved for the lab, which uses 1, and others use 5. So 6 are used and 9 are committed.
+    ///
+    /// | request | used | committed | |
+    /// |---|--:|--:|---|
+    /// | 2 for another user | 8 | 11 | refused |
+    /// | 4 for the lab | 10 | 10 | granted: 3 come from its reservation |
+    fn check_amount(&self, candidate: Candidate<'_>, charge: &Charge, saved: Saved) -> Result<(), Rejection> {
+        let (counter, total) = (&charge.counter, Bucket::Total(charge.counter.clone()));
+        let more_used = self.growth(candidate, charge, &total);
+        let more_committed = more_used + self.growth_of_unused(candidate, charge, saved);
+        // After a reduction, more than the amount may be taken. A swap that takes no more still fits.
+        let fits = |now: i64, more: i64| more <= 0 || now + more <= self.amount(counter);
+        if fits(self.used(&total), more_used) && fits(self.commitment(counter, saved), more_committed) {
+            Ok(())
+        } else {
+            Err(self.too_little(charge, saved))
+        }
+    }
+
+    /// By how much a grant changes the unused part of reservations: it fills its own, and the session that it replaces
+    /// may leave another.
+    fn growth_of_unused(&self, candidate: Candidate<'_>, charge: &Charge, saved: Saved) -> i64 {
+        let left = self.leaving(candidate, &charge.counter).and_then(|it| it.reserve);
+        let reservations = [charge.reserve, left.filter(|rule| Some(*rule) != charge.reserve)];
+        let unused_more = |rule| {
+            let (covered, growth) = (
+                saved.covered_by(rule),
+                self.growth(candidate, charge, &Bucket::Rule(rule)),
+            );
+            self.unused_of(rule, covered + growth) - self.unused_of(rule, covered)
+        };
+        reservations.into_iter().flatten().map(unused_more).sum()
+    }
+
+    /// The refusal of a charge. `kept` is what nobody holds and this request cannot get.
+    fn too_little(&self, charge: &Charge, saved: Saved) -> Rejection {
+        let (counter, total) = (&charge.counter, Bucket::Total(charge.counter.clone()));
+        let (amount, in_use) = (self.amount(counter), self.held(&total));
+        let free = (amount - self.commitment(counter, saved)).max(0);
+        let reserved_for_it = charge
+            .reserve
+            .map_or(0, |rule| self.unused_of(rule, 0) - saved.covered_by(rule));
+        let available = (free + reserved_for_it).min(amount - self.used(&total)).max(0);
+        Rejection::UnitLimitReached {
+            counter: counter.clone(),
+            wanted: charge.count,
+            limit: clamp(amount),
+            in_use: clamp(in_use),
+            kept: clamp(amount - in_use - available),
+        }
+    }
+}

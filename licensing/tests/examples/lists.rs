@@ -1,0 +1,71 @@
+//! Examples of the commands and rows with lists of settings.
+
+use licensing::catalogue::{
+    LicenseSetting, LicenseSettings, PlanSetting, PlanSettings, PutLicense, PutPlan, SettingsOfLicense, SettingsOfPlan,
+    UpdatePlan,
+};
+use licensing::command::Command;
+use licensing::loan::PutLoan;
+use licensing::row::Row;
+use licensing::seat::Detail;
+use licensing::site::PutGrant;
+use licensing::write::Write;
+
+use super::activations::{DATES, TERMS, set_license};
+use super::{LATER, LICENSE, PLAN, loans, sharing, site};
+
+pub(crate) fn plan_settings() -> Vec<PlanSetting> {
+    vec![
+        PlanSetting::Activation(Some(TERMS)),
+        PlanSetting::Units(Some(sharing::unit_terms())),
+        PlanSetting::UpdatesUntil(Some(LATER)),
+    ]
+}
+
+pub(crate) fn license_settings() -> Vec<LicenseSetting> {
+    vec![LicenseSetting::Dates(DATES)]
+}
+
+pub(super) fn put_license() -> Box<PutLicense> {
+    Box::new(set_license().as_ref().into())
+}
+
+pub(super) fn commands() -> Vec<Command> {
+    let (Command::Borrow(borrow), Command::InstallGrant(grant)) = (loans::borrow(), site::command()) else {
+        unreachable!("these are the examples of a loan and of a grant")
+    };
+    let mut grant = PutGrant::from(&grant);
+    grant.licenses[0].settings.updates_until = Some(LATER);
+    let plan = Write::Update(UpdatePlan {
+        id: PLAN,
+        if_version: Some(2),
+        name: None,
+        terms: None,
+    });
+    let settings = vec![
+        PlanSetting::Activation(None),
+        PlanSetting::Units(Some(sharing::unit_terms())),
+    ];
+    vec![
+        Command::PutPlan(Box::new(PutPlan { plan, settings })),
+        Command::PutLicense(put_license()),
+        Command::PutGrant(Box::new(grant)),
+        Command::PutLoan(Box::new(PutLoan {
+            borrow: *borrow,
+            details: vec![Detail::Released(LATER)],
+        })),
+    ]
+}
+
+pub(crate) fn rows() -> [Row; 2] {
+    [
+        Row::SettingsOfPlan(SettingsOfPlan {
+            plan: PLAN,
+            settings: PlanSettings::default().with(&plan_settings()[..3]),
+        }),
+        Row::SettingsOfLicense(SettingsOfLicense {
+            license: LICENSE,
+            settings: LicenseSettings::default().with(&license_settings()[..1]),
+        }),
+    ]
+}

@@ -1,0 +1,106 @@
+//! The commands of cluster version 4: those with lists of settings, and acquires that name their key.
+
+use licensing::catalogue::{PlanSetting, PutLicense, PutPlan, UpdatePlan};
+use licensing::command::Command;
+use licensing::document::LicenseChange;
+use licensing::id::SecretHash;
+use licensing::ledger::Ledger;
+use licensing::loan::PutLoan;
+use licensing::seat::{Acquirer, Detail};
+use licensing::site::PutGrant;
+use licensing::write::Write;
+use proptest::prelude::*;
+
+use super::dice::{Maker, Rolls};
+use super::{Event, PLANS, Run, activations, cluster, licenses, plan_id, sharing};
+
+/// The key that an acquire names.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Key {
+    None,
+    /// The one with which the license was created. It may have been replaced.
+    First,
+    Current,
+}
+
+const UPGRADE: Maker = Maker(1, |_| cluster::raise(4));
+
+/// Changes a plan's kind of seat and its units together. Plans 2 and 3 mostly have no license.
+const BOTH_SETTINGS: Maker = Maker(1, |dice| {
+    let (number, terms) = (dice.byte(PLANS + 2), activations::by_machine(licenses::terms(dice)));
+    let plan = match dice.ledger.plan(plan_id(number)) {
+        Some(plan) => Write::Update(UpdatePlan {
+            id: plan.id,
+            if_version: None,
+            name: None,
+            terms: Some(terms),
+        }),
+        None => Write::Create(activations::new_plan(number, terms)),
+    };
+    let activation = dice.one_in(3).then(|| activations::settings(dice, false));
+    let units = (activation.is_none() || dice.one_in(4)).then(|| sharing::unit_terms(dice));
+    let settings = vec![PlanSetting::Activation(activation), PlanSetting::Units(units)];
+    PutPlan { plan, settings }.into()
+});
+
+/// Upgrades some runs to version 4 during their first half. Most later commands then have the newest shape.
+pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value = Run> {
+    let choices = prop::collection::vec((0_u8..40, any::<Rolls>()), 23);
+    (runs, prop::option::of(0_usize..50), choices).prop_map(|(mut run, percent, choices)| {
+        let Some(percent) = percent else { return run };
+        let later = run.events.split_off(run.events.len() * percent / 100);
+        run.events.push(Event::Other(UPGRADE, Rolls::default()));
+        for (event, (choice, rolls)) in later.into_iter().zip(choices.into_iter().cycle()) {
+            run.events
+                .extend((choice == 0).then_some(Event::Other(BOTH_SETTINGS, rolls)));
+            run.events.push(match choice % 4 {
+                0 => event,
+                1 => Event::Listed(Key::First, event.into()),
+                _ => Event::Listed(Key::Current, event.into()),
+            });
+        }
+        run
+    })
+}
+
+/// The same command in the shape of version 4.
+pub(crate) fn listed(command: Command, key: Key, ledger: &Ledger) -> Command {
+    let plan = |put: PutPlan| Command::PutPlan(put.into());
+    let grant = |put: PutGrant| Command::PutGrant(put.into());
+    let loan = |borrow, details| Command::PutLoan(PutLoan { borrow, details }.into());
+    let acquire = |who: Acquirer, mut details: Vec<Detail>| {
+        let license = ledger.license(who.seat().license);
+        details.extend(license.and_then(|license| match key {
+            Key::None => None,
+            Key::First => Some(Detail::Key(SecretHash::from_bytes([license.id.as_bytes()[0]; 32]))),
+            Key::Current => Some(Detail::Key(license.key)),
+        }));
+        who.with(details)
+    };
+    match command {
+        Command::CreatePlan(create) => plan(Write::Create(create).into()),
+        Command::UpdatePlan(update) => plan(Write::Update(update).into()),
+        Command::SetPlan(set) => plan((&*set).into()),
+        Command::SetPlanUnits(set) => plan((&*set).into()),
+        Command::SetLicense(set) => Command::PutLicense(PutLicense::from(&*set).into()),
+        Command::WriteDocuments(mut write) => {
+            if let Some(LicenseChange::Set(set)) = &write.license {
+                write.license = Some(LicenseChange::Put(PutLicense::from(&**set).into()));
+            }
+            Command::WriteDocuments(write)
+        }
+        Command::InstallGrant(install) => grant((&install).into()),
+        Command::InstallGrantWith(with) => grant((&*with).into()),
+        Command::InstallGrantWithUnits(with) => grant((&*with).into()),
+        Command::Borrow(borrow) => loan(*borrow, Vec::new()),
+        Command::BorrowWith(with) => loan(
+            with.borrow,
+            vec![Detail::Use(with.named), Detail::Facts(with.facts.into())],
+        ),
+        Command::Acquire(ask) => acquire(Acquirer::Machine(ask), Vec::new()),
+        Command::AcquireByUser(by_user) => acquire(Acquirer::User(by_user), Vec::new()),
+        Command::AcquireByAddress(by_address) => acquire(Acquirer::Address(by_address), Vec::new()),
+        Command::AcquireWith(with) => acquire(with.who, with.details),
+        other => other,
+    }
+}

@@ -1,0 +1,109 @@
+//! The shape of a command, and the table in which a setting is stored, change no result.
+
+use licensing::actor::Actor;
+use licensing::audit::{AuditEvent, AuditLeaf};
+use licensing::catalogue::{PlanSetting, PlanSettings};
+use licensing::command::{Command, Entry, Proposal};
+use licensing::ledger::Ledger;
+use licensing::outcome::Outcome;
+use licensing::row::Table;
+use licensing::time::At;
+use licensing::version::Feature;
+use proptest::prelude::*;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::TestRunner;
+
+use crate::examples;
+use crate::random::lists::{Key, listed};
+use crate::random::{Caller, START, activations, cluster, config, proposal, sharing};
+
+/// The outcome of a proposal, and the changes that the audit log shows for it.
+fn results(ledger: &mut Ledger, at: At, proposal: Proposal) -> (Outcome, Vec<AuditEvent>) {
+    let outcome = ledger.apply(&Entry::at(at, vec![proposal])).remove(0).outcome;
+    let records = ledger.take_changes().audit.into_iter();
+    let events = records.map(|record| AuditLeaf::decode(&record.leaf).unwrap().into_parts().0.event);
+    // A refusal has the name of its shape.
+    let is_compared = |event: &AuditEvent| !matches!(event, AuditEvent::Refused { .. });
+    (outcome, events.filter(is_compared).collect())
+}
+
+proptest! {
+    #![proptest_config(config(48))]
+
+    #[test]
+    fn version_4_with_the_newest_shapes_decides_and_records_like_version_3(
+        run in prop_oneof![activations::run(1..200), sharing::run(1..200)],
+    ) {
+        let (mut old, mut new, mut caller) = (Ledger::new(), Ledger::new(), Caller::new());
+        for command in run.start {
+            for ledger in [&mut old, &mut new] {
+                results(ledger, START, proposal(Actor::System, command.clone()));
+            }
+        }
+        results(&mut old, START, proposal(Actor::System, cluster::raise(3)));
+        results(&mut new, START, proposal(Actor::System, cluster::raise(4)));
+        for event in run.events {
+            for (at, asked) in caller.proposals(event, &old).into_iter().take(30) {
+                let mut newest = asked.clone();
+                // A site refuses every plan with a list, and senders use a list only for settings.
+                if !matches!(asked.command, Command::UpdatePlan(_)) {
+                    newest.command = listed(newest.command, Key::Current, &new);
+                }
+                let expected = results(&mut old, at, asked);
+                prop_assert_eq!(&results(&mut new, at, newest), &expected);
+                caller.note(&expected.0);
+            }
+        }
+        for plan in old.plans(None) {
+            prop_assert_eq!(new.plan_settings(plan.id), old.plan_settings(plan.id));
+        }
+    }
+}
+
+#[test]
+fn a_value_with_a_list_becomes_the_oldest_command_that_can_hold_it() {
+    let mut replaced = 0;
+    for (_, command) in examples::commands() {
+        let oldest: Command = match listed(command.clone(), Key::None, &Ledger::new()) {
+            Command::PutPlan(put) => (*put).into(),
+            Command::PutLicense(put) => (*put).into(),
+            Command::PutGrant(put) => (*put).into(),
+            Command::PutLoan(put) => (*put).into(),
+            _ => continue,
+        };
+        if command.needs() < Feature::SettingLists {
+            assert_eq!(oldest.name(), command.name());
+            replaced += 1;
+        }
+    }
+    assert_eq!(replaced, 10);
+}
+
+#[test]
+fn a_write_at_version_4_moves_the_settings_into_one_row() {
+    let mut ledger = Ledger::new();
+    let mut apply = |command| {
+        ledger.apply(&Entry::at(START, vec![Proposal::by_system(command)]));
+        let tables = ledger.rows().map(|row| row.key().table());
+        let of_settings = |table: &Table| matches!(table, Table::PlanUnits | Table::PlanSettings);
+        tables.filter(of_settings).collect::<Vec<_>>()
+    };
+    let run = sharing::run(0..1)
+        .new_tree(&mut TestRunner::deterministic())
+        .unwrap()
+        .current();
+    let set_units = run
+        .start
+        .iter()
+        .find(|it| matches!(it, Command::SetPlanUnits(_)))
+        .cloned();
+    run.start.into_iter().for_each(|command| drop(apply(command)));
+    assert_eq!(apply(cluster::raise(4)), [Table::PlanUnits]);
+    assert_eq!(apply(set_units.unwrap()), [Table::PlanSettings]);
+}
+
+#[test]
+fn a_setting_at_its_default_is_not_stored() {
+    let settings = PlanSettings::default().with(&[PlanSetting::Units(None), PlanSetting::UpdatesUntil(Some(START))]);
+    assert_eq!(settings.to_list(), [PlanSetting::UpdatesUntil(Some(START))]);
+}

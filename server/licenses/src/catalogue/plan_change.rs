@@ -1,0 +1,228 @@
+//! What the fields in a request make of a plan's terms and settings, and the defaults of a new plan.
+
+use licensing::activation::ActivationTerms;
+use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanSettings, PlanTerms};
+use licensing::time::Span;
+use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Edit;
+
+use super::plan_fields::PlanFields;
+use super::plan_units::UnitsChange;
+use super::seat_kind::{SeatKind, TRIAL_MACHINES};
+
+/// All sessions of a holder share one seat, so the default is the ledger's maximum.
+const SESSIONS_PER_HOLDER: u32 = 10_000;
+
+/// How much longer than "offline for" a seat is kept by default.
+const KEPT_LONGER_SECONDS: u64 = 60 * 86_400;
+const LONGEST_SECONDS: u64 = 316_224_000;
+
+/// The default terms of a new plan.
+fn defaults() -> PlanTerms {
+    PlanTerms {
+        seats: 1,
+        overage_max: 0,
+        ttl: Span::from_secs(360),
+        heartbeat: Span::from_secs(300),
+        offline: OfflineMode::Lenient,
+        grace: Span::from_secs(86_400),
+        ghosts_max: None,
+        sessions_per_holder_max: SESSIONS_PER_HOLDER,
+        holder: HolderPolicy::Fingerprint,
+        entitlements: Entitlements::new(),
+    }
+}
+
+impl PlanFields {
+    /// The settings of a plan after the request.
+    pub fn settings(&self, units: &UnitsChange<'_>, before: &PlanSettings) -> Result<PlanSettings, ApiError> {
+        let activation = self.activation(before.activation)?;
+        let units = units.apply(&before.units.clone().unwrap_or_default());
+        units.validate()?;
+        let settings = PlanSettings {
+            activation,
+            units: Some(units).filter(|terms| !terms.units.is_empty()),
+            updates_until: before.updates_until,
+        };
+        settings.check_units_are_floating()?;
+        Ok(settings)
+    }
+
+    /// The terms of a new plan with these settings. If only the ttl is set, the heartbeat interval is derived from it.
+    pub fn new_terms(&self, settings: &PlanSettings) -> PlanTerms {
+        let defaults = defaults();
+        let fitting = self
+            .ttl_seconds
+            .map(|ttl| Span::from_secs((ttl.saturating_mul(3) / 4).max(1)));
+        let heartbeat = fitting.map_or(defaults.heartbeat, |fitting| fitting.min(defaults.heartbeat));
+        let is_trial = settings.activation.is_some_and(|terms| terms.trial.is_some());
+        self.terms(PlanTerms {
+            heartbeat,
+            seats: if is_trial { TRIAL_MACHINES } else { defaults.seats },
+            offline: settings
+                .units
+                .as_ref()
+                .map_or(defaults.offline, |_| OfflineMode::Strict),
+            ..defaults
+        })
+    }
+
+    /// The terms of a plan after the request.
+    pub fn terms(&self, terms: PlanTerms) -> PlanTerms {
+        PlanTerms {
+            seats: self.seats.unwrap_or(terms.seats),
+            overage_max: self.overage_max.unwrap_or(terms.overage_max),
+            ttl: self.ttl_seconds.map_or(terms.ttl, Span::from_secs),
+            heartbeat: self.heartbeat_seconds.map_or(terms.heartbeat, Span::from_secs),
+            offline: self.offline.map_or(terms.offline, Into::into),
+            grace: self.grace_seconds.map_or(terms.grace, Span::from_secs),
+            ghosts_max: self.ghosts_max.clone().apply(terms.ghosts_max),
+            sessions_per_holder_max: self.sessions_per_holder_max.unwrap_or(terms.sessions_per_holder_max),
+            holder: self.holder.map_or(terms.holder, Into::into),
+            entitlements: self
+                .entitlements
+                .as_ref()
+                .map_or(terms.entitlements, |body| (*body.0).clone()),
+        }
+    }
+
+    /// Whether the request has any of the terms.
+    pub fn has_terms(&self) -> bool {
+        let counts = [self.seats, self.overage_max, self.sessions_per_holder_max];
+        let times = [self.ttl_seconds, self.heartbeat_seconds, self.grace_seconds];
+        counts.iter().any(Option::is_some)
+            || times.iter().any(Option::is_some)
+            || self.offline.is_some()
+            || self.ghosts_max != Edit::Keep
+            || self.holder.is_some()
+            || self.entitlements.is_some()
+    }
+
+    /// The settings of activations after the request; `None` for floating seats.
+    fn activation(&self, before: Option<ActivationTerms>) -> Result<Option<ActivationTerms>, ApiError> {
+        let implied = before.is_some() || self.trial_seconds.is_some();
+        if !self.seat.map_or(implied, |seat| seat == SeatKind::Activation) {
+            return match self.first_setting() {
+                Some(field) => Err(ApiError::field(
+                    field,
+                    "only activations have this setting; set `seat` to activation",
+                )),
+                None => Ok(None),
+            };
+        }
+        let old = before.unwrap_or_default();
+        let span =
+            |edit: &Edit<u64>, old: Option<Span>| edit.clone().apply(old.map(Span::secs_ceil)).map(Span::from_secs);
+        let offline_for = span(&self.offline_for_seconds, old.offline_for);
+        // Times that the request leaves out follow "offline for" where they would contradict it.
+        let fitting_check = match offline_for {
+            Some(offline) if before.is_none() || old.check_every >= offline => {
+                old.check_every.min(Span::from_secs((offline.secs_ceil() / 2).max(1)))
+            }
+            _ => old.check_every,
+        };
+        let fitting_free = offline_for.and_then(|offline| {
+            let longer = Span::from_secs(offline.secs_ceil().saturating_add(KEPT_LONGER_SECONDS));
+            let default = ActivationTerms::default().free_after.max(Some(longer));
+            let default = default.filter(|free| free.secs_ceil() <= LONGEST_SECONDS);
+            let still_fits =
+                before.is_some() && old.offline_for.is_some() && old.free_after.is_none_or(|free| free > offline);
+            if still_fits { old.free_after } else { default }
+        });
+        Ok(Some(ActivationTerms {
+            offline_for,
+            check_every: self.check_every_seconds.map_or(fitting_check, Span::from_secs),
+            free_after: span(&self.free_after_seconds, fitting_free),
+            moves: self.moves.clone().apply(old.moves),
+            moves_period: self.moves_period_seconds.map_or(old.moves_period, Span::from_secs),
+            allows_chosen_fingerprints: self.allow_chosen_fingerprints.unwrap_or(old.allows_chosen_fingerprints),
+            lists_machines: self.list_machines.clone().apply(old.lists_machines),
+            trial: self.trial_seconds.map(Span::from_secs).or(old.trial),
+        }))
+    }
+
+    /// The first setting of activations that the request has.
+    fn first_setting(&self) -> Option<&'static str> {
+        let given = [
+            ("offline_for_seconds", self.offline_for_seconds != Edit::Keep),
+            ("check_every_seconds", self.check_every_seconds.is_some()),
+            ("free_after_seconds", self.free_after_seconds.is_set()),
+            ("moves", self.moves.is_set()),
+            ("moves_period_seconds", self.moves_period_seconds.is_some()),
+            (
+                "allow_chosen_fingerprints",
+                self.allow_chosen_fingerprints == Some(true),
+            ),
+            ("list_machines", self.list_machines.is_set()),
+            ("trial_seconds", self.trial_seconds.is_some()),
+        ];
+        given
+            .into_iter()
+            .find(|(_, is_given)| *is_given)
+            .map(|(field, _)| field)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_default_heartbeat_fits_into_a_short_ttl() {
+        let made = |ttl_seconds, heartbeat_seconds| {
+            let change = PlanFields {
+                ttl_seconds,
+                heartbeat_seconds,
+                ..PlanFields::default()
+            };
+            let terms = change.new_terms(&PlanSettings::default());
+            (terms.ttl.secs_ceil(), terms.heartbeat.secs_ceil())
+        };
+        assert_eq!(made(None, None), (360, 300));
+        assert_eq!(made(Some(86_400), None), (86_400, 300));
+        assert_eq!(made(Some(300), None), (300, 225));
+        assert_eq!(made(Some(2), None), (2, 1));
+        assert_eq!(made(Some(300), Some(20)), (300, 20));
+    }
+
+    #[test]
+    fn missing_terms_are_kept_and_null_clears() {
+        let change = PlanFields {
+            seats: Some(5),
+            ghosts_max: Edit::Clear,
+            ..PlanFields::default()
+        };
+        let before = PlanTerms {
+            ghosts_max: Some(3),
+            overage_max: 2,
+            ..defaults()
+        };
+        let after = change.terms(before);
+        assert_eq!((after.seats, after.overage_max, after.ghosts_max), (5, 2, None));
+    }
+
+    const DAY: u64 = 86_400;
+
+    fn offline_for(edit: Edit<u64>, before: Option<ActivationTerms>) -> ActivationTerms {
+        let change = PlanFields {
+            seat: Some(SeatKind::Activation),
+            offline_for_seconds: edit,
+            ..PlanFields::default()
+        };
+        change.activation(before).unwrap().unwrap()
+    }
+
+    #[test]
+    fn the_other_times_follow_offline_for() {
+        let times = |terms: ActivationTerms| (terms.check_every.secs_ceil(), terms.free_after.map(Span::secs_ceil));
+        assert_eq!(offline_for(Edit::Keep, None), ActivationTerms::default());
+        assert_eq!(times(offline_for(Edit::Set(3_600), None)), (1_800, Some(90 * DAY)));
+        assert_eq!(times(offline_for(Edit::Set(365 * DAY), None)), (DAY, Some(425 * DAY)));
+        let endless = offline_for(Edit::Clear, Some(ActivationTerms::default()));
+        assert_eq!(times(endless), (DAY, None));
+        assert_eq!(
+            times(offline_for(Edit::Set(7 * DAY), Some(endless))),
+            (DAY, Some(90 * DAY))
+        );
+    }
+}

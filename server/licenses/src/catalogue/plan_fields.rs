@@ -1,0 +1,271 @@
+//! The one description of a plan's fields. The requests of the API, the terms files of sites, the flags of `usher plan`
+//! and the flags in error messages are made from it.
+
+use licensing::catalogue::PlanSettings;
+use serde::Serialize;
+use usher_api::http::resource::Edit;
+use utoipa::ToSchema;
+
+use super::entitlements::EntitlementsBody;
+use super::plan_terms::{Holder, OfflineModeName};
+use super::plan_units::PlanUnits;
+use super::seat_kind::{ActivationSettings, SeatKind};
+
+/// Calls a macro with some tokens in braces, followed by the fields. Each has its description and its range in the API,
+/// then `member: type => heading, "flag" syntax, "help";`.
+#[macro_export]
+macro_rules! plan_fields {
+    ($with:ident $passed:tt) => {
+        $with! {
+            $passed
+            /// Seats of a license that does not set its own number. Default for a new plan: 1.
+            #[schema(maximum = 10_000_000)]
+            seats: Option<u32> => TERMS, "seats" Syntax::Seats,
+                "Number of seats of a license that does not set its own [default: 1]";
+
+            /// Seats that may be used in addition to the license's seats. Default for a new plan: 0.
+            #[schema(maximum = 10_000_000)]
+            overage_max: Option<u32> => TERMS, "overage-max" Syntax::Count,
+                "Number of seats that may be granted beyond the license's limit [default: 0]";
+
+            /// How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360.
+            #[schema(minimum = 2, maximum = 2_592_000)]
+            ttl_seconds: Option<u64> => TERMS, "ttl" Syntax::Time,
+                "How long a session lives without a heartbeat [default: 6m]";
+
+            /// How often a client should send a heartbeat. Must be shorter than the ttl, with time for a retry. Default
+            /// for a new plan: 300, or three quarters of `ttl_seconds` if that is shorter.
+            #[schema(minimum = 1, maximum = 2_221_658)]
+            heartbeat_seconds: Option<u64> => TERMS, "heartbeat" Syntax::Time,
+                "The interval between heartbeats [default: 5m]";
+
+            /// What happens while a client is disconnected. Default for a new plan: `lenient`.
+            offline: Option<OfflineModeName> => TERMS, "offline" Syntax::OneOf(OFFLINE_MODES),
+                "What happens to a seat while its client is offline [default: lenient, or strict with units]";
+
+            /// How long a disconnected client may continue. Default for a new plan: 86400.
+            #[schema(maximum = 7_776_000)]
+            grace_seconds: Option<u64> => TERMS, "grace" Syntax::Time,
+                "How long a client may keep running without a connection [default: 24h]";
+
+            /// The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no
+            /// limit, and is the default for a new plan.
+            #[serde(default)]
+            #[schema(value_type = Option<u32>, maximum = 10_000_000)]
+            ghosts_max: Edit<u32> => TERMS, "offline-apps-max" Syntax::CountOr("any"),
+                "Maximum number of offline apps beyond the seats, or `any` [default: any]";
+
+            /// The maximum number of live sessions per holder. Default for a new plan: 10,000.
+            #[schema(minimum = 1, maximum = 10_000)]
+            sessions_per_holder_max: Option<u32> => TERMS, "sessions-per-holder-max" Syntax::Count,
+                "Maximum number of live sessions per holder [default: 10000]";
+
+            /// What a seat is counted for. Default for a new plan: `fingerprint`.
+            holder: Option<Holder> => TERMS, "holder" Syntax::OneOf(HOLDERS),
+                "What a seat is counted for [default: fingerprint]";
+
+            /// The kind of its seats. It cannot change once the plan has licenses. Default for a new plan: `floating`.
+            seat: Option<SeatKind> => ACTIVATIONS, "seat" Syntax::OneOf(SEAT_KINDS),
+                "The kind of seat; it cannot change once the plan has licenses [default: floating]";
+
+            /// For activations: how long a computer runs after its last check. `null` means forever, and needs an
+            /// endless certificate. Default: 30 days.
+            #[serde(default)]
+            #[schema(value_type = Option<u64>, minimum = 2, maximum = 316_224_000)]
+            offline_for_seconds: Edit<u64> => ACTIVATIONS, "offline-for" Syntax::LongTimeOr("forever"),
+                "How long a computer runs after its last check; forever needs an endless certificate [default: 30d]";
+
+            /// For activations: how often an application checks. Default: a day, or half of `offline_for_seconds` if
+            /// that is shorter.
+            #[schema(minimum = 1, maximum = 316_224_000)]
+            check_every_seconds: Option<u64> => ACTIVATIONS, "check-every" Syntax::LongTime,
+                "How often the application checks in the background [default: 1d]";
+
+            /// For activations: a silent computer frees its seat after this time, which must be longer than
+            /// `offline_for_seconds`. `null` means never. Default: 60 days more than that, and at least 90.
+            #[serde(default)]
+            #[schema(value_type = Option<u64>, minimum = 3, maximum = 316_224_000)]
+            free_after_seconds: Edit<u64> => ACTIVATIONS, "free-after" Syntax::LongTimeOr("never"),
+                "A silent computer frees its seat after this time; longer than --offline-for [default: 90d]";
+
+            /// For activations: how many a customer may end in a period. `null` is the default: 5, or the seats if
+            /// those are more.
+            #[serde(default)]
+            #[schema(value_type = Option<u32>, maximum = 10_000_000)]
+            moves: Edit<u32> => ACTIVATIONS, "moves" Syntax::CountOr("default"),
+                "How many computers a customer may deactivate in a period [default: 5, or the seats if more]";
+
+            /// For activations: the time in which all moves refill. Default: 90 days.
+            #[schema(minimum = 2, maximum = 316_224_000)]
+            moves_period_seconds: Option<u64> => ACTIVATIONS, "moves-period" Syntax::LongTime,
+                "The time in which all moves refill [default: 90d]";
+
+            /// For activations: whether containers and other clients with a chosen fingerprint can be activated.
+            /// Default: false.
+            #[serde(default, deserialize_with = "usher_api::http::resource::given")]
+            #[schema(nullable = false)]
+            allow_chosen_fingerprints: Option<bool> => ACTIVATIONS, "allow-chosen-fingerprints" Syntax::Switch,
+                "Also activate containers, and other clients that choose their fingerprint [default: false]";
+
+            /// For activations: whether applications may list and replace computers. `null` is the default: up to ten
+            /// seats.
+            #[serde(default)]
+            #[schema(value_type = Option<bool>)]
+            list_machines: Edit<bool> => ACTIVATIONS, "list-machines" Syntax::Switch,
+                "Let applications list and replace the license's computers [default: true up to 10 seats]";
+
+            /// Makes the plan a trial without an account, with this length for each computer. Its `seats` are the
+            /// computers that it remembers, by default 100,000.
+            #[schema(minimum = 2, maximum = 316_224_000)]
+            trial_seconds: Option<u64> => ACTIVATIONS, "trial" Syntax::LongTime,
+                "Make the plan a trial without an account, with this length for each computer";
+        }
+    };
+}
+
+/// The heading of most flags.
+pub const TERMS: &str = "Terms (the defaults apply to new plans)";
+const ACTIVATIONS: &str = "Activations and trials";
+
+#[rustfmt::skip]
+const OFFLINE_MODES: &[(&str, &str)] = &[
+    ("strict", "No offline grace; there are never more running copies than seats"),
+    ("lenient", "The client has offline grace, but its seat is freed; there are never more live sessions than seats"),
+    ("reserved", "The client has offline grace and keeps its seat; there are never more running copies than seats"),
+];
+
+#[rustfmt::skip]
+const HOLDERS: &[(&str, &str)] = &[
+    ("fingerprint", "One seat per machine, for any number of processes"),
+    ("fingerprint-and-instance", "One seat per instance on a machine"),
+    ("user", "One seat per user, on any number of machines; an identity provider or a user token identifies the user"),
+    ("user-and-fingerprint", "One seat per user and machine"),
+    ("named-user", "One seat per user with an assigned seat (usher license assign), on any number of machines"),
+];
+
+#[rustfmt::skip]
+const SEAT_KINDS: &[(&str, &str)] = &[
+    ("floating", "A seat is in use while the application runs"),
+    ("activation", "A seat belongs to one computer until it is deactivated"),
+];
+
+/// A field of a plan on the command line.
+#[derive(Debug)]
+pub struct PlanFlag {
+    /// Its name in the API.
+    pub member: &'static str,
+    pub heading: &'static str,
+    /// The flag without its dashes.
+    pub long: &'static str,
+    pub syntax: Syntax,
+    pub help: &'static str,
+}
+
+/// How a flag's value is written. The word of a variant that ends in `Or` stands for `null`.
+#[derive(Debug, Clone, Copy)]
+pub enum Syntax {
+    Count,
+    CountOr(&'static str),
+    /// A count, or `unlimited`.
+    Seats,
+    /// A duration up to days, which the API takes in seconds.
+    Time,
+    /// A duration up to years.
+    LongTime,
+    LongTimeOr(&'static str),
+    /// The flag alone, or with `=true` or `=false`.
+    Switch,
+    /// One of these words, each with its help. The API has `_` for `-`.
+    OneOf(&'static [(&'static str, &'static str)]),
+}
+
+macro_rules! define {
+    ({} $($(#[$meta:meta])* $member:ident: $type:ty => $heading:ident, $long:literal $syntax:expr, $help:literal;)+) => {
+        /// The fields in a request. A missing one keeps its value, or gets the default of a new plan.
+        #[derive(Debug, Clone, Default)]
+        pub struct PlanFields {
+            $(pub $member: $type,)+
+            pub entitlements: Option<EntitlementsBody>,
+        }
+
+        /// The flags of `usher plan create` and `usher plan update`, except those of entitlements, loans and units.
+        pub const PLAN_FLAGS: &[PlanFlag] = &[$(PlanFlag {
+            member: stringify!($member),
+            heading: $heading,
+            long: $long,
+            syntax: $syntax,
+            help: $help,
+        }),+];
+    };
+}
+plan_fields!(define {});
+
+/// Defines a request with its own members and those of a plan; call it through [`plan_fields`]. With serde's `flatten`,
+/// errors would not name the invalid member.
+#[macro_export]
+macro_rules! plan_request {
+    (
+        { $(#[$meta:meta])* pub(crate) struct $name:ident { $($(#[$own_meta:meta])* $own:ident: $own_type:ty,)* } }
+        $($(#[$($attribute:tt)+])* $member:ident: $outer:ident<$inner:ident> => $heading:ident, $long:literal $syntax:expr, $help:literal;)+
+    ) => {
+        $(#[$meta])*
+        #[derive(Deserialize, ToSchema)]
+        #[serde(deny_unknown_fields)]
+        pub(crate) struct $name {
+            $($(#[$own_meta])* $own: $own_type,)*
+            $($(#[$($attribute)+])* $member: $outer<$inner>,)+
+            /// The entitlements of licenses with this plan. Replaces all existing ones.
+            entitlements: Option<EntitlementsBody>,
+            /// Counted units by name, at most 16. Replaces all existing ones. With units, a new plan is `strict` by
+            /// default.
+            #[schema(value_type = Option<BTreeMap<usher_api::http::text::UnitName, PlanUnit>>)]
+            units: Option<ByName<PlanUnit>>,
+            /// Counted features by name, at most 64: each costs so many of a unit. Replaces all existing ones.
+            #[schema(value_type = Option<BTreeMap<usher_api::http::text::UnitName, NewCountedFeature>>)]
+            counted_features: Option<ByName<NewCountedFeature>>,
+            /// For a plan with units: what a request is charged if it names nothing. `{}` is only a seat. With `null`,
+            /// the default, such a request is refused.
+            #[serde(default)]
+            #[schema(value_type = Option<CountsBody>)]
+            default_use: Edit<CountsBody>,
+        }
+
+        impl $name {
+            fn fields(&self) -> PlanFields {
+                PlanFields {
+                    $($member: self.$member.clone(),)+
+                    entitlements: self.entitlements.clone(),
+                }
+            }
+
+            fn units(&self) -> UnitsChange<'_> {
+                UnitsChange {
+                    units: self.units.as_ref(),
+                    counted_features: self.counted_features.as_ref(),
+                    default_use: &self.default_use,
+                }
+            }
+        }
+    };
+}
+
+/// The settings of a plan in responses.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct ShownSettings {
+    #[serde(flatten)]
+    units: PlanUnits,
+    /// The kind of its seats.
+    seat: SeatKind,
+    /// The settings of activations; `null` for floating seats.
+    activation: Option<ActivationSettings>,
+}
+
+impl ShownSettings {
+    pub fn of(settings: &PlanSettings) -> Self {
+        Self {
+            units: settings.units.as_ref().map(PlanUnits::of).unwrap_or_default(),
+            seat: settings.activation.map_or(SeatKind::Floating, |_| SeatKind::Activation),
+            activation: settings.activation.as_ref().map(ActivationSettings::of),
+        }
+    }
+}
