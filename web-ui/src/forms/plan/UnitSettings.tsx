@@ -32,7 +32,7 @@ export function UnitSettings({ form, isNew }: { form: UseFormReturnType<Values>;
     <Input.Wrapper
       label="Units"
       labelElement="div"
-      description="What requests count besides seats, such as cores or credits"
+      description="What requests count besides seats, such as cores or points"
       error={errors.units ?? errors.counted_features}
     >
       <Stack gap="xs" my={6}>
