@@ -38,6 +38,15 @@ fn check(run: Run) -> BTreeSet<&'static str> {
             .rows()
             .find(|row| ledger.cluster_version() < row.key().table().since());
         assert_eq!(newer, None, "a row that an older node cannot read");
+        for plan in ledger.plans(None) {
+            let (settings, terms) = (ledger.plan_settings(plan.id), &plan.terms);
+            let counts_copies = settings.activation.is_some() || settings.units.is_some() || terms.ghosts_max.is_some();
+            let is_lenient = terms.offline == licensing::catalogue::OfflineMode::Lenient;
+            assert!(
+                !settings.offline_start || (is_lenient && !counts_copies),
+                "{plan:?} {settings:?}"
+            );
+        }
     }
     accepted
 }

@@ -18,7 +18,7 @@ use super::unit_flags::{self, UnitFlags};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
-  usher plan create coditect pro --seats 10 --entitlement gpu --entitlement projects=20
+  usher plan create coditect pro --seats 10 --offline-start --entitlement gpu --entitlement projects=20
   usher plan create coditect lab --seats 5 --offline strict --ttl 6m --heartbeat 5m
   usher plan create studio home --seats 3 --seat activation
   usher plan update coditect:pro --seats 12
@@ -38,7 +38,7 @@ enum Verb {
     /// Create a plan
     #[command(after_help = "\
 Examples:
-  usher plan create coditect pro --seats 10 --entitlement gpu --entitlement projects=20
+  usher plan create coditect pro --seats 10 --offline-start --entitlement gpu --entitlement projects=20
   usher plan create studio home --seats 3 --seat activation --offline-for forever
   usher plan create studio trial --trial 14d
   usher plan create studio hpc --seats unlimited --unit cores=64 --unit points=500 \\
@@ -189,6 +189,9 @@ const KIND: Kind = Kind {
         ("heartbeat", |item| of_sessions(item, span(item, "/heartbeat_seconds"))),
         ("offline", |item| of_sessions(item, cell(item, "/offline"))),
         ("grace", |item| of_sessions(item, Cell::new(grace(item)))),
+        ("offline start", |item| {
+            Cell::new(if item["offline_start"] == true { "allowed" } else { "" })
+        }),
         ("offline apps", |item| {
             let most = item["ghosts_max"]
                 .as_u64()

@@ -42,8 +42,16 @@ fn plans() -> [Value; 4] {
     let pro = json!({"gpu": true, "projects": 20, "rest_api": 1, "sync": 0});
     let enterprise = json!({"edition": "enterprise", "gpu": true, "rest_api": 1, "sync": 1});
     [
-        plan("free", "Free", json!({"seats": 1, "entitlements": free})),
-        plan("pro", "Pro", json!({"seats": 10, "entitlements": pro})),
+        plan(
+            "free",
+            "Free",
+            json!({"seats": 1, "offline_start": true, "entitlements": free}),
+        ),
+        plan(
+            "pro",
+            "Pro",
+            json!({"seats": 10, "offline_start": true, "entitlements": pro}),
+        ),
         plan(
             "enterprise",
             "Enterprise",

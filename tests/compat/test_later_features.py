@@ -1,4 +1,4 @@
-"""Until the upgrade is finished, new features store nothing that release 0.2.0 cannot read."""
+"""Until the upgrade is finished, new features store nothing that the earlier release cannot read."""
 
 from __future__ import annotations
 
@@ -49,3 +49,14 @@ def test_new_features_wait_for_the_upgrade(binary: Path, tmp_path: Path, expecte
 
         api.must("POST", "/cluster/upgrade/finish")
         until(lambda: api.must("GET", "/mail/settings")["health"]["state"] == "failing", "the test of the settings")
+
+
+@pytest.mark.parametrize("sample", [Path(__file__).with_name("vendor-7f370ce.tgz")])
+def test_the_offline_start_waits_for_the_upgrade(binary: Path, tmp_path: Path, expected: Json) -> None:
+    with Node(binary, tmp_path, tls=False) as node:
+        node.start(NO_STRIPE)
+        api, path = node.client(expected["token"]), "/plans/coditect:pro"
+        assert "after the upgrade is finished" in str(api.call("PATCH", path, {"offline_start": True}).body)
+        assert not api.must("PATCH", path, {"offline_start": False})["offline_start"]
+        api.must("POST", "/cluster/upgrade/finish")
+        assert api.must("PATCH", path, {"offline_start": True})["offline_start"]

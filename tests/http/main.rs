@@ -38,6 +38,7 @@ mod memory;
 mod moving_in;
 mod named;
 mod numbers;
+mod offline_start;
 mod openapi;
 mod ops;
 mod pasted;

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import csv
 import json
 from pathlib import Path
@@ -67,17 +66,14 @@ def test_pools_divide_the_granted_units_and_shrink_with_them(world: World) -> No
     assert "The grant has reduced the cores of the pool Large from 12 to 6." in installed["notices"]
 
 
-def test_a_released_site_refuses_a_grant_only_if_it_has_units(world: World, released: Path) -> None:
+def test_a_released_site_takes_a_grant_with_units(world: World, released: Path) -> None:
     site = world.site(usher=released)
     site.usher("grant request --out site.request")
-    for name, units in [("units", {"cores": {"amount": 8}}), ("plain", {})]:
-        line = {"product": "cad", "plan": "pro", "seats": 4, "units": units}
-        Path("terms.json").write_text(json.dumps({"customer": "Acme", "licenses": [line]}))
-        world.offline.usher(f"grant issue site.request --root-key vendor-root.key.json --terms terms.json --out {name}")
-    claims = json.loads(base64.urlsafe_b64decode(Path("units").read_text().split(".")[-2] + "=="))
-    assert claims["licenses"][0]["off"] == "strict"
-    site.refuses("grant install units", "units` is not a known member")
-    assert site.usher("grant install plain")["grant"]["serial"] == 1
+    line = {"product": "cad", "plan": "pro", "seats": 4, "units": {"cores": {"amount": 8}}}
+    Path("terms.json").write_text(json.dumps({"customer": "Acme", "licenses": [line]}))
+    world.offline.usher("grant issue site.request --root-key vendor-root.key.json --terms terms.json --out site.grant")
+    (granted,) = site.usher("grant install site.grant")["grant"]["licenses"]
+    assert (granted["terms"]["offline"], granted["units"]["cores"]["amount"]) == ("strict", 8)
 
 
 def test_a_released_vendor_imports_the_report_of_a_site_with_rules(world: World, released: Path) -> None:

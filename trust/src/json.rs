@@ -139,6 +139,12 @@ impl Members {
         }
     }
 
+    /// Whether a member is there that can only be `true`.
+    pub(crate) fn flag(&mut self, name: &str) -> Result<bool, JsonError> {
+        let found = self.optional(name, "`true`", |value| matches!(value, Json::Bool(true)).then_some(()))?;
+        Ok(found.is_some())
+    }
+
     /// Rejects members that have not been taken.
     pub(crate) fn refuse_rest(self) -> Result<(), JsonError> {
         match self.members.keys().next() {

@@ -1,4 +1,4 @@
-//! The claims of a session token 2 about counted units.
+//! The claims of a session token 2 about what it may be used for.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use crate::json::{Json, JsonError, Members};
 
-/// The units and counted features that a token covers. The default is a plain seat.
+/// The units and counted features that a token covers, and whether it outlasts its session. The default is a plain seat.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct SessionUse {
     /// `use`: what the request named. It is empty if the plan's default use was charged.
@@ -15,6 +15,9 @@ pub struct SessionUse {
     /// `sum`: whether a unit of the session adds up over sessions. The token then serves one process at a time.
     #[serde(rename = "sum", skip_serializing_if = "std::ops::Not::not")]
     pub adds_up: bool,
+    /// `ost`: whether a start without a server may use the token after its seat was released.
+    #[serde(rename = "ost", skip_serializing_if = "std::ops::Not::not")]
+    pub starts_offline: bool,
 }
 
 impl SessionUse {
@@ -27,10 +30,10 @@ impl SessionUse {
             _ => None,
         };
         let named = claims.optional("use", "an object of positive integers of 32 bits", counts)?;
-        let adds_up = claims.optional("sum", "`true`", |value| matches!(value, Json::Bool(true)).then_some(()))?;
         Ok(Self {
             named: named.unwrap_or_default(),
-            adds_up: adds_up.is_some(),
+            adds_up: claims.flag("sum")?,
+            starts_offline: claims.flag("ost")?,
         })
     }
 }

@@ -112,6 +112,7 @@ features! {
     V3 EndlessPermits "keys": "endless certificates";
     V4 SettingLists "licenses": "one change of a plan can set both its kind of seat and its units";
     V4 KeyCheck "seats": "an acquire whose key is replaced at the same moment is refused, instead of granted and taken back";
+    V4 OfflineStart "seats": "the offline start";
 }
 
 #[cfg(test)]

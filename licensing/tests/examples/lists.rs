@@ -19,6 +19,7 @@ pub(crate) fn plan_settings() -> Vec<PlanSetting> {
         PlanSetting::Activation(Some(TERMS)),
         PlanSetting::Units(Some(sharing::unit_terms())),
         PlanSetting::UpdatesUntil(Some(LATER)),
+        PlanSetting::OfflineStart(true),
     ]
 }
 

@@ -43,6 +43,18 @@ const BOTH_SETTINGS: Maker = Maker(1, |dice| {
     PutPlan { plan, settings }.into()
 });
 
+/// Allows or ends a plan's offline start. Most plans have terms that contradict it.
+const OFFLINE_START: Maker = Maker(1, |dice| {
+    let plan = Write::Update(UpdatePlan {
+        id: plan_id(dice.byte(PLANS + 2)),
+        if_version: None,
+        name: None,
+        terms: None,
+    });
+    let settings = vec![PlanSetting::OfflineStart(!dice.one_in(4))];
+    PutPlan { plan, settings }.into()
+});
+
 /// Upgrades some runs to version 4 during their first half. Most later commands then have the newest shape.
 pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value = Run> {
     let choices = prop::collection::vec((0_u8..40, any::<Rolls>()), 23);
@@ -51,8 +63,8 @@ pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
         let later = run.events.split_off(run.events.len() * percent / 100);
         run.events.push(Event::Other(UPGRADE, Rolls::default()));
         for (event, (choice, rolls)) in later.into_iter().zip(choices.into_iter().cycle()) {
-            run.events
-                .extend((choice == 0).then_some(Event::Other(BOTH_SETTINGS, rolls)));
+            let maker = [BOTH_SETTINGS, OFFLINE_START].into_iter().nth(choice.into());
+            run.events.extend(maker.map(|maker| Event::Other(maker, rolls)));
             run.events.push(match choice % 4 {
                 0 => event,
                 1 => Event::Listed(Key::First, event.into()),

@@ -208,15 +208,25 @@ impl Extras {
         api.cluster().ledger(|ledger| {
             let dates = ledger.dates(allowance.license);
             let Some(demand) = ledger.holding(allowance.session).map(|holding| &holding.demand) else {
+                let plan = ledger.license(allowance.license).map(|license| license.plan);
+                // The plan may have changed since the grant.
+                let starts_offline = allowance.offline == OfflineMode::Lenient
+                    && plan.is_some_and(|plan| ledger.plan_settings(plan).offline_start)
+                    && ledger.loan(allowance.session).is_none();
                 return Self {
                     dates,
-                    ..Self::default()
+                    units: Counts::new(),
+                    usage: SessionUse {
+                        starts_offline,
+                        ..SessionUse::default()
+                    },
                 };
             };
             let named = demand.named.iter().map(|(name, count)| (name.to_string(), *count));
             let usage = SessionUse {
                 named: named.collect(),
                 adds_up: demand.adds_up(),
+                starts_offline: false,
             };
             Self {
                 dates,
@@ -227,7 +237,8 @@ impl Extras {
     }
 
     fn need_large_token(&self) -> bool {
-        self.dates.updates_until.is_some() || self.dates.late > Span::default() || !self.units.is_empty()
+        let has_dates = self.dates.updates_until.is_some() || self.dates.late > Span::default();
+        has_dates || !self.units.is_empty() || self.usage.starts_offline
     }
 }
 

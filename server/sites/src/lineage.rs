@@ -3,6 +3,7 @@
 use anyhow::{Result, ensure};
 use licensing::consistency::is_consistent;
 use licensing::merkle::TreeHash;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use trust::{GrantClaims, PublicKey, RequestClaims, Seconds, SiteState, UnixSeconds};
 use utoipa::ToSchema;
@@ -47,6 +48,12 @@ impl Request {
             "it is dated in the future; ask the site to correct its clock and make a new one"
         );
         Ok(Self { key, claims })
+    }
+
+    /// Whether the site can install a grant with this feature. One that states no version may have those of version 3.
+    pub(crate) fn supports(&self, feature: Feature) -> bool {
+        let assumed = Feature::GrantSettings.since();
+        self.claims.version().map_or(assumed, Into::into) >= feature.since()
     }
 
     /// Compares it with the site's last grant. An error means that it cannot be answered at all.

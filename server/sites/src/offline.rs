@@ -5,6 +5,7 @@ use licensing::catalogue::{Entitlements, PlanSettings};
 use licensing::id::{LicenseId, PlanId, ProductId};
 use licensing::site::{GrantedLicense, GrantedTerms, Named};
 use licensing::time::At;
+use licensing::version::Feature;
 use serde::Deserialize;
 use trust::{
     GrantClaims, IssuerClaims, IssuerLimits, PathLength, RootSet, SigningKey, issue_certificate, read_grant_unverified,
@@ -121,6 +122,12 @@ impl Order<'_> {
             bail!("{divergence} Check that --previous is its last grant. To issue the grant anyway, add --allow.");
         }
         let contents = self.contents(request.claims.cluster.as_str(), now).context("--terms")?;
+        let starts_offline = |license: &GrantedLicense| license.settings.offline_start;
+        if contents.licenses.iter().any(starts_offline) && !request.supports(Feature::OfflineStart) {
+            bail!(
+                "--terms: offline_start: the site must first finish its upgrade to release 0.4.0; until then, leave this out"
+            );
+        }
         // The root certifies its own key, because a site's chain is recognised by its two certificates.
         let claims = IssuerClaims {
             issuer: root.kid(),

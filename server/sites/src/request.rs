@@ -73,7 +73,7 @@ pub(crate) async fn latest(cluster: &Cluster, id: ClusterId) -> Result<RequestCl
 
     let mut sizes: BTreeSet<u64> = records.iter().map(|record| record.index + 1).collect();
     sizes.extend(installed.as_ref().map(|grant| grant.seen.size));
-    let mut continues = Vec::new();
+    let mut continues = vec![Continuation::of_version(cluster.ledger(Ledger::cluster_version).get())];
     for size in sizes {
         let proof = history.audit_consistency(size, end).await?.context(INCOMPLETE)?;
         continues.push(Continuation {

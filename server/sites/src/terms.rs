@@ -90,6 +90,7 @@ pub(crate) fn to_claims(license: &GrantedLicense) -> Result<Claims, NameError> {
         }),
         updates_until: settings.updates_until.map(seconds),
         units: settings.units.as_ref().map(units::to_claims),
+        offline_start: settings.offline_start,
     })
 }
 
@@ -129,6 +130,7 @@ pub(crate) fn settings(license: &Claims) -> PlanSettings {
         }),
         units: license.units.as_ref().map(units::from_claims),
         updates_until: license.updates_until.map(point),
+        offline_start: license.offline_start,
     }
 }
 

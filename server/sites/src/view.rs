@@ -56,6 +56,8 @@ pub(crate) struct LicenseInGrant {
     name: String,
     expires_at: Timestamp,
     terms: Terms,
+    /// Whether an application that has released its seat may start again without a connection.
+    offline_start: bool,
     #[serde(flatten)]
     units: PlanUnits,
     /// The settings of activations. Missing if the seats are floating.
@@ -101,6 +103,7 @@ impl SiteGrant {
             name: format!("{} {}", license.product_name, license.plan_name),
             expires_at: Timestamp(point(license.expires_at)),
             terms: Terms::of(&plan_terms(license)),
+            offline_start: license.offline_start,
             units: license
                 .units
                 .as_ref()

@@ -77,7 +77,12 @@ impl Issue {
                 "allow": self.allow,
             });
             set(&mut body, "self_renewal", self.self_renewal);
-            text(&connection.client()?.call(Call::post("/sites", &body)).await?, "/file")
+            let site = connection.client()?.call(Call::post("/sites", &body)).await?;
+            let notices = site["notices"].as_array().into_iter().flatten();
+            notices
+                .filter_map(serde_json::Value::as_str)
+                .for_each(crate::cli::output::remark);
+            text(&site, "/file")
         };
         self.to
             .save(&grant, "The site installs it with `usher grant install`.", output)

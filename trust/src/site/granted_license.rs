@@ -61,6 +61,9 @@ pub struct GrantedLicense {
     /// Only if it has counted units.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub units: Option<GrantedUnits>,
+    /// `ost`: whether applications may start offline after a release. Sites before 0.4.0 refuse a grant with this claim.
+    #[serde(rename = "ost", skip_serializing_if = "std::ops::Not::not")]
+    pub offline_start: bool,
 }
 
 /// The settings of activations in a grant. No permit of a site is endless.
@@ -153,6 +156,7 @@ impl GrantedLicense {
             activation: claims.take("activation").map(GrantedActivation::read).transpose()?,
             updates_until: claims.optional("upd", UnixSeconds::EXPECTED, Json::time)?,
             units: claims.take("units").map(GrantedUnits::read).transpose()?,
+            offline_start: claims.flag("ost")?,
         })
     }
 

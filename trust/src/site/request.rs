@@ -35,6 +35,29 @@ pub struct Continuation {
     pub proof: Vec<AuditHash>,
 }
 
+impl Continuation {
+    /// States the site's cluster version, which decides what a grant may contain.
+    ///
+    /// A vendor before 0.4.0 refuses a request with an unknown claim, but ignores a continuation of a size that it has not
+    /// seen. No request has an empty log. So this one has the size 0, and its only hash ends with the version.
+    pub fn of_version(version: u32) -> Self {
+        let mut hash = [0; 32];
+        hash[28..].copy_from_slice(&version.to_be_bytes());
+        Self {
+            size: 0,
+            proof: vec![AuditHash(hash)],
+        }
+    }
+}
+
+impl RequestClaims {
+    /// The site's cluster version. Sites before 0.4.0 state none.
+    pub fn version(&self) -> Option<u32> {
+        let stated = self.continues.iter().find(|earlier| earlier.size == 0)?;
+        Some(u32::from_be_bytes(*stated.proof.first()?.0.last_chunk()?))
+    }
+}
+
 /// Creates a request file.
 pub fn sign_request(key: &SigningKey, claims: &RequestClaims) -> Result<String, SiteFileError> {
     self_signed::sign(Artefact::Request, key, claims)

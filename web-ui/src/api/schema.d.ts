@@ -4941,6 +4941,8 @@ export interface components {
             id: string;
             /** @description Their display names. */
             name: string;
+            /** @description Whether an application that has released its seat may start again without a connection. */
+            offline_start: boolean;
             /** @description The codes of product and plan, such as `cad:pro`. */
             plan: string;
             terms: components["schemas"]["Terms"];
@@ -5640,6 +5642,11 @@ export interface components {
              *     endless certificate. Default: 30 days.
              */
             offline_for_seconds?: number | null;
+            /**
+             * @description Whether an application that has released its seat may start again without a connection, until the grace of
+             *     its last token ends. Only for `lenient` plans without units and `ghosts_max`. Default for a new plan: false.
+             */
+            offline_start?: boolean;
             /**
              * Format: int32
              * @description Seats that may be used in addition to the license's seats. Default for a new plan: 0.
@@ -6551,8 +6558,7 @@ export interface components {
         /** @description A page of a list. */
         Page_Plan: {
             /** @description The items of this page. */
-            items: (components["schemas"]["Terms"] & components["schemas"]["PlanUnits"] & {
-                activation?: components["schemas"]["ActivationSettings"] | null;
+            items: (components["schemas"]["Terms"] & components["schemas"]["ShownSettings"] & {
                 /**
                  * Format: int64
                  * @description The longest loan in days, from the entitlement `usher.borrow_days`; 0 if seats cannot be borrowed.
@@ -6568,8 +6574,6 @@ export interface components {
                 product: components["schemas"]["ProductId"];
                 /** @description The product's code. */
                 product_code: string;
-                /** @description The kind of its seats. */
-                seat: components["schemas"]["SeatKind"];
                 /**
                  * Format: int32
                  * @description Starts at 1 and increases with every change. Also sent as `ETag`.
@@ -6689,6 +6693,8 @@ export interface components {
                 grant: components["schemas"]["SiteGrant"];
                 /** @description Its cluster id. */
                 id: string;
+                /** @description What its licenses have here and lack in the grant, as sentences. */
+                notices: string[];
                 /** @description The last such request for each reason, the newest first. They are kept as evidence. */
                 refusals: components["schemas"]["RefusedRequest"][];
                 refused?: components["schemas"]["RefusedRequest"] | null;
@@ -7125,8 +7131,7 @@ export interface components {
             mailed: boolean;
         };
         /** @description A plan: an edition of a product. */
-        Plan: components["schemas"]["Terms"] & components["schemas"]["PlanUnits"] & {
-            activation?: components["schemas"]["ActivationSettings"] | null;
+        Plan: components["schemas"]["Terms"] & components["schemas"]["ShownSettings"] & {
             /**
              * Format: int64
              * @description The longest loan in days, from the entitlement `usher.borrow_days`; 0 if seats cannot be borrowed.
@@ -7142,8 +7147,6 @@ export interface components {
             product: components["schemas"]["ProductId"];
             /** @description The product's code. */
             product_code: string;
-            /** @description The kind of its seats. */
-            seat: components["schemas"]["SeatKind"];
             /**
              * Format: int32
              * @description Starts at 1 and increases with every change. Also sent as `ETag`.
@@ -7232,6 +7235,11 @@ export interface components {
              *     endless certificate. Default: 30 days.
              */
             offline_for_seconds?: number | null;
+            /**
+             * @description Whether an application that has released its seat may start again without a connection, until the grace of
+             *     its last token ends. Only for `lenient` plans without units and `ghosts_max`. Default for a new plan: false.
+             */
+            offline_start?: boolean;
             /**
              * Format: int32
              * @description Seats that may be used in addition to the license's seats. Default for a new plan: 0.
@@ -8239,6 +8247,14 @@ export interface components {
         ShownKey: {
             key: string;
         };
+        /** @description The settings of a plan in responses. */
+        ShownSettings: components["schemas"]["PlanUnits"] & {
+            activation?: components["schemas"]["ActivationSettings"] | null;
+            /** @description Whether an application that has released its seat may start again without a connection. */
+            offline_start: boolean;
+            /** @description The kind of its seats. */
+            seat: components["schemas"]["SeatKind"];
+        };
         /** @description Whether the sign-in with a link is on. */
         SignInLinkOptions: {
             /** @description Whether customers' people can ask for a link. This needs an SMTP server. */
@@ -8281,6 +8297,8 @@ export interface components {
             grant: components["schemas"]["SiteGrant"];
             /** @description Its cluster id. */
             id: string;
+            /** @description What its licenses have here and lack in the grant, as sentences. */
+            notices: string[];
             /** @description The last such request for each reason, the newest first. They are kept as evidence. */
             refusals: components["schemas"]["RefusedRequest"][];
             refused?: components["schemas"]["RefusedRequest"] | null;

@@ -52,6 +52,7 @@ export const TERMS: { [field: string]: string } = {
   heartbeat_seconds: 'App reports every',
   offline: 'When an app loses its connection',
   grace_seconds: 'App may run offline for',
+  offline_start: 'App can start offline',
   ghosts_max: 'Limit of offline apps',
   sessions_per_holder_max: 'Copies one user or device may run',
   holder: 'One seat for',
@@ -69,11 +70,12 @@ export const TERMS: { [field: string]: string } = {
 };
 
 /** What happens when an app of this plan loses its connection. */
-export function offlineText(plan: Pick<Plan, 'offline' | 'grace_seconds' | 'activation'>): string {
-  const { offline, grace_seconds, activation } = plan;
+export function offlineText(plan: Pick<Plan, 'offline' | 'grace_seconds' | 'offline_start' | 'activation'>): string {
+  const { offline, grace_seconds, offline_start, activation } = plan;
   const seconds = activation?.offline_for_seconds;
   if (activation) return seconds ? `App runs on for ${durationText(seconds)}` : 'App runs on forever';
   const [app, seat] = termText('offline', offline).split(', ');
+  if (offline_start) return `App runs on and starts for ${durationText(grace_seconds)}, ${seat}`;
   return seat ? `${app} for ${durationText(grace_seconds)}, ${seat}` : `${app}`;
 }
 
@@ -96,6 +98,7 @@ export function termText(field: string, value: unknown): string {
   if (value == null) return ABSENT[field] ?? '–';
   if (field === 'seats') return seatNumber(Number(value));
   if (field === 'allow_chosen_fingerprints') return value ? 'allowed' : 'refused';
+  if (field === 'offline_start') return value ? 'yes' : 'no';
   if (field.endsWith('_seconds')) return durationText(Number(value));
   if (field === 'entitlements') return entitlementsText(value as Plan['entitlements']) || 'none';
   return typeof value === 'number' ? value.toLocaleString('en') : String(value);
@@ -146,6 +149,12 @@ export function planChangeEffects(before: Plan['holder'], after: Plan['holder'],
     ...(before === 'named_user' ? ['Assigned seats have no effect any more.'] : []),
   ];
 }
+
+/** The effect of turning the offline start on or off. */
+export const offlineStartEffect = (isOn: boolean) =>
+  isOn
+    ? 'A computer can start offline once it has had a seat under the new terms.'
+    : 'A computer on which the app is closed now can still start offline until its time ends.';
 
 /** The effects of changed terms on a plan with activations. */
 export const activationChangeEffects = ({ licenses, more }: Affected) => [

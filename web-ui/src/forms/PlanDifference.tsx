@@ -3,7 +3,14 @@ import { Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../api/client';
 import { type Plan, queries } from '../api/queries';
-import { activationChangeEffects, countAffected, planChangeEffects, TERMS, termText } from '../format/plan';
+import {
+  activationChangeEffects,
+  countAffected,
+  offlineStartEffect,
+  planChangeEffects,
+  TERMS,
+  termText,
+} from '../format/plan';
 import { Callout } from '../ui/Callout';
 import { QueryResult } from '../ui/QueryResult';
 
@@ -42,7 +49,9 @@ export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['
             (plan.activation
               ? activationChangeEffects(countAffected(licenses))
               : planChangeEffects(plan.holder, change.holder ?? plan.holder, countAffected(licenses))
-            ).join(' ')
+            )
+              .concat(change.offline_start === undefined ? [] : offlineStartEffect(change.offline_start))
+              .join(' ')
           }
         </QueryResult>
       </Callout>

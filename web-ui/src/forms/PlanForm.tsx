@@ -81,6 +81,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
     heartbeat_seconds: {},
     grace_seconds: { input: 'grace_hours' },
     ghosts_max: {},
+    offline_start: {},
     sessions_per_holder_max: {},
     entitlements: {},
     units: {},

@@ -104,6 +104,13 @@ export function VendorSites({ mayIssue }: { mayIssue: boolean }) {
         </Callout>
       )}
       {sites.map((site) => site.refused && <Decision key={site.id} site={site} refused={site.refused} />)}
+      {sites
+        .filter((site) => site.notices.length > 0)
+        .map((site) => (
+          <Callout key={site.id} title={`The grant of ${site.grant.customer} differs from its licenses`}>
+            {site.notices.join(' ')}
+          </Callout>
+        ))}
       <Panel flush>
         <QueryResult query={query}>
           {() =>

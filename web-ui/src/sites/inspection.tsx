@@ -91,7 +91,7 @@ function Grant({ grant }: { grant: Schemas['SiteGrant'] }) {
           { label: 'Seats', align: 'right', cell: ({ terms }) => seatNumber(terms.seats) },
           { label: 'Overage', align: 'right', cell: ({ terms }) => terms.overage_max },
           { label: 'Ends', cell: ({ expires_at }) => dateText(expires_at) },
-          { label: 'Offline', wrap: true, cell: ({ terms }) => offlineText(terms) },
+          { label: 'Offline', wrap: true, cell: ({ terms, ...license }) => offlineText({ ...license, ...terms }) },
           {
             label: 'Entitlements',
             wrap: true,

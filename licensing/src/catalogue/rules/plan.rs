@@ -1,7 +1,7 @@
 //! Plans and their settings.
 
 use crate::activation::rules::kind::validate_terms;
-use crate::catalogue::{CreatePlan, Plan, PlanSetting, PlanSettings, PlanTerms, PutPlan, UpdatePlan};
+use crate::catalogue::{CreatePlan, OfflineMode, Plan, PlanSetting, PlanSettings, PlanTerms, PutPlan, UpdatePlan};
 use crate::id::PlanId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
@@ -14,7 +14,25 @@ use crate::write::Write;
 impl PlanSettings {
     /// Rejects settings that are invalid, or contradict the terms of their plan.
     pub(crate) fn check_terms(&self, terms: &PlanTerms) -> Result<(), Rejection> {
-        validate::optional(self.activation.as_ref(), |activation| validate_terms(activation, terms))
+        validate::optional(self.activation.as_ref(), |activation| validate_terms(activation, terms))?;
+        self.check_offline_start(terms)
+    }
+
+    /// The server never learns of an offline start, so it cannot be allowed where every running copy must be counted.
+    fn check_offline_start(&self, terms: &PlanTerms) -> Result<(), Rejection> {
+        let conflict = match terms.offline {
+            _ if !self.offline_start => return Ok(()),
+            _ if self.activation.is_some() => "activations, which start offline anyway",
+            _ if self.units.is_some() => "units",
+            OfflineMode::Strict => "the offline mode strict",
+            OfflineMode::Reserved => "the offline mode reserved",
+            OfflineMode::Lenient if terms.ghosts_max.is_some() => "a limit of offline apps",
+            OfflineMode::Lenient => return Ok(()),
+        };
+        Err(invalid(
+            "offline_start",
+            format!("a plan cannot have it together with {conflict}; turn one of them off"),
+        ))
     }
 
     /// Rejects units together with activations.
@@ -67,8 +85,11 @@ impl Ledger {
             }
             PlanSetting::Units(units) => {
                 validate::optional(units.as_ref(), UnitTerms::validate)?;
-                after.check_units_are_floating()
+                after.check_units_are_floating()?;
+                self.terms_after(plan)
+                    .map_or(Ok(()), |terms| after.check_offline_start(terms))
             }
+            PlanSetting::OfflineStart(_) => after.check_offline_start(self.terms_after(plan)?),
             PlanSetting::UpdatesUntil(_) => Err(not_allowed("only a grant sets the end of updates of a plan")),
         }
     }

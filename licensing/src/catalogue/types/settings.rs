@@ -100,6 +100,8 @@ settings! {
     Units(units: Option<UnitTerms>) needs Units;
     /// At a site, the end of updates that the grant sets for all pools.
     UpdatesUntil(updates_until: Option<At>) needs GrantSettings;
+    /// Whether an application that has released its seat may start on its last token while no server answers.
+    OfflineStart(offline_start: bool) needs OfflineStart;
 }
 
 settings! {

@@ -43,6 +43,7 @@ impl PlanFields {
             activation,
             units: Some(units).filter(|terms| !terms.units.is_empty()),
             updates_until: before.updates_until,
+            offline_start: self.offline_start.unwrap_or(before.offline_start),
         };
         settings.check_units_are_floating()?;
         Ok(settings)

@@ -48,6 +48,13 @@ macro_rules! plan_fields {
             grace_seconds: Option<u64> => TERMS, "grace" Syntax::Time,
                 "How long a client may keep running without a connection [default: 24h]";
 
+            /// Whether an application that has released its seat may start again without a connection, until the grace of
+            /// its last token ends. Only for `lenient` plans without units and `ghosts_max`. Default for a new plan: false.
+            #[serde(default, deserialize_with = "usher_api::http::resource::given")]
+            #[schema(nullable = false)]
+            offline_start: Option<bool> => TERMS, "offline-start" Syntax::Switch,
+                "Let an application that was closed start without a connection during its grace [default: false]";
+
             /// The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no
             /// limit, and is the default for a new plan.
             #[serde(default)]
@@ -258,6 +265,8 @@ pub struct ShownSettings {
     seat: SeatKind,
     /// The settings of activations; `null` for floating seats.
     activation: Option<ActivationSettings>,
+    /// Whether an application that has released its seat may start again without a connection.
+    offline_start: bool,
 }
 
 impl ShownSettings {
@@ -266,6 +275,7 @@ impl ShownSettings {
             units: settings.units.as_ref().map(PlanUnits::of).unwrap_or_default(),
             seat: settings.activation.map_or(SeatKind::Floating, |_| SeatKind::Activation),
             activation: settings.activation.as_ref().map(ActivationSettings::of),
+            offline_start: settings.offline_start,
         }
     }
 }

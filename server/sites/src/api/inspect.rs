@@ -52,7 +52,7 @@ impl InspectedFile {
             request: None,
             grant: None,
             usage: None,
-            known: Known::find(api, site.as_str()).map(Known::shown),
+            known: Known::find(api, site.as_str()).map(|known| known.shown(api)),
             problem,
         }
     }

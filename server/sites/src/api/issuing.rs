@@ -87,7 +87,7 @@ pub(super) async fn issue_grant(
         let licenses = (!new.licenses.is_empty()).then(|| new.licenses.iter().map(|id| id.0).collect());
         caller.commit(&api, &body.bytes, case.grant(record, licenses)?).await?;
     }
-    Ok(Answer(Known::named(&api, case.site())?.shown()))
+    Ok(Answer(Known::named(&api, case.site())?.shown(&api)))
 }
 
 /// Renew a grant, for a site that may fetch renewals. The signature of the request authorises the call.

@@ -3,8 +3,9 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
+use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
-use trust::GrantClaims;
+use trust::{GrantClaims, GrantedLicense};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
@@ -41,6 +42,8 @@ pub(crate) struct Site {
     allowed: u32,
     /// The last imported usage report.
     usage: Option<UsageSummary>,
+    /// What its licenses have here and lack in the grant, as sentences.
+    notices: Vec<String>,
 }
 
 /// A request that may come from a second copy of a site.
@@ -87,7 +90,20 @@ impl Known {
         Some(Self { stored, grant })
     }
 
-    pub(super) fn shown(self) -> Site {
+    pub(super) fn shown(self, api: &Api) -> Site {
+        let notice = |granted: &GrantedLicense| {
+            let has_here = |ledger: &Ledger| {
+                let license = ledger.license(granted.id.as_str().parse().ok()?)?;
+                Some(ledger.plan_settings(license.plan).offline_start)
+            };
+            (api.cluster().ledger(has_here)? && !granted.offline_start).then(|| {
+                format!(
+                    "The grant lacks the offline start of {}:{}. The site gets it with its next renewal, if it has finished \
+                     its upgrade to release 0.4.0 by then.",
+                    granted.product, granted.plan
+                )
+            })
+        };
         let record = self.stored.value;
         Site {
             id: self.grant.cluster.to_string(),
@@ -98,6 +114,7 @@ impl Known {
             self_renewal: record.self_renewal,
             allowed: record.allowed,
             usage: record.usage,
+            notices: self.grant.licenses.iter().filter_map(notice).collect(),
         }
     }
 }
@@ -140,7 +157,7 @@ pub(super) async fn list_sites(
         .take(limit)
         .filter_map(Stored::decode)
         .filter_map(Known::of)
-        .map(Known::shown)
+        .map(|known| known.shown(&api))
         .collect();
     let next_cursor = items.last().filter(|_| rows.len() > limit).map(|site| site.id.clone());
     Answer(Page {
@@ -162,7 +179,7 @@ pub(super) async fn get_site(
     _: Caller,
     InPath(text): InPath,
 ) -> Result<Answer<Site>, ApiError> {
-    Ok(Answer(Known::named(&api, &text)?.shown()))
+    Ok(Answer(Known::named(&api, &text)?.shown(&api)))
 }
 
 /// Remove a site, so that its licenses can be used elsewhere. Its last grant stays valid until it expires.

@@ -165,7 +165,7 @@ pub(super) async fn import_site_usage(
     let mut transaction = Transaction::default();
     transaction.update(&known.stored).audit("import_site_usage", Some(site));
     caller.commit(&api, &body.bytes, transaction).await?;
-    Ok(Answer(known.shown()))
+    Ok(Answer(known.shown(&api)))
 }
 
 /// Returns the site that made a report. It may report only on its own licenses, and only a limited period.

@@ -1,10 +1,10 @@
 // The settings of a plan whose seats end with their sessions.
-import { Button, NumberInput, Radio, SimpleGrid, Stack } from '@mantine/core';
+import { Button, Checkbox, NumberInput, Radio, SimpleGrid, Stack } from '@mantine/core';
 import type { UseFormReturnType } from '@mantine/form';
 import type { Plan } from '../../api/queries';
 import { OFFLINE_MODES } from '../../format/plan';
 import { UnitSettings } from './UnitSettings';
-import { SESSIONS_PER_HOLDER, type Values } from './values';
+import { canStartOffline, SESSIONS_PER_HOLDER, type Values } from './values';
 
 export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values>; plan?: Plan }) {
   const isLow = plan !== undefined && plan.sessions_per_holder_max < SESSIONS_PER_HOLDER;
@@ -86,6 +86,18 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
             {...form.getInputProps('ghosts_max')}
           />
         </SimpleGrid>
+      )}
+      {form.values.offline === 'lenient' && (
+        <Checkbox
+          label="App can start offline"
+          description={
+            canStartOffline(form.values)
+              ? 'Also after it was closed online, for the time above. Its seat is free for others meanwhile.'
+              : 'Not with units or a limit of offline apps, because the server cannot count such a start.'
+          }
+          {...form.getInputProps('offline_start', { type: 'checkbox' })}
+          {...(!canStartOffline(form.values) && { checked: false, disabled: true })}
+        />
       )}
     </Stack>
   );

@@ -25,3 +25,16 @@ test('times that are no whole days change only when they are edited', () => {
   expect(changeOf(plan, { ...toValues(plan), never_frees: true })).toEqual({ free_after_seconds: null });
   expect(changeOf(plan, { ...toValues(plan), is_forever: true })).toEqual({ offline_for_seconds: null });
 });
+
+test('a new plan starts offline unless it counts every running copy, and an existing one stays as it is', () => {
+  expect(sent({}).offline_start).toBe(true);
+  const units: Values['units'] = [{ name: 'cores', amount: 8, counting: 'sum' }];
+  for (const counted of [{ offline: 'strict' }, { offline: 'reserved' }, { ghosts_max: 0 }, { units }] as const) {
+    expect(sent(counted).offline_start).toBe(false);
+  }
+  const plan = { name: 'Pro', offline: 'lenient', offline_start: false, entitlements: {} } as Plan;
+  expect(changeOf(plan, toValues(plan))).toEqual({});
+  const starting = { ...plan, offline_start: true };
+  const strict = { ...toValues(starting), offline: 'strict' } as const;
+  expect(changeOf(starting, strict)).toEqual({ offline: 'strict', offline_start: false });
+});

@@ -34,6 +34,7 @@ export function toValues(plan?: Plan) {
     heartbeat_seconds: plan?.heartbeat_seconds ?? 300,
     offline: plan?.offline ?? 'lenient',
     grace_hours: (plan?.grace_seconds ?? DAY) / HOUR,
+    offline_start: plan?.offline_start ?? true,
     ghosts_max: (plan?.ghosts_max ?? '') as Optional,
     sessions_per_holder_max: plan?.sessions_per_holder_max ?? SESSIONS_PER_HOLDER,
     ...splitBorrowing(plan?.entitlements ?? {}),
@@ -54,12 +55,17 @@ export type Values = ReturnType<typeof toValues>;
 
 export const hasActivations = ({ kind }: Pick<Values, 'kind'>) => kind === 'computer' || kind === 'trial';
 
+/** The server never learns of an offline start, so a plan that counts every running copy cannot have it. */
+export const canStartOffline = ({ offline, ghosts_max, units }: Values) =>
+  offline === 'lenient' && ghosts_max === '' && units.length === 0;
+
 const sessionTerms = (values: Values) => ({
   holder: values.holder,
   overage_max: values.overage_max,
   ttl_seconds: values.ttl_seconds,
   heartbeat_seconds: values.heartbeat_seconds,
   offline: values.offline,
+  offline_start: values.offline_start && canStartOffline(values),
   sessions_per_holder_max: values.sessions_per_holder_max,
   grace_seconds: Math.round(values.grace_hours * HOUR),
   ghosts_max: values.ghosts_max === '' ? null : values.ghosts_max,
