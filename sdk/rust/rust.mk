@@ -20,4 +20,5 @@ sdk-rust: network-namespace $(KIT) sdk-build ## Test the Rust client, the exampl
 
 sdk-traces: $(VENV)/.installed sdk-build ## Compare the state machines of Python and Rust: SEQUENCES=n SEED=n
 	$(PYTHON) sdk/spec/traces.py 40 | cmp - sdk/spec/traces.jsonl
+	$(PYTHON) sdk/spec/traces.py 1500 --decisions | cmp - sdk/spec/decisions-7f370ce.txt
 	$(PYTHON) sdk/spec/traces.py $(SEQUENCES) --first-seed $(or $(SEED),40) | TRACES=/dev/stdin cargo test $(SDK) --lib --quiet traces

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import hashlib
 import json
 import sys
 from dataclasses import asdict, replace
@@ -10,7 +11,7 @@ from random import Random
 from typing import Any, Optional
 
 from usher_client import _messages as messages
-from usher_client._allowance import Allowance
+from usher_client._allowance import BORROWED, Allowance
 from usher_client._claims import SessionClaims
 from usher_client._clock import Reading
 from usher_client._errors import (
@@ -23,7 +24,7 @@ from usher_client._errors import (
 )
 from usher_client._exchange import outcome_of_problem
 from usher_client._mark import Mark
-from usher_client._messages import Action, Call, HeldLoan, Kept, Kind, Outcome
+from usher_client._messages import Action, Call, Deleted, HeldLoan, Kept, Kind, Outcome
 from usher_client._protocol import Pace, Protocol
 from usher_client._state import Phase
 
@@ -52,6 +53,8 @@ class Recording:
         self.protocol = Protocol(self.pace, chance=self._chance, new_id=self._new_id)
         self.now = Reading(float(EPOCH), 5_000.0, "b")
         self.offline = self.random.choice(["strict", "lenient", "reserved"])
+        # Not drawn, so that the other choices stay those with which release 0.3.0 was recorded.
+        self.has_units, self.starts_offline = (self.offline == "lenient" and seed % 3 == kind for kind in (0, 1))
         self.failing = self.random.choice([0.1, 0.5, 0.9])
         self.chances: list[float] = []
         self.steps: list[Json] = []
@@ -95,7 +98,7 @@ class Recording:
         claims = SessionClaims(
             cluster, "p", "", "", "", f"ses_{session}", self.seq, iat, *ends, self.offline, 300, "", {}
         )
-        return Allowance(claims, f"sid_{session}", "", ())
+        return Allowance(replace(claims, sum=self.has_units, ost=self.starts_offline), f"sid_{session}", "", ())
 
     def _mark(self, allowance: Allowance) -> Mark:
         ago = self.random.choice([0, 100, 1_000, 4_000])
@@ -103,19 +106,20 @@ class Recording:
         return Mark(float(allowance.claims.iat), at, 60.0)
 
     def _loan(self) -> HeldLoan:
-        allowance = self._allowance(self.random.choice([70, 1_100, 9_000]))
+        allowance = replace(self._allowance(self.random.choice([70, 1_100, 9_000])), session_id=BORROWED)
         return HeldLoan(self.random.choice("xy"), allowance, self._mark(allowance))
 
     def _start(self) -> list[Action]:
         allowance = self._allowance(350) if self.random.random() < 0.5 else None
         mark = self._mark(allowance) if allowance else None
         leftover = "sid_old" if allowance and self.random.random() < 0.5 else None
-        kept = Kept(
-            allowance, mark, leftover, self._loan() if self.random.random() < 0.2 else None, self.random.random() < 0.3
-        )
+        loan = self._loan() if self.random.random() < 0.2 else None
+        deleted = list(Deleted)[self.seed % 2] if self.random.random() < 0.3 else None
         token = _token(allowance, mark) if allowance and mark else None
-        event = {"token": token, "leftover": leftover, "loan": _loan(kept.loan), "was_released": kept.was_released}
-        return self._record({"start": event}, self.protocol.start(self.now, kept))
+        event = {"token": token, "leftover": leftover, "loan": _loan(loan), "deleted": deleted and deleted.value}
+        return self._record(
+            {"start": event}, self.protocol.start(self.now, Kept(allowance, mark, leftover, loan, deleted))
+        )
 
     def _check(self, loan: HeldLoan) -> list[Action]:
         latest, is_held = self.random.choice([loan, loan, loan, None, self._loan()]), self.random.random() < 0.9
@@ -169,7 +173,7 @@ def _reading(reading: Reading) -> list[object]:
 
 
 def _claims(allowance: Allowance) -> Json:
-    names = ("iss", "sid", "seq", "iat", "exp", "gex", "off", "hb")
+    names = ("iss", "sid", "seq", "iat", "exp", "gex", "off", "hb", "sum", "ost")
     return {"session_id": allowance.session_id, **{name: getattr(allowance.claims, name) for name in names}}
 
 
@@ -210,7 +214,21 @@ def _action(action: Action) -> list[object]:
         return ["failed", action.error.code, action.error.message]
     if isinstance(action, messages.Released):
         return ["released", action.ending.value]
-    return ["forget" if isinstance(action, messages.Forget) else "started"]
+    return [type(action).__name__.lower()]
+
+
+def decisions(seeds: range) -> str:
+    """Return a digest of what the client does on plans that are strict or reserved, or have units. Texts are left out."""
+    digest = hashlib.sha256()
+    for recording in map(Recording, seeds):
+        if recording.offline == "lenient" and not recording.has_units:
+            continue
+        for step in recording.run()["steps"]:
+            then = step["then"]
+            actions = [action[:2] if action[0] == "failed" else action for action in then["actions"]]
+            actions = [action for action in actions if action[:3] != ["announce", "grace", "grace"]]
+            digest.update(json.dumps([actions, then["state"], then["wake_in"]]).encode())
+    return digest.hexdigest()
 
 
 def main() -> None:
@@ -218,8 +236,13 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("count", type=int)
     parser.add_argument("--first-seed", type=int, default=0)
+    parser.add_argument("--decisions", action="store_true", help="print only a digest of the decisions")
     arguments = parser.parse_args()
-    for seed in range(arguments.first_seed, arguments.first_seed + arguments.count):
+    seeds = range(arguments.first_seed, arguments.first_seed + arguments.count)
+    if arguments.decisions:
+        sys.stdout.write(f"{decisions(seeds)}\n")
+        return
+    for seed in seeds:
         sys.stdout.write(json.dumps(Recording(seed).run(), separators=(",", ":")) + "\n")
 
 

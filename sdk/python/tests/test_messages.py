@@ -46,7 +46,18 @@ def test_a_frozen_application_without_ca_certificates_does_not_name_python(monke
     assert not FOR_OTHERS.search(str(failure.value))
 
 
-def test_a_user_without_a_token_learns_that_a_loan_belongs_to_one_account(server: FakeUsher) -> None:
-    with server.cut_off(), pytest.raises(ConnectionFailed, match="only for the user account that") as failure:
+def test_a_first_start_without_a_server_gives_no_advice_about_loans(server: FakeUsher) -> None:
+    with server.cut_off(), pytest.raises(ConnectionFailed) as failure:
         server.seat(acquire_timeout=1e-9).acquire()
     assert "python -m usher_client doctor" in failure.value.remedy
+    assert "borrow" not in str(failure.value)
+
+
+def test_the_doctor_does_not_take_the_clock_of_a_proxy_for_the_servers(server: FakeUsher) -> None:
+    def clocks() -> int:
+        findings = doctor(server.license_key, url=server.url, root=server.root).findings
+        return sum("clock" in finding.detail for finding in findings)
+
+    assert clocks() > 0
+    server.answer_like_a_portal(502)
+    assert clocks() == 0

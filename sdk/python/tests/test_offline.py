@@ -121,7 +121,7 @@ def test_an_offline_start_after_a_release_says_why_it_fails(server: FakeUsher) -
         server.seat(acquire_timeout=0.001).acquire()
     assert "last closed" not in str(first.value)
     server.seat().acquire().release()
-    with server.cut_off(), pytest.raises(usher_client.ConnectionFailed, match=r"last closed.*borrow a seat"):
+    with server.cut_off(), pytest.raises(usher_client.ConnectionFailed, match=r"last closed.*needs the server"):
         server.seat(acquire_timeout=0.001).acquire()
 
 
@@ -262,7 +262,8 @@ def test_a_second_process_may_start_without_network_too(server: FakeUsher, clock
     first.release()
 
 
-def test_the_token_is_deleted_before_the_release_is_sent(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_reserved_token_is_deleted_before_the_release_is_sent(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:
+    server.plan.offline = "reserved"
     files: List[List[Path]] = []
     release = server._ledger.release
 

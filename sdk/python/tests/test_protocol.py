@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from random import Random
-from typing import Callable, Dict, List, Optional, Type
+from typing import Any, Callable, Dict, List, Optional, Type
 
 import pytest
 from hypothesis import given, settings
@@ -496,8 +496,9 @@ def test_in_grace_the_mark_is_saved_often() -> None:
     assert sum(isinstance(action, Save) for action in machine.log) - before >= 9
 
 
-def test_a_release_deletes_the_token_first_and_is_announced() -> None:
-    machine = started(answering(Granted(allowance())))
+@pytest.mark.parametrize("claims", [{"off": "strict"}, {"off": "reserved"}, {"use": {"cores": 1}}, {"sum": True}])
+def test_a_release_deletes_the_token_first_and_is_announced(claims: Dict[str, Any]) -> None:
+    machine = started(answering(Granted(allowance(**claims))))
     assert machine.protocol is not None
     before = len(machine.log)
     machine.perform(machine.protocol.release(machine.now(), 5.0))
@@ -616,7 +617,7 @@ def test_the_machine_keeps_its_invariants(
     assert machine.protocol is not None
     machine.perform(machine.protocol.release(machine.now(), 5.0))
     after = machine.log[mark:]
-    assert isinstance(after[0], Forget), "ForgetBeforeRelease"
+    assert off == "lenient" or isinstance(after[0], Forget), "ForgetBeforeRelease"
     assert not any(isinstance(action, Save) for action in after), "ForgetBeforeRelease"
     assert isinstance(after[-1], Released)
 

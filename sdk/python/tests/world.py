@@ -11,7 +11,7 @@ from usher_client._backoff import Chance
 from usher_client._claims import SessionClaims
 from usher_client._clock import Reading
 from usher_client._errors import ConnectionFailed
-from usher_client._messages import Action, Call, Failed, Forget, Granted, Kept, Missed, Outcome, Save, Send
+from usher_client._messages import Action, Call, Discard, Failed, Forget, Granted, Kept, Missed, Outcome, Save, Send
 from usher_client._protocol import Pace, Protocol
 from usher_client._state import State
 from usher_client._store import _mark_from_json, _mark_to_json
@@ -125,6 +125,15 @@ class Machine:
         if self.file is not None:
             self.wall = self.file.mark.at.wall - seconds
 
+    def close(self) -> None:
+        """End the process in order. It waits for its release for five seconds."""
+        if self.protocol is not None:
+            self.perform(self.protocol.release(self.now(), 5.0))
+            while (wake := self.protocol.wake_in(self.now())) is not None:
+                self._wait(max(wake, 0.01))
+                self.perform(self.protocol.woke(self.now()))
+        self.kill()
+
     def kill(self) -> None:
         self.protocol = None
 
@@ -143,7 +152,7 @@ class Machine:
             if isinstance(action, Save):
                 # Encoded as in the file, so that rounding is the same.
                 self.file = Save(action.allowance, _mark_from_json(_mark_to_json(action.mark)))
-            elif isinstance(action, Forget):
+            elif isinstance(action, (Forget, Discard)):
                 self.file = None
             elif isinstance(action, Send):
                 sent = self.now()

@@ -19,7 +19,7 @@ pub(crate) fn attend(supervisor: &mut Supervisor, seat: &Seat, stop_after: Optio
     let mut lost_at: Option<Instant> = None;
     loop {
         while let Some(change) = seat.next_event(Duration::ZERO) {
-            report(&change, stop_after);
+            report(&change, seat, stop_after);
             lost_at = (change.state == State::Lost).then(Instant::now);
         }
         if lost_at.zip(stop_after).is_some_and(|(at, after)| at.elapsed() >= after) {
@@ -33,12 +33,17 @@ pub(crate) fn attend(supervisor: &mut Supervisor, seat: &Seat, stop_after: Optio
     }
 }
 
-fn report(change: &StateChange, stop_after: Option<Duration>) {
+fn report(change: &StateChange, seat: &Seat, stop_after: Option<Duration>) {
     let reason = change
         .reason
         .as_ref()
         .map(|reason| format!(" {}", reason.advice()))
         .unwrap_or_default();
+    let until = || {
+        let end = seat.offline_until().and_then(|end| jiff::Timestamp::try_from(end).ok());
+        end.map(|end| format!(" until {}", end.strftime("%Y-%m-%d %H:%M UTC")))
+            .unwrap_or_default()
+    };
     match (change.previous, change.state, stop_after) {
         (_, State::Lost, None) => remark(&format!("The seat was lost; the command continues without it.{reason}")),
         (_, State::Lost, Some(after)) => remark(&format!(
@@ -46,10 +51,14 @@ fn report(change: &StateChange, stop_after: Option<Duration>) {
             after.as_secs()
         )),
         (_, State::Grace, _) => remark(&format!(
-            "The seat was not renewed; the command runs in the offline grace.{reason}"
+            "The seat was not renewed; the command runs in the offline grace{}.{reason}",
+            until()
         )),
         (State::Idle, State::Degraded, _) => {
-            remark("No license server answers; the command runs with the stored token.");
+            remark(&format!(
+                "No license server answers; the command runs with the stored token{}.",
+                until()
+            ));
         }
         (State::Lost | State::Grace, State::Active, _) => remark("The seat is held again."),
         _ => {}

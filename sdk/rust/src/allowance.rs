@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use trust::{
-    Expectations, FingerprintHash, LicenseDates, ProductCode, RootSet, SessionClaims, SessionUse, UnixSeconds,
-    VerifyError,
+    Expectations, FingerprintHash, LicenseDates, OfflineMode, ProductCode, RootSet, SessionClaims, SessionUse,
+    UnixSeconds, VerifyError,
 };
 
 use crate::clock::{moment, seconds};
@@ -15,6 +15,9 @@ use crate::machine::Parts;
 
 /// The upper bits of `seq` are the cluster's epoch.
 pub(crate) const EPOCH_SHIFT: u32 = 48;
+
+/// In the place of a loan's secret session id. It has none, because it makes no calls.
+pub(crate) const BORROWED: &str = "borrowed";
 
 /// Who may have signed a token.
 #[derive(Debug, Clone)]
@@ -181,6 +184,17 @@ pub(crate) fn explained(error: &VerifyError) -> Error {
 }
 
 impl Allowance {
+    /// Whether it is a lenient session without units. Its plan accepts that it runs on after its seat is free.
+    pub(crate) fn is_plain_lenient(&self) -> bool {
+        let has_units = !self.usage.named.is_empty() || self.usage.adds_up || !self.signed.display.units.is_empty();
+        self.claims.offline == OfflineMode::Lenient && !has_units && self.signed.session_id != BORROWED
+    }
+
+    /// Whether the next start may use it after its seat was released.
+    pub(crate) fn starts_offline(&self) -> bool {
+        self.usage.starts_offline && self.is_plain_lenient()
+    }
+
     pub(crate) fn issued_at(&self) -> f64 {
         seconds(self.claims.issued_at.get())
     }

@@ -317,7 +317,7 @@ impl Borrowing {
     /// The token of a file, if it is genuine, for this machine, and valid now.
     fn verify_loan(&self, mut answer: Value, now: &Reading) -> Result<Allowance, Error> {
         // A loan has no secret session id, because it makes no calls.
-        answer["session_id"] = "borrowed".into();
+        answer["session_id"] = crate::allowance::BORROWED.into();
         let allowance = self.identity.verifier.verify(Signed::from_answer(&answer)?, now.wall)?;
         check_times(
             allowance.issued_at(),

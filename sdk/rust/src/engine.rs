@@ -13,7 +13,9 @@ use crate::error::Error;
 use crate::exchange::{Exchange, Reply};
 use crate::files::{PermitFile, SeatLoans, Store};
 use crate::permit::{HeldPermit, Keeper, NotStarted};
-use crate::protocol::{Action, Call, Ending, Kept, Phase, Protocol, Request, Standing, State, StateChange, Token};
+use crate::protocol::{
+    Action, Call, Deleted, Ending, Kept, Phase, Protocol, Request, Standing, State, StateChange, Token,
+};
 use crate::start::Start;
 
 /// While another process owns the state file, this one tries to take it over this often.
@@ -142,11 +144,11 @@ impl Shared {
         self.file.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Deletes the token before a release. Returns `false` if it is still there.
+    /// Deletes the token for a release. Returns `false` if it is still there.
     pub(crate) fn forget_for_release(&self) -> bool {
         let mut file = self.file();
-        let has_saved = file.last.is_some();
-        file.store.forget(has_saved)
+        let why = file.last.as_ref().map(|_| Deleted::Released);
+        file.store.forget(why)
     }
 
     /// Gives up the state file. If the server certainly still holds the seat, the token is stored again: closing the
@@ -251,7 +253,7 @@ impl Engine {
 
     /// An acquire was answered with a permit.
     fn activated(&mut self, held: HeldPermit) -> Result<Ending, Error> {
-        self.shared.file().store.forget(false);
+        self.shared.file().store.forget(None);
         let (held, file) = match &self.start.files {
             Some(files) => {
                 let (stored, written) = files.store(held, &self.start.license, None);
@@ -358,9 +360,16 @@ impl Engine {
                 store.save(last.insert(token), instance);
             }
             // A token that stays on the disk must keep its seat, so the release is not sent.
-            Action::Forget if !self.shared.file().store.forget(false) => {
-                self.shared.change(|progress| progress.is_release_sent = Some(false));
+            Action::Forget if !self.forget() => {
+                self.shared
+                    .change(|progress| _ = progress.is_release_sent.get_or_insert(false));
             }
+            Action::Discard => {
+                let mut file = self.shared.file();
+                file.last = None;
+                file.store.delete(Some(Deleted::Refused));
+            }
+            Action::Keep => self.shared.file().store.keep(),
             Action::Announce(change) => {
                 change.log();
                 self.publish(|progress| progress.announce(Some(change)));
@@ -376,6 +385,14 @@ impl Engine {
             Action::Forget | Action::Failed(_) | Action::Released(_) => {}
         }
         Vec::new()
+    }
+
+    /// Returns `false` if the token is still there.
+    fn forget(&self) -> bool {
+        if self.shared.progress().release_within.is_some() {
+            return self.shared.forget_for_release();
+        }
+        self.shared.file().store.forget(None)
     }
 
     fn send(&mut self, call: &Call) -> Vec<Action> {

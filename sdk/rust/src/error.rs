@@ -257,6 +257,11 @@ impl Error {
         self
     }
 
+    pub(crate) fn with_code(mut self, code: &str) -> Self {
+        code.clone_into(&mut self.0.code);
+        self
+    }
+
     pub(crate) fn with_status(mut self, status: u16) -> Self {
         self.0.http_status = Some(status);
         self

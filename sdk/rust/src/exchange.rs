@@ -18,7 +18,7 @@ use crate::net::{Response, Sending, Transport};
 use crate::permit::Permit;
 use crate::protocol::{Call, Missed, Outcome, Queued, Request};
 use crate::usage::{self, Use};
-use crate::user_token::UserToken;
+use crate::user_token::{Secret, UserToken};
 
 pub(crate) struct Exchange {
     pub(crate) transport: Transport,
@@ -42,12 +42,11 @@ pub(crate) enum Reply {
 
 impl Exchange {
     pub(crate) fn make(&mut self, call: &Call, may_send: &dyn Fn(&TcpStream) -> bool) -> Reply {
-        let mut outcome = self.attempt(call, may_send);
-        let wants_user =
-            matches!(&outcome, Ok(Reply::Session(Outcome::Denied(error))) if error.kind() == ErrorKind::UserRequired);
-        if call.is_acquire() && wants_user && self.user_token.has_another() {
-            outcome = self.attempt(call, may_send);
-        }
+        let outcome = if call.is_acquire() {
+            self.attempt_with_user(call, may_send)
+        } else {
+            self.attempt(call, may_send, None)
+        };
         self.stuck.remove(&call.url);
         outcome.unwrap_or_else(|mut missed| {
             // One server's bad certificate must not end an acquire that another server can answer in a moment.
@@ -61,14 +60,41 @@ impl Exchange {
         })
     }
 
-    fn attempt(&mut self, call: &Call, may_send: &dyn Fn(&TcpStream) -> bool) -> Result<Reply, Missed> {
+    /// Repeats an acquire with other tokens of the user for as long as the server refuses them.
+    fn attempt_with_user(&mut self, call: &Call, may_send: &dyn Fn(&TcpStream) -> bool) -> Result<Reply, Missed> {
+        let now = self.clock.now().wall;
+        let unsent = |error| Missed::new(error, false);
+        let mut sent = self.user_token.get(now).map_err(unsent)?;
+        let mut reply = self.attempt(call, may_send, sent.as_ref())?;
+        if user_refusal(&reply).is_some() && self.user_token.has_another() {
+            sent = self.user_token.get(now).map_err(unsent)?;
+            reply = self.attempt(call, may_send, sent.as_ref())?;
+        }
+        let refused = sent.filter(|_| user_refusal(&reply).is_some());
+        let Some(expired) = refused.and_then(|refused| self.user_token.expired(&refused, now)) else {
+            return Ok(reply);
+        };
+        for other in &expired.others {
+            reply = self.attempt(call, may_send, other.as_ref())?;
+            if user_refusal(&reply).is_none() {
+                break;
+            }
+        }
+        let explained = user_refusal(&reply).map(|refusal| expired.explain(refusal.clone()));
+        Ok(explained.map_or(reply, |error| Reply::Session(Outcome::Denied(error))))
+    }
+
+    fn attempt(
+        &mut self,
+        call: &Call,
+        may_send: &dyn Fn(&TcpStream) -> bool,
+        user_token: Option<&Secret>,
+    ) -> Result<Reply, Missed> {
         let (method, path, body) = match &call.request {
             Request::Acquire {
                 request_id, replaces, ..
             } => {
-                let body = self
-                    .acquire(request_id, replaces.as_deref())
-                    .map_err(|error| Missed::new(error, false))?;
+                let body = self.acquire(request_id, replaces.as_deref(), user_token);
                 (Method::POST, "/api/v1/licenses/acquire", body)
             }
             Request::Wait {
@@ -127,7 +153,7 @@ impl Exchange {
         }
     }
 
-    fn acquire(&mut self, request_id: &str, replaces: Option<&str>) -> Result<Value, Error> {
+    fn acquire(&self, request_id: &str, replaces: Option<&str>, user_token: Option<&Secret>) -> Value {
         let mut body = json!({
             "license_key": *self.license_key,
             "hardware_id": self.verifier.hardware_id,
@@ -135,7 +161,7 @@ impl Exchange {
             "client": self.facts,
         });
         for (name, text) in [
-            ("jwt_token", self.user_token.get(self.clock.now().wall)?),
+            ("jwt_token", user_token.map(|token| token.as_str())),
             ("replaces", replaces),
         ] {
             if let Some(text) = text {
@@ -145,7 +171,7 @@ impl Exchange {
         if !self.named.is_empty() {
             body["use"] = json!(self.named);
         }
-        Ok(body)
+        body
     }
 
     fn permitted(&self, call: &Call, response: &Response) -> Result<Reply, Missed> {
@@ -190,6 +216,14 @@ impl Exchange {
             allowance: Box::new(allowance),
             leader,
         })
+    }
+}
+
+/// The refusal of an acquire for its user's token, or for the lack of one.
+fn user_refusal(reply: &Reply) -> Option<&Error> {
+    match reply {
+        Reply::Session(Outcome::Denied(error)) if error.kind() == ErrorKind::UserRequired => Some(error),
+        _ => None,
     }
 }
 

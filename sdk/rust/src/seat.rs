@@ -145,12 +145,15 @@ impl Seat {
             close_permit(shared, timeout.min(LAST_CHECK_WITHIN));
             return true;
         }
-        let (phase, is_repeated) = {
+        let (phase, needs_no_deletion) = {
             let progress = shared.progress();
-            (progress.standing.phase, progress.release_within.is_some())
+            (
+                progress.standing.phase,
+                progress.release_within.is_some() || progress.standing.outlasts_release(),
+            )
         };
         // While starting, the stored token belongs to an earlier run.
-        let is_token_kept = phase != Phase::Starting && !is_repeated && !shared.forget_for_release();
+        let is_token_kept = phase != Phase::Starting && !needs_no_deletion && !shared.forget_for_release();
         shared.change(|progress| {
             progress.release_within.get_or_insert(timeout.as_secs_f64());
             progress.is_release_sent = progress.is_release_sent.or(is_token_kept.then_some(false));

@@ -141,7 +141,9 @@ fn read_sessions(settings: &Settings<'_>, identity: &Identity) -> (Store, Option
         .filter(|name| !name.is_empty())
         .or_else(|| Some(crashed?.instance.clone()))
         .unwrap_or_else(|| hex(&random::<16>()));
-    let leftover = crashed.map(|record| record.token.allowance.signed.session_id.clone());
+    let leftover = crashed
+        .filter(|record| !record.is_kept)
+        .map(|record| record.token.allowance.signed.session_id.clone());
     let mut token = record.map(|record| record.token);
     // The lock of the file decides which process a token serves if its units add up.
     let unusable = token.take_if(|token| !covers(token) || (token.allowance.usage.adds_up && !is_owner));
@@ -150,7 +152,7 @@ fn read_sessions(settings: &Settings<'_>, identity: &Identity) -> (Store, Option
         token,
         loan: loans.as_mut().and_then(|loans| loans.latest(&clock)),
         has_unusable: unusable.is_some() || loans.as_ref().is_some_and(|loans| loans.has_unusable),
-        was_released: store.was_released(),
+        deleted: store.why_empty(),
     };
     (store, loans, kept, instance)
 }

@@ -2,12 +2,15 @@
 //!
 //! It comes from the application, else from the environment, else from a login. The last one is sent only when the server
 //! asks for a user, because a server checks every token that it gets, also where the plan does not need one.
+//!
+//! A variable is set once and then forgotten, so its expired token must not hide a login, or stop a plan that needs no user.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde_json::Value;
 use zeroize::Zeroizing;
 
+use crate::clock::minute;
 use crate::error::Error;
 use crate::files::logins;
 use crate::net::Server;
@@ -18,67 +21,83 @@ use crate::variables::{self, Given};
 const RESERVE_SECONDS: f64 = 30.0;
 
 type Fetch = Box<dyn Fn() -> Result<Option<Given>, Error> + Send>;
+pub(crate) type Secret = Zeroizing<String>;
 
 pub(crate) struct UserToken {
-    fetch: Fetch,
-    /// Whether `fetch` is used before the server has asked for a user.
+    /// Returns the token of the application or the environment, if they name one.
+    named: Option<Fetch>,
+    login: Fetch,
+    /// The variable that `named` reads.
+    variable: Option<String>,
+    /// Whether a token is sent before the server asks for a user.
     is_wanted: bool,
-    token: Option<Zeroizing<String>>,
+    token: Option<Secret>,
     is_fresh: bool,
+    has_warned: bool,
+}
+
+/// The token in a variable, which has expired.
+pub(crate) struct Expired {
+    message: String,
+    remedy: String,
+    /// What to send instead, in this order.
+    pub(crate) others: Vec<Option<Secret>>,
+}
+
+impl Expired {
+    /// The error of an acquire for which none of the others was accepted.
+    pub(crate) fn explain(&self, refusal: Error) -> Error {
+        refusal
+            .with_code("TOKEN_INVALID")
+            .with_message(self.message.clone())
+            .with_remedy(&self.remedy)
+    }
 }
 
 impl UserToken {
     pub(crate) fn find(settings: &Settings<'_>, servers: &[Server]) -> Result<Self, Error> {
-        let of = |fetch: Fetch, is_wanted| Self {
-            fetch,
-            is_wanted,
-            token: None,
-            is_fresh: false,
-        };
-        if let Some(function) = settings.options.jwt_function.clone() {
-            return Ok(of(
-                Box::new(move || Ok(Given::option("jwt_token", function().as_deref()))),
-                true,
-            ));
-        }
-        // A file is read again when its token has ended: another program may replace it.
-        let (given, env) = (settings.options.jwt_token.clone(), settings.env.clone());
-        let named = move || {
-            Given::option("jwt_token", given.as_deref().map(String::as_str))
-                .map_or_else(|| env.find_secret(variables::JWT), |given| Ok(Some(given)))
-        };
-        let mut found = of(Box::new(named), true);
-        found.refresh()?;
-        if found.token.is_some() {
-            return Ok(found);
-        }
         let directories: Vec<_> = [settings.state_dir(), settings.default_state_dir()]
             .into_iter()
             .flatten()
             .collect();
         let urls: Vec<String> = servers.iter().map(Server::to_string).collect();
-        Ok(of(
-            Box::new(move || {
-                Ok(Given::option(
-                    "the stored login",
-                    logins::stored(&directories, &urls).as_deref(),
-                ))
-            }),
-            false,
-        ))
+        let stored = move || Given::option("the stored login", logins::stored(&directories, &urls).as_deref());
+        let mut found = Self {
+            named: None,
+            login: Box::new(move || Ok(stored())),
+            variable: None,
+            is_wanted: true,
+            token: None,
+            is_fresh: false,
+            has_warned: false,
+        };
+        if let Some(function) = settings.options.jwt_function.clone() {
+            found.named = Some(Box::new(move || Ok(Given::option("jwt_token", function().as_deref()))));
+            return Ok(found);
+        }
+        let (given, env) = (settings.options.jwt_token.clone(), settings.env.clone());
+        let argument = move || Given::option("jwt_token", given.as_deref().map(String::as_str));
+        if argument().is_some() {
+            found.named = Some(Box::new(move || Ok(argument())));
+        } else if let Some(Given { source, .. }) = env.find_secret(variables::JWT)? {
+            // A file is read again when its token has ended: another program may replace it.
+            found.named = Some(Box::new(move || env.find_secret(variables::JWT)));
+            found.variable = Some(source);
+        }
+        found.is_wanted = found.named.is_some();
+        if found.is_wanted {
+            found.refresh()?;
+        }
+        Ok(found)
     }
 
     /// The token for an acquire at the time `now`, if there is one to send.
-    pub(crate) fn get(&mut self, now: f64) -> Result<Option<&str>, Error> {
-        self.is_fresh = self.is_wanted
-            && self
-                .token
-                .as_ref()
-                .is_none_or(|token| ends(token).is_some_and(|end| end <= now + RESERVE_SECONDS));
+    pub(crate) fn get(&mut self, now: f64) -> Result<Option<Secret>, Error> {
+        self.is_fresh = self.is_wanted && self.token.as_ref().is_none_or(|token| ended(token, now).is_some());
         if self.is_fresh {
             self.refresh()?;
         }
-        Ok(self.token.as_deref().map(String::as_str))
+        Ok(self.token.clone())
     }
 
     /// After a refusal: whether another token can help, which `get` then returns.
@@ -88,13 +107,39 @@ impl UserToken {
         !self.is_fresh && self.refresh().is_ok() && self.token.is_some() && self.token != refused
     }
 
+    /// After the refusal of this token: what to do if it is that of a variable, and has expired.
+    pub(crate) fn expired(&mut self, refused: &Secret, now: f64) -> Option<Expired> {
+        let variable = self.variable.as_ref()?;
+        let message = format!("The token in {variable} expired at {}.", minute(ended(refused, now)?));
+        if !std::mem::replace(&mut self.has_warned, true) {
+            log::warn!("{message} Trying the stored login, and then no token");
+        }
+        let login = read(&self.login).ok().flatten().filter(|login| login != refused);
+        Some(Expired {
+            message,
+            remedy: format!("Sign in again, or put a new token into {variable}."),
+            others: login.map(Some).into_iter().chain([None]).collect(),
+        })
+    }
+
     fn refresh(&mut self) -> Result<(), Error> {
-        let read = |Given { source, text }| {
-            pasted::token(&text).map_err(|fault| Error::configuration(format!("The user's token ({source}) {fault}.")))
-        };
-        self.token = (self.fetch)()?.map(read).transpose()?;
+        self.token = read(self.named.as_ref().unwrap_or(&self.login))?;
         Ok(())
     }
+}
+
+fn read(fetch: &Fetch) -> Result<Option<Secret>, Error> {
+    let checked = |Given { source, text }| {
+        pasted::token(&text).map_err(|fault| Error::configuration(format!("The user's token ({source}) {fault}.")))
+    };
+    fetch()?.map(checked).transpose()
+}
+
+/// The end of a token that has ended by `now`, or is about to.
+fn ended(token: &str, now: f64) -> Option<f64> {
+    ends(token)
+        .filter(|end| *end <= now + RESERVE_SECONDS)
+        .map(|end| end.max(0.0))
 }
 
 /// When a JWT ends, in seconds since 1970.

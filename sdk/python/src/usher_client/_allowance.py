@@ -64,6 +64,17 @@ class Allowance:
     chain: Tuple[str, ...] = field(repr=False)
     display: Display = Display()
 
+    @property
+    def is_plain_lenient(self) -> bool:
+        """Whether it is a lenient session without units. Its plan accepts that it runs on after its seat is free."""
+        has_units = bool(self.claims.use or self.claims.sum or self.display.units)
+        return self.claims.off == LENIENT and not has_units and self.session_id != BORROWED
+
+    @property
+    def starts_offline(self) -> bool:
+        """Whether the next start may use it after its seat was released."""
+        return self.claims.ost and self.is_plain_lenient
+
     @classmethod
     def from_answer(cls, answer: Mapping[str, Any], verifier: Verifier, now: float) -> Allowance:
         """Read and verify a 200 answer. Raise `SignatureInvalid` if it differs from docs/reference/api.md."""

@@ -119,10 +119,11 @@ class SessionClaims(Dated):
     upd: Optional[int] = None
     use: Mapping[str, int] = field(default_factory=dict)
     sum: bool = False
+    ost: bool = False
 
     @classmethod
     def read(cls, claims: Members, *, is_token_2: bool = False) -> SessionClaims:
-        """Read verified claims. Only a session token 2 has dates and units."""
+        """Read verified claims. Only a session token 2 has dates, units and an offline start."""
         end, upd = (claims.optional(name, _SECONDS, whole()) if is_token_2 else None for name in ("end", "upd"))
         use = claims.optional("use", "an object of positive whole numbers of 32 bits", _counts) if is_token_2 else None
         return cls(
@@ -130,6 +131,7 @@ class SessionClaims(Dated):
             upd=upd,
             use=use or {},
             sum=is_token_2 and bool(claims.optional("sum", "true", _true)),
+            ost=is_token_2 and bool(claims.optional("ost", "true", _true)),
             iss=claims.require("iss", "a cluster's id, clu_…", _id("clu_")),
             aud=claims.require("aud", _CODE, _code),
             lic=claims.require("lic", "a license's id, lic_…", _id("lic_")),

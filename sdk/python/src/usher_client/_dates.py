@@ -17,3 +17,8 @@ def parse_time(text: Optional[str]) -> Optional[datetime]:
         return datetime.fromisoformat(text.replace("Z", "+00:00")) if text else None
     except ValueError:
         return None
+
+
+def minute(seconds: float) -> str:
+    """Return a time as messages show it."""
+    return f"{utc(seconds):%Y-%m-%d %H:%M} UTC"

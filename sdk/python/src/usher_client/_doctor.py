@@ -50,7 +50,7 @@ from ._settings import (
     read_servers,
     read_state_dir,
 )
-from ._store import Store, is_empty
+from ._store import Store, is_empty, kept_path
 from ._tls import Authorities
 from ._trust import Roots
 from ._variables import argument, misspelled
@@ -299,7 +299,9 @@ def _state_file(options: Options, env: Mapping[str, str], verifier: Verifier, fo
     store = Store(directory, name)
     path = directory / f"{name.stem}.json"
     if not path.exists() or is_empty(path):
-        return Finding("state file", OK, f"{path} does not exist yet: the first acquire creates it")
+        path = kept_path(path)
+    if not path.exists() or is_empty(path):
+        return Finding("state file", OK, f"{store.path} does not exist yet: the first acquire creates it")
     if os.name == "posix" and path.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO):
         return Finding("state file", WARN, f"{path} can be read by other users", f"chmod 600 {path}")
     return _kept_token(store, path, verifier, found)
@@ -351,7 +353,9 @@ def _server(transport: Transport, index: int, timeout: float, cluster_time: Opti
     if unused:
         yield Finding(name, WARN, "a proxy setting is not used", unused)
     yield from _certificate(name, transport.certificate_ends(index))
-    yield from _clocks(name, response, begun + seconds / 2, cluster_time)
+    # The date of any other answer is that of a proxy or a portal.
+    if isinstance(_members(response).get("code"), str):
+        yield from _clocks(name, response, begun + seconds / 2, cluster_time)
 
 
 def _license(transport: Transport, index: int, options: Options, key: str) -> Finding:

@@ -8,7 +8,6 @@ errors are logged and not raised. On an activated machine, the thread runs `_che
 from __future__ import annotations
 
 import contextlib
-import copy
 import logging
 import os
 import random
@@ -22,7 +21,8 @@ from ._allowance import BORROWED, Verifier
 from ._announcer import Announcer
 from ._checks import Checks
 from ._clock import Clock
-from ._errors import ConnectionFailed, Refused, SeatLost, UsherError
+from ._dates import minute
+from ._errors import Refused, SeatLost, UsherError
 from ._exchange import Exchange
 from ._keys import Keys
 from ._loan_files import LoanFiles
@@ -32,11 +32,14 @@ from ._messages import (
     Announce,
     Call,
     CheckLoan,
+    Deleted,
+    Discard,
     Ending,
     Failed,
     Forget,
     GiveBack,
     HeldLoan,
+    Keep,
     Kept,
     Kind,
     Missed,
@@ -126,14 +129,16 @@ class Engine:
         self.thread.start()
 
     def release(self, budget: float) -> Future[Ending]:
-        """Request a release. The stored token is deleted before this returns; the future gets the server's answer.
+        """Request a release; the future gets the server's answer.
 
-        The state file is given up when the release has ended, even if nobody waits for that.
+        A token that must not outlast its seat is deleted before this returns. The state file is given up when the
+        release has ended, even if nobody waits for that.
         """
+        seat = self.standing
         if self._checks.standing is not None:
             self._close_seconds = self._checks.close()
-        elif self.standing.phase is not Phase.STARTING:
-            self._store.forget(is_release=self._last_saved is not None)
+        elif not self.is_ending and seat.phase is not Phase.STARTING and not seat.outlasts_release:
+            self._forget_for_release()
         with self._wake:
             if self._release_budget is None:
                 self._release_budget = budget
@@ -142,6 +147,9 @@ class Engine:
             self._wake.notify_all()
         self._ended.add_done_callback(lambda _: self.close())
         return self._ended
+
+    def _forget_for_release(self) -> bool:
+        return self._store.forget(None if self._last_saved is None else Deleted.RELEASED)
 
     @property
     def is_ending(self) -> bool:
@@ -325,10 +333,15 @@ class Engine:
             self._last_saved = action
             self._store.save(Record(action.allowance, action.mark, self._instance))
         elif isinstance(action, Forget):
-            self._token_stays = not self._store.forget()
+            self._token_stays = not (self._forget_for_release() if self._releasing else self._store.forget())
+        elif isinstance(action, Discard):
+            self._last_saved = None
+            self._store.delete(Deleted.REFUSED)
+        elif isinstance(action, Keep):
+            self._store.keep()
         elif isinstance(action, Announce):
             self._announced = action.change.state
-            _log_change(action.change)
+            self._log_change(action.change)
             self._announcer.announce(action.change)
         elif isinstance(action, Moved):
             log.info("Waiting for the license, at position %d in the queue", action.position)
@@ -351,7 +364,7 @@ class Engine:
                 return
             if self._kept.uncovered is not None:
                 error = not_covered(self._kept.uncovered.claims)
-        self.started.set_exception(_for_new_user(error, self._kept))
+        self.started.set_exception(error)
 
     def _keep_if_unsent(self, ending: Ending) -> None:
         """Store the token again if the server certainly did not receive the release and still holds the seat.
@@ -367,6 +380,13 @@ class Engine:
         if saved is not None:
             mark = saved.mark.advanced(self._clock.now()).covering(saved.mark.unsaved)
             self._store.save(Record(saved.allowance, mark, self._instance))
+
+    def _log_change(self, change: StateChange) -> None:
+        reason = f": {change.reason}" if change.reason else ""
+        if change.state is State.GRACE or (change.previous, change.state) == (State.IDLE, State.DEGRADED):
+            now = self._clock.now()
+            reason += f" Work can continue until {minute(now.wall + self.standing.grace_left(now))}."
+        log.log(_LEVELS[change.state], "Seat: %s → %s%s", change.previous.value, change.state.value, reason)
 
     def _watch_clock(self) -> None:
         mark = self.protocol.standing.mark
@@ -401,23 +421,8 @@ class _Gate:
             return not self._decision
 
 
-def _for_new_user(error: UsherError, kept: Kept) -> UsherError:
-    """Tell a user without any token that the loan of another user does not count. Its files cannot be seen."""
-    is_offline = error.remedy.startswith(ConnectionFailed.default_remedy)
-    if not is_offline or kept.loan is not None or kept.mark is not None or kept.was_released or kept.has_unusable:
-        return error
-    longer = copy.copy(error)
-    longer.remedy = f"{error.remedy} A borrowed seat works only for the user account that imported it."
-    return longer
-
-
 def _always() -> bool:
     return True
-
-
-def _log_change(change: StateChange) -> None:
-    reason = f": {change.reason}" if change.reason else ""
-    log.log(_LEVELS[change.state], "Seat: %s → %s%s", change.previous.value, change.state.value, reason)
 
 
 def new_request_id() -> str:

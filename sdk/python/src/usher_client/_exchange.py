@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass, field
-from typing import Any, Callable, Dict, Mapping, Optional, Union
+from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Union
 
 from ._address import Server
 from ._allowance import Allowance, Verifier
@@ -62,11 +62,7 @@ class Exchange:
     def make(self, call: Call, may_send: Callable[[], bool]) -> Union[Outcome, Permitted]:
         """Send `call` and judge the answer. Never raises: the heartbeats must continue."""
         try:
-            outcome = self._made(call, may_send)
-            is_unknown_user = isinstance(outcome, Denied) and isinstance(outcome.error, UserRequired)
-            if call.kind is Kind.ACQUIRE and is_unknown_user and self._identity.user_token.has_another():
-                return self._made(call, may_send)
-            return outcome
+            return self._acquired(call, may_send) if call.kind is Kind.ACQUIRE else self._made(call, may_send, None)
         except (ConfigurationError, ConnectionFailed) as error:
             return Missed(error, maybe_sent=False)
         except Exception as error:  # noqa: BLE001 - an unexpected failure counts as a missed call, and is logged
@@ -76,9 +72,18 @@ class Exchange:
             what = f"The call to {server} failed: {type(error).__name__}: {error}."
             return Missed(ConnectionFailed(what), maybe_sent=True)
 
-    def _made(self, call: Call, may_send: Callable[[], bool]) -> Union[Outcome, Permitted]:
+    def _acquired(self, call: Call, may_send: Callable[[], bool]) -> Union[Outcome, Permitted]:
+        refusal: UsherError = UserRequired("")
+        for user_token in self._user_tokens():
+            outcome = self._made(call, may_send, user_token)
+            if not (isinstance(outcome, Denied) and isinstance(outcome.error, UserRequired)):
+                return outcome
+            refusal = outcome.error
+        return Denied(self._identity.user_token.explained(refusal))
+
+    def _made(self, call: Call, may_send: Callable[[], bool], user_token: Optional[str]) -> Union[Outcome, Permitted]:
         path = f"/api/v1/licenses/{call.kind.value}"
-        body = json.dumps(self._body(call)).encode("utf-8")
+        body = json.dumps(self._body(call, user_token)).encode("utf-8")
         headers = {"Usher-Protocol": "2", **(self._identity.headers if call.kind is Kind.ACQUIRE else {})}
         if call.may_wait:
             headers["Usher-Wait"] = "true"
@@ -96,7 +101,7 @@ class Exchange:
         """Close the kept connections."""
         self._transport.close()
 
-    def _body(self, call: Call) -> Dict[str, Any]:
+    def _body(self, call: Call, user_token: Optional[str]) -> Dict[str, Any]:
         if call.kind is Kind.WAIT:
             return {"ticket": call.session_id, "position": call.position, "seconds": call.seconds}
         if call.kind is not Kind.ACQUIRE:
@@ -107,18 +112,17 @@ class Exchange:
             "request_id": call.request_id,
             "client": dict(self._identity.client),
         }
-        token = self._user_token()
-        if token:
-            body["jwt_token"] = token
+        if user_token:
+            body["jwt_token"] = user_token
         if call.replaces:
             body["replaces"] = call.replaces
         if self._identity.use:
             body["use"] = dict(self._identity.use)
         return body
 
-    def _user_token(self) -> Optional[str]:
+    def _user_tokens(self) -> Iterator[Optional[str]]:
         try:
-            return self._identity.user_token.get(self._clock.now().wall)
+            yield from self._identity.user_token.choices(self._clock.now().wall)
         except ConfigurationError:
             raise
         except Exception as error:

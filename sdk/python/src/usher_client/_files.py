@@ -56,11 +56,16 @@ def replace_private(path: Path, text: str) -> None:
             file.write(text)
             file.flush()
             os.fsync(file.fileno())
-        _retried(lambda: Path(temporary).replace(path))
+        rename(Path(temporary), path)
     except BaseException:
         with contextlib.suppress(OSError):
             _retried(Path(temporary).unlink)
         raise
+
+
+def rename(path: Path, to: Path) -> None:
+    """Move the file atomically, replacing another."""
+    _retried(lambda: path.replace(to))
 
 
 def erase(path: Path) -> None:

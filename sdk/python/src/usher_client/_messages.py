@@ -111,6 +111,13 @@ class HeldLoan:
         return self.allowance.claims.exp - self.mark.reached_by(now)
 
 
+class Deleted(Enum):
+    """Why the last token was deleted. The value is the ending of an empty file beside the state file."""
+
+    RELEASED = "released"
+    REFUSED = "refused"
+
+
 @dataclass(frozen=True)
 class Kept:
     """The content of the state directory at the start."""
@@ -120,8 +127,8 @@ class Kept:
     leftover: Optional[str] = None
     """The session of a process that has ended."""
     loan: Optional[HeldLoan] = None
-    was_released: bool = False
-    """Whether there is no token because the last run released its seat."""
+    deleted: Optional[Deleted] = None
+    """Why there is no token."""
     uncovered: Optional[Allowance] = None
     """A token or a loan that is not used, because this build is newer than its updates."""
     has_unusable: bool = False
@@ -161,7 +168,17 @@ class Save:
 
 @dataclass(frozen=True)
 class Forget:
-    """Delete the token from the state file."""
+    """Delete the stored token. Nothing is saved after this."""
+
+
+@dataclass(frozen=True)
+class Discard:
+    """Delete the stored token, because a server has refused a seat. The token of a later grant is saved again."""
+
+
+@dataclass(frozen=True)
+class Keep:
+    """Keep the stored token for an offline start. Its session has ended."""
 
 
 @dataclass(frozen=True)
@@ -215,4 +232,4 @@ class Released:
     ending: Ending
 
 
-Action = Union[Send, GiveBack, Save, Forget, CheckLoan, Announce, Moved, Started, Failed, Released]
+Action = Union[Send, GiveBack, Save, Forget, Discard, Keep, CheckLoan, Announce, Moved, Started, Failed, Released]

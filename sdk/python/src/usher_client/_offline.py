@@ -7,10 +7,15 @@ from typing import Optional
 
 from ._claims import Dated
 from ._clock import Reading
-from ._dates import utc
+from ._dates import minute, utc
 from ._errors import ClockTampered, ConnectionFailed, Refused, UpdatesEnded, UsherError
 from ._mark import Mark
-from ._messages import Kept
+from ._messages import Deleted, Kept
+
+_DELETED = {
+    Deleted.RELEASED: "The application released its seat when it was last closed, so it needs the server to start.",
+    Deleted.REFUSED: "The server refused a seat when it last answered, so the application needs it to start.",
+}
 
 
 def explained(error: UsherError, kept: Kept, now: Reading) -> UsherError:
@@ -20,15 +25,11 @@ def explained(error: UsherError, kept: Kept, now: Reading) -> UsherError:
     if kept.has_unusable:
         return _with(error, "The stored or borrowed seat is for other units, or another program is using it.")
     if kept.loan is not None:
-        why, mark = f"The borrowed seat was valid until {_minute(kept.loan.allowance.claims.exp)}.", kept.loan.mark
+        why, mark = f"The borrowed seat was valid until {minute(kept.loan.allowance.claims.exp)}.", kept.loan.mark
     elif kept.mark is not None:
         why, mark = "The offline grace has ended.", kept.mark
-    elif kept.was_released:
-        return _with(
-            error,
-            "The application released its seat when it was last closed, so it needs the server to start. To start "
-            "without a network, borrow a seat beforehand.",
-        )
+    elif kept.deleted is not None:
+        return _with(error, _DELETED[kept.deleted])
     else:
         return error
     return set_back(why, mark) if mark.set_back(now) else _with(error, why)
@@ -47,7 +48,7 @@ def not_covered(claims: Dated, renewal_url: Optional[str] = None) -> UpdatesEnde
 
 def set_back(why: str, mark: Mark) -> ClockTampered:
     """Return the error for time that is used up, although the clock shows an earlier one."""
-    seen = f"This machine's clock has already shown {_minute(mark.at.wall)}, and that time counts as used."
+    seen = f"This machine's clock has already shown {minute(mark.at.wall)}, and that time counts as used."
     return ClockTampered(f"No server can be reached. {why} {seen}")
 
 
@@ -68,7 +69,3 @@ def _with(error: UsherError, sentence: str) -> UsherError:
     longer = copy.copy(error)
     longer.message = f"{error.message} {sentence}"
     return longer
-
-
-def _minute(seconds: float) -> str:
-    return f"{utc(seconds):%Y-%m-%d %H:%M} UTC"

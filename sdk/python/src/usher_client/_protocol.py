@@ -8,7 +8,9 @@ Each of these invariants has a property test of its name:
 
 - TokenTimeNeverGrows: a token's time counts from when its request was first sent, by the faster clock.
 - GraceIsBounded: whatever the clocks do, an offline client is entitled for at most its grace and one minute.
-- ForgetBeforeRelease: the stored token is deleted before the server receives the release.
+- ForgetBeforeRelease: unless the token is lenient and has no units, it is deleted before the server receives the
+  release.
+- RefusalEndsOfflineStart: after a refused acquire, no token for an offline start is stored until the next grant.
 - ActiveUntilTried: an ACTIVE application learns of a worse state only after every server was tried.
 """
 
@@ -38,6 +40,7 @@ from ._messages import (
     Announce,
     Call,
     CheckLoan,
+    Discard,
     Done,
     Ending,
     Failed,
@@ -45,6 +48,7 @@ from ._messages import (
     GiveBack,
     Granted,
     HeldLoan,
+    Keep,
     Kept,
     Kind,
     Missed,
@@ -104,7 +108,12 @@ class Protocol:
         self._chance = chance
         self._new_id = new_id
         self._announced = State.IDLE
+        # The code of the refusal that was announced as the cause of the grace.
+        self._cause: Optional[str] = None
         self._kept = Kept()
+        self._is_discarded = False
+        # During a release: the seat, if its token is still stored.
+        self._leaving: Optional[Standing] = None
         self._loan: Optional[HeldLoan] = None
         self._session: Optional[str] = None
         self._request_id = ""
@@ -129,7 +138,7 @@ class Protocol:
     def start(self, now: Reading, kept: Kept) -> List[Action]:
         """The application requests a seat."""
         self.standing = Standing(Phase.STARTING)
-        self._kept = kept
+        self._kept, self._is_discarded = kept, False
         self._session = None
         self._first_round()
         self._give_up = now.boot + self._pace.acquire_timeout
@@ -164,12 +173,13 @@ class Protocol:
         if isinstance(outcome, Missed):
             return self._missed(call, sent, now, outcome)
         if self.standing.phase is Phase.RELEASING or isinstance(outcome, Done):
-            return self._idle(Ending.CONFIRMED)
+            return self._leave(is_answered=True) + self._idle(Ending.CONFIRMED)
         if isinstance(outcome, Granted):
             return self._granted(call, sent, now, outcome)
         if isinstance(outcome, Queued):
-            return self._queued(call, sent, now, outcome)
-        return self._denied(call, sent, now, outcome.error)
+            return self._discard() + self._queued(call, sent, now, outcome)
+        is_refusal = call.kind is Kind.ACQUIRE and not isinstance(outcome.error, RequestTooLate)
+        return (self._discard() if is_refusal else []) + self._denied(call, sent, now, outcome.error)
 
     def woke(self, now: Reading) -> List[Action]:
         """Time has passed."""
@@ -198,11 +208,13 @@ class Protocol:
         session = self._session or (self._kept.leftover if phase is Phase.HOLDING else None)
         if self._waiting is not None:
             session, self._waiting = self._waiting.ticket, None
+        self._leaving = self.standing if self.standing.outlasts_release else None
         self.standing = Standing(Phase.RELEASING, error=self.standing.error)
+        forget: List[Action] = [Forget()] if self._leaving is None else []
         # While starting, the file's token belongs to an earlier run. Cancelling the acquire does not release it.
-        actions: List[Action] = [] if phase is Phase.STARTING else [Forget(), *self._settle(now)]
+        actions = [] if phase is Phase.STARTING else forget + self._settle(now)
         if phase is Phase.OVER or session is None:
-            return actions + self._idle(Ending.CONFIRMED)
+            return actions + self._leave(is_answered=False) + self._idle(Ending.CONFIRMED)
         self._session = session
         if self._named_by is not None:
             self._url, self._named_by = self._named_by, None
@@ -310,7 +322,7 @@ class Protocol:
         starting = self.standing.phase is Phase.STARTING
         self.standing = Standing(Phase.HOLDING, allowance, mark, answered_at=now.wall)
         self._session, self._waiting = allowance.session_id, None
-        self._kept = Kept()
+        self._kept, self._is_discarded = Kept(), False
         self._first_round()
         self._leader = None if granted.leader in self._avoided else granted.leader
         self._avoided = {url: grants - 1 for url, grants in self._avoided.items() if grants > 1}
@@ -500,17 +512,37 @@ class Protocol:
         if allowance is None or mark is None:
             return []
         self._saved = now.boot
-        return [Save(allowance, mark.covering(max(self.standing.life_left(now), 0.0) + UNSAVED_SECONDS))]
+        unsaved = max(self.standing.life_left(now), 0.0) + UNSAVED_SECONDS
+        return [] if self._is_discarded else [Save(allowance, mark.covering(unsaved))]
+
+    def _discard(self) -> List[Action]:
+        """A server has no seat for this application, so the next start must not succeed by avoiding the server."""
+        token = self.standing.allowance or self._kept.allowance
+        if self._is_discarded or token is None or not token.starts_offline:
+            return []
+        self._is_discarded = True
+        return [Discard()]
+
+    def _leave(self, *, is_answered: bool) -> List[Action]:
+        """Decide about a token that is still stored: a server has confirmed the release, or there was no session."""
+        seat, self._leaving = self._leaving, None
+        if seat is None or seat.allowance is None:
+            return []
+        if seat.allowance.starts_offline and seat.refusal is None:
+            return [Keep()]
+        return [Forget()] if is_answered or seat.refusal is not None else []
 
     def _settle(self, now: Reading) -> List[Action]:
-        """Announce the state if it has changed."""
-        state, previous = self.standing.state(now), self._announced
-        if state is previous:
+        """Announce the state if it has changed, or the cause of the grace."""
+        seat = self.standing
+        state, previous = seat.state(now), self._announced
+        cause = seat.refusal.code if state is State.GRACE and seat.refusal and seat.is_refused else None
+        if state is previous and cause == self._cause:
             return []
-        self._announced = state
-        reason = None if state in (State.ACTIVE, State.IDLE) else self.standing.error
+        self._announced, self._cause = state, cause
+        reason = None if state in (State.ACTIVE, State.IDLE) else seat.reason
         announce: List[Action] = [Announce(StateChange(previous, state, reason))]
-        return announce + (self._save(now) if state is State.GRACE else [])
+        return announce + (self._save(now) if state is State.GRACE and previous is not state else [])
 
     def _over(self, now: Reading, error: UsherError) -> List[Action]:
         self.standing = replace(self.standing, phase=Phase.OVER, error=error)

@@ -74,8 +74,8 @@ class _Seat:
 
     @property
     def reason(self) -> Optional[UsherError]:
-        """The last error; None while the seat is ACTIVE."""
-        return None if self.state is State.ACTIVE else self._standing.error
+        """Why the seat is not ACTIVE. In GRACE, a `Refused` means that the server answers and has no seat for it."""
+        return None if self.state is State.ACTIVE else self._standing.reason
 
     @property
     def entitlements(self) -> Mapping[str, Entitlement]:
@@ -189,7 +189,7 @@ class _Seat:
         """Raise `SeatLost` unless this process may run."""
         state = self.state
         if not state.entitled:
-            why = self._standing.error
+            why = self._standing.reason
             told = f" {why._advice()}" if why is not None else ""
             raise SeatLost(f"No seat is held ({state.value}).{told}", code=why.code if why else None) from why
 
@@ -308,9 +308,9 @@ class _Seat:
         kept = Kept(
             usable.allowance if usable else None,
             usable.mark if usable else None,
-            record.allowance.session_id if record and owner else None,
+            record.allowance.session_id if record and owner and not record.is_kept else None,
             loan,
-            store.was_released(),
+            store.why_empty(),
             has_unusable=usable is not record or (loans is not None and loans.has_unusable),
         )
         transport = Transport(settings.servers, settings.authorities, settings.machine.mark)

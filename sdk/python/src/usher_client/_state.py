@@ -24,7 +24,7 @@ class State(str, Enum):
     DEGRADED = "degraded"
     """The token is still valid, but no server answered the last call."""
     GRACE = "grace"
-    """The token has ended, and the offline grace is still running."""
+    """The session has ended, and the offline grace is still running. `reason` says why there is no new one."""
     LOST = "lost"
     """The seat is lost."""
 
@@ -46,7 +46,10 @@ class Phase(Enum):
 
 @dataclass(frozen=True)
 class StateChange:
-    """A change of the state, with the error that caused it, if there was one."""
+    """A change of the state, with the error that caused it, if there was one.
+
+    In GRACE, a change of the cause is reported too: the server begins to refuse a seat, or stops answering.
+    """
 
     previous: State
     state: State
@@ -78,6 +81,21 @@ class Standing:
         """The claims of the token or the permit."""
         granted = self.permit or self.allowance
         return None if granted is None else granted.claims
+
+    @property
+    def is_refused(self) -> bool:
+        """Whether the last round of calls ended with the refusal of a new seat."""
+        return self.phase is Phase.HOLDING and self.refusal is not None and not self.failing
+
+    @property
+    def reason(self) -> Optional[UsherError]:
+        """Why the seat is not active. One server that is down does not hide the refusal of the others."""
+        return self.refusal if self.is_refused else self.error
+
+    @property
+    def outlasts_release(self) -> bool:
+        """Whether the stored token stays until a server has confirmed the release."""
+        return self.phase is Phase.HOLDING and self.allowance is not None and self.allowance.is_plain_lenient
 
     def state(self, now: Reading) -> State:
         """Return the state at `now`. A token ends by the clock, even if no thread was running."""

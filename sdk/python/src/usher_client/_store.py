@@ -5,6 +5,9 @@ atomically. It never contains the license key. A keyed checksum protects its con
 no file. Deleting the file deletes the token too, so nobody gains time by that. A file that cannot be deleted is
 emptied.
 
+If the plan allows an offline start, a release renames the file instead of deleting it. Earlier versions do not know
+that name, and would not delete the token after a refusal.
+
 Several processes can share the file. The process that holds the lock beside it is the owner: only the owner writes the
 file, and only the owner takes over the session of a process that has crashed. The system releases the lock when the
 process ends, and the next process that asks becomes the owner.
@@ -30,14 +33,13 @@ from typing import Any, Dict, Iterator, Mapping, Optional, Sequence, Set
 from . import _pasted
 from ._allowance import Allowance, Verifier
 from ._clock import Clock, Reading
-from ._files import AT_ONCE, BROKEN, erase, is_open_elsewhere, read_private, replace_private
+from ._files import AT_ONCE, BROKEN, erase, is_open_elsewhere, read_private, rename, replace_private
 from ._log import log
 from ._mark import Mark
+from ._messages import Deleted
 from ._variables import STATE_VARIABLES, find
 
 VERSION = 1
-# An empty file beside the state file, by which an offline start can say why it has no token.
-_RELEASED = ".released"
 
 
 @dataclass(frozen=True)
@@ -47,6 +49,8 @@ class Record:
     allowance: Allowance
     mark: Mark
     instance: str
+    is_kept: bool = False
+    """Whether its session was released, and the token is kept for an offline start."""
 
 
 class StateName:
@@ -139,20 +143,27 @@ class Store:
                     lock.release()
 
     def load(self, verifier: Verifier, clock: Clock) -> Optional[Record]:
-        """Return the file's content if it is undamaged and its token verifies; else None."""
-        if self._path is None or is_empty(self._path):
+        """Return the stored or else the kept token, if its file is undamaged and it verifies."""
+        if self._path is None:
             return None
-        try:
-            body = _decoded(self._path, self._name)
-            mark = _mark_from_json(body["mark"])
-            # The clocks are read after the file. A mark from a later moment would look like a restart of the machine.
-            allowance = Allowance.from_json(body["grant"], verifier, mark.reached_by(clock.now()))
-            return Record(allowance, mark, str(body["instance"]))
-        except FileNotFoundError:
-            return None
-        except BROKEN as error:
-            log.warning("The state file %s is not used: %s", self._path, error)
-            return None
+        # The owner may move the token to the first file just before the second is read.
+        for path in (self._path, kept_path(self._path), self._path):
+            try:
+                if not is_empty(path):
+                    return self._read(path, verifier, clock)
+            except FileNotFoundError:
+                continue
+            except BROKEN as error:
+                log.warning("The state file %s is not used: %s", path, error)
+                break
+        return None
+
+    def _read(self, path: Path, verifier: Verifier, clock: Clock) -> Record:
+        body = _decoded(path, self._name)
+        mark = _mark_from_json(body["mark"])
+        # The clocks are read after the file. A mark from a later moment would look like a restart of the machine.
+        allowance = Allowance.from_json(body["grant"], verifier, mark.reached_by(clock.now()))
+        return Record(allowance, mark, str(body["instance"]), is_kept=path != self._path)
 
     def save(self, record: Record) -> None:
         """Replace the file unless another process owns it. Each cause of a failure is logged once."""
@@ -166,33 +177,51 @@ class Store:
             }
             with self._quietly():
                 replace_private(self._path, _encoded(body, self._name))
-                self._path.with_suffix(_RELEASED).unlink(missing_ok=True)
+                _mark_deleted(self._path, None)
+                with contextlib.suppress(FileNotFoundError):
+                    erase(kept_path(self._path))
 
-    def was_released(self) -> bool:
-        """Return whether the last token was deleted because its seat was released."""
-        return self._path is not None and os.path.exists(self._path.with_suffix(_RELEASED))  # noqa: PTH110 - never raises
+    def why_empty(self) -> Optional[Deleted]:
+        """Return why the last token was deleted, if that is known."""
+        path = self._path
+        return next((why for why in Deleted if path and os.path.exists(path.with_suffix(f".{why.value}"))), None)  # noqa: PTH110 - never raises
 
-    def forget(self, *, is_release: bool = False) -> bool:
-        """Delete the token unless another process owns the file; return False if that has failed.
-
-        Nothing is saved after this until `reopened`. Without locks the token may be another process's. That one saves
-        it again at its next heartbeat, which is better than keeping a released one.
-        """
+    def keep(self) -> None:
+        """Keep the token for an offline start. Nothing is saved after this. If it cannot be moved, it stays."""
         with self._guard:
             self._is_closed = True
-            if self._path is None or self._lock is None or self._is_forgotten:
+            if self._path is not None and self._lock is not None and not self._is_forgotten:
+                with contextlib.suppress(OSError):
+                    rename(self._path, kept_path(self._path))
+
+    def forget(self, why: Optional[Deleted] = None) -> bool:
+        """Like `delete`, and nothing is saved after this until `reopened`."""
+        with self._guard:
+            self._is_closed = True
+            if self._lock is not None and not self._is_forgotten:
+                self._is_forgotten = self.delete(why)
+                return self._is_forgotten
+            return True
+
+    def delete(self, why: Optional[Deleted]) -> bool:
+        """Delete the token unless another process owns the file; return False if that has failed.
+
+        Without locks the token may be another process's. That one saves it again at its next heartbeat, which is better
+        than keeping a released one.
+        """
+        with self._guard:
+            if self._path is None or self._lock is None:
                 return True
-            try:
-                erase(self._path)
-            except OSError as error:
-                if os.path.isfile(self._path):  # noqa: PTH113 - never raises
-                    self._warn("cannot be deleted (%s): its token stays", error)
-                    return False
-            else:
-                if is_release:
+            for path in (kept_path(self._path), self._path):
+                try:
+                    erase(path)
+                except OSError as error:
+                    if os.path.isfile(path):  # noqa: PTH113 - never raises
+                        self._warn("cannot be deleted (%s): its token stays", error)
+                        return False
+                else:
                     with self._quietly():
-                        self._path.with_suffix(_RELEASED).touch(mode=0o600)
-            self._is_forgotten = True
+                        _mark_deleted(self._path, why)
             return True
 
     @contextlib.contextmanager
@@ -229,6 +258,21 @@ class Store:
         if text not in self._warned:
             self._warned.add(text)
             log.warning(text, self._path, error)
+
+
+def kept_path(state_file: Path) -> Path:
+    """Return where the token is kept for an offline start."""
+    return state_file.with_suffix(".kept")
+
+
+def _mark_deleted(state_file: Path, why: Optional[Deleted]) -> None:
+    """Leave the empty file by which an offline start can say why it has no token, and no other."""
+    for one in Deleted:
+        path = state_file.with_suffix(f".{one.value}")
+        if one is why:
+            path.touch(mode=0o600)
+        else:
+            path.unlink(missing_ok=True)
 
 
 def is_empty(path: Path) -> bool:

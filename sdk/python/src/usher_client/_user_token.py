@@ -3,6 +3,9 @@
 It comes from the application, as a text or as a function that returns a fresh one; else from the environment; else from
 `python -m usher_client login`. The last one is sent only when the server asks for a user, because a server checks every
 token that it gets, also where the plan does not need one.
+
+A variable is set once and then forgotten, so its expired token must not hide a login, or stop a plan that needs no
+user.
 """
 
 from __future__ import annotations
@@ -12,11 +15,13 @@ import contextlib
 import json
 from base64 import urlsafe_b64decode
 from pathlib import Path
-from typing import Any, Awaitable, Callable, Mapping, Optional, Sequence, Union
+from typing import Any, Awaitable, Callable, Iterator, Mapping, Optional, Sequence, Union
 
 from . import _pasted
 from ._address import Server
-from ._errors import ConfigurationError
+from ._dates import minute
+from ._errors import ConfigurationError, TokenInvalid, UsherError
+from ._log import log
 from ._logins import stored_login
 from ._variables import JWT_VARIABLES, argument, find_secret
 
@@ -37,6 +42,10 @@ class UserToken:
         self._stored = stored
         self._token: Optional[str] = None
         self._is_fresh = False
+        self._variable: Optional[str] = None
+        # What is wrong with the variable, if the server has refused its token in this acquire.
+        self._expired: Optional[str] = None
+        self._has_warned = False
         self.wait_for: Optional[Callable[[Awaitable[Any]], Any]] = None
         """Runs what a coroutine function returns; set by a seat for asyncio."""
 
@@ -57,18 +66,47 @@ class UserToken:
         if found._token is not None:
             # A file is read again when its token has ended: another program may replace it.
             found._fetch = lambda: _given(given, env)
+            variable = None if argument("jwt_token", given) else find_secret(env, JWT_VARIABLES)
+            found._variable = variable.source if variable else None
         return found
 
-    def get(self, now: float) -> Optional[str]:
-        """Return the token for an acquire at the time `now`; None if there is none to send."""
+    def choices(self, now: float) -> Iterator[Optional[str]]:
+        """Yield the token for an acquire at the time `now`, and another one each time that the server refuses it."""
+        self._expired = None
+        sent = self._get(now)
+        yield sent
+        if self._has_another():
+            sent = self._get(now)
+            yield sent
+        if self._variable is None or sent is None or _ends(sent) > now + RESERVE_SECONDS:
+            return
+        self._expired = f"The token in {self._variable} expired at {minute(_ends(sent))}."
+        if not self._has_warned:
+            self._has_warned = True
+            log.warning("%s Trying the stored login, and then no token", self._expired)
+        login = self._stored()
+        if login is not None and login != sent:
+            yield login
+        yield None
+
+    def explained(self, refusal: UsherError) -> UsherError:
+        """Return the error of an acquire for which no choice was accepted."""
+        if self._expired is None:
+            return refusal
+        remedy = f"Sign in again, or put a new token into {self._variable}."
+        return TokenInvalid(
+            self._expired, http_status=refusal.http_status, request_id=refusal.request_id, remedy=remedy
+        )
+
+    def _get(self, now: float) -> Optional[str]:
         if self._fetch is not None:
             self._is_fresh = self._token is None or _ends(self._token) <= now + RESERVE_SECONDS
             if self._is_fresh:
                 self._token = self._fetch()
         return self._token
 
-    def has_another(self) -> bool:
-        """After a refusal: return whether another token can help, which `get` then returns."""
+    def _has_another(self) -> bool:
+        """After a refusal: return whether another token can help, which `_get` then returns."""
         refused, was_fresh = self._token, self._is_fresh
         self._token = None
         if self._fetch is None:
@@ -101,6 +139,6 @@ def _ends(token: str) -> float:
     """Return when a token ends, in seconds since 1970; infinity if the text is not a JWT."""
     try:
         claims = json.loads(urlsafe_b64decode(token.split(".")[1] + "=="))
-        return float(claims["exp"])
-    except (IndexError, KeyError, TypeError, ValueError, binascii.Error):
+        return max(float(claims["exp"]), 0.0)
+    except (IndexError, OverflowError, KeyError, TypeError, ValueError, binascii.Error):
         return float("inf")

@@ -94,7 +94,7 @@ impl LoanFiles {
         for code in before.iter().filter(|code| !codes.held.contains(code)) {
             let mut store = self.store(code);
             store.own();
-            store.forget(false);
+            store.forget(None);
         }
         Ok(())
     }

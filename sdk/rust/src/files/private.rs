@@ -76,6 +76,11 @@ pub(super) fn erase(path: &Path) -> io::Result<bool> {
     }
 }
 
+/// Moves the file atomically, replacing another.
+pub(super) fn rename(path: &Path, to: &Path) -> io::Result<()> {
+    patiently(|| fs::rename(path, to))
+}
+
 fn patiently<T>(attempt: impl Fn() -> io::Result<T>) -> io::Result<T> {
     // Access denied, and a sharing violation.
     let is_busy = |error: &io::Error| cfg!(windows) && matches!(error.raw_os_error(), Some(5 | 32));

@@ -2,6 +2,9 @@
 //!
 //! Several processes share the file. The one that holds the lock beside it is the owner: only the owner writes the file,
 //! and takes over the session of a process that has crashed. On a file system without locks every process writes.
+//!
+//! If the plan allows an offline start, a release renames the file instead of deleting it. Earlier versions do not know that
+//! name, and would not delete the token after a refusal.
 
 use std::fs::{self, File, TryLockError};
 use std::io;
@@ -16,12 +19,15 @@ use super::{canonical, private};
 use crate::allowance::{Signed, Verifier};
 use crate::clock::{Clock, Reading};
 use crate::digest::{hex, hmac, sha256};
-use crate::protocol::{Mark, Token};
+use crate::protocol::{Deleted, Mark, Token};
 
 const VERSION: u32 = 1;
 
-/// The ending of an empty file beside the state file, by which an offline start can say why it has no token.
-const RELEASED: &str = "released";
+/// The endings of the empty files beside the state file, by which an offline start can say why it has no token.
+const DELETED: [(Deleted, &str); 2] = [(Deleted::Released, "released"), (Deleted::Refused, "refused")];
+
+/// The ending of the file whose token is kept for an offline start.
+const KEPT: &str = "kept";
 
 /// What a state file belongs to. Its name and the key of its checksum follow from that.
 #[derive(Clone)]
@@ -123,6 +129,8 @@ impl From<&Mark> for StoredMark {
 pub(crate) struct Record {
     pub(crate) token: Token,
     pub(crate) instance: String,
+    /// Whether its session was released, and the token is kept for an offline start.
+    pub(crate) is_kept: bool,
 }
 
 /// This process's claim on the file. The system ends it with the process.
@@ -230,11 +238,11 @@ impl Store {
         }
     }
 
-    /// The file's content, if it is undamaged and its token verifies.
+    /// The stored or else the kept token, if its file is undamaged and it verifies.
     pub(crate) fn load(&self, verifier: &Verifier, clock: &Clock) -> Option<Record> {
-        let directory = self.directory.as_ref()?;
-        let read = || {
-            let Body { grant, mark, instance } = serde_json::from_str(self.name.read(directory)?.get())?;
+        let stored = self.path()?;
+        let read = |path: &Path| {
+            let Body { grant, mark, instance } = serde_json::from_str(self.name.read_at(path)?.get())?;
             let mark = Mark::from(mark);
             // The clocks are read after the file: a mark that is ahead of the boot clock would count as a restart.
             let allowance = verifier
@@ -246,17 +254,22 @@ impl Store {
                     mark,
                 },
                 instance,
+                is_kept: path != stored,
             })
         };
-        let warn = |error: &io::Error| {
-            if error.kind() != io::ErrorKind::NotFound {
-                log::warn!(
-                    "The state file {} is not used: {error}",
-                    self.name.path(directory).display()
-                );
+        let is_emptied = |path: &Path| fs::metadata(path).is_ok_and(|file| file.is_file() && file.len() == 0);
+        // The owner may move the token to the first file just before the second is read.
+        for path in [&stored, &stored.with_extension(KEPT), &stored] {
+            match read(path) {
+                Ok(record) => return Some(record),
+                Err(error) if error.kind() == io::ErrorKind::NotFound || is_emptied(path) => {}
+                Err(error) => {
+                    log::warn!("The state file {} is not used: {error}", path.display());
+                    break;
+                }
             }
-        };
-        read().inspect_err(warn).ok()
+        }
+        None
     }
 
     /// Replaces the file unless another process owns it.
@@ -278,38 +291,56 @@ impl Store {
             .map_err(io::Error::from)
             .and_then(|body| self.name.write(&directory, body))
         {
-            Ok(()) => drop(fs::remove_file(path.with_extension(RELEASED))),
+            Ok(()) => {
+                mark_deleted(&path, None);
+                let _ = private::erase(&path.with_extension(KEPT));
+            }
             Err(error) => self.warn(&path, &error),
         }
     }
 
-    /// Deletes the token unless another process owns the file. Nothing is saved after this until `reopen`. Returns
-    /// `false` if the token is still there.
-    pub(crate) fn forget(&mut self, is_release: bool) -> bool {
+    /// Keeps the token for an offline start. Nothing is saved after this. If it cannot be moved, it stays.
+    pub(crate) fn keep(&mut self) {
+        let was_forgotten = std::mem::replace(&mut self.is_forgotten, true);
+        if let Some(path) = self.path().filter(|_| self.may_write() && !was_forgotten) {
+            let _ = private::rename(&path, &path.with_extension(KEPT));
+        }
+    }
+
+    /// Like [`Self::delete`], and nothing is saved after this until `reopen`.
+    pub(crate) fn forget(&mut self, why: Option<Deleted>) -> bool {
         self.is_forgotten = true;
         if matches!(self.lock, Lock::Closed) {
             return !self.path().is_some_and(|path| path.exists());
         }
-        let Some(path) = self.path().filter(|_| self.may_write()) else {
-            return true;
-        };
-        let erased = private::erase(&path);
-        match &erased {
-            Ok(true) if is_release => drop(
-                private::options()
-                    .write(true)
-                    .create(true)
-                    .open(path.with_extension(RELEASED)),
-            ),
-            Ok(_) => {}
-            Err(error) => log::warn!("The state file {} cannot be deleted: {error}", path.display()),
-        }
-        erased.is_ok()
+        self.delete(why)
     }
 
-    /// Whether the last token was deleted because its seat was released.
-    pub(crate) fn was_released(&self) -> bool {
-        self.path().is_some_and(|path| path.with_extension(RELEASED).exists())
+    /// Deletes the token unless another process owns the file. Returns `false` if the token is still there.
+    pub(crate) fn delete(&self, why: Option<Deleted>) -> bool {
+        let Some(stored) = self.path().filter(|_| self.may_write()) else {
+            return true;
+        };
+        for path in [&stored.with_extension(KEPT), &stored] {
+            match private::erase(path) {
+                Ok(true) => mark_deleted(&stored, why),
+                Err(error) if path.is_file() => {
+                    log::warn!("The state file {} cannot be deleted: {error}", path.display());
+                    return false;
+                }
+                Ok(false) | Err(_) => {}
+            }
+        }
+        true
+    }
+
+    /// Why the last token was deleted, if that is known.
+    pub(crate) fn why_empty(&self) -> Option<Deleted> {
+        let path = self.path()?;
+        let found = DELETED
+            .into_iter()
+            .find(|(_, ending)| path.with_extension(ending).exists());
+        found.map(|(why, _)| why)
     }
 
     pub(crate) const fn reopen(&mut self) {
@@ -343,6 +374,18 @@ impl Store {
                 "The state file {} cannot be written ({error}): a restart without a network will not work",
                 path.display()
             );
+        }
+    }
+}
+
+/// Leaves the empty file that says why there is no token, and no other.
+fn mark_deleted(state_file: &Path, why: Option<Deleted>) {
+    for (one, ending) in DELETED {
+        let path = state_file.with_extension(ending);
+        if Some(one) == why {
+            let _ = private::options().write(true).create(true).open(path);
+        } else {
+            let _ = fs::remove_file(path);
         }
     }
 }

@@ -47,7 +47,7 @@ impl Protocol {
         self.session = Some(token.allowance.signed.session_id.clone());
         self.standing = Standing::of(Phase::Holding, Some(token), None);
         self.standing.answered_at = Some(now.wall);
-        (self.kept, self.waiting) = (Kept::default(), Waiting::default());
+        (self.kept, self.waiting, self.is_discarded) = (Kept::default(), Waiting::default(), false);
         self.rounds.granted(leader);
         self.due = Some(now.boot + beat);
         self.save(now);
@@ -73,6 +73,9 @@ impl Protocol {
 
     pub(super) fn denied(&mut self, call: &Call, sent: &Reading, now: &Reading, error: Error) {
         let is_final = matches!(error.kind(), ErrorKind::LicenseRefused | ErrorKind::SeatNotAssigned);
+        if call.is_acquire() && error.kind() != ErrorKind::RequestTooLate {
+            self.discard();
+        }
         if !call.is_poll() {
             self.leave_queue();
         }
@@ -101,6 +104,27 @@ impl Protocol {
         }
     }
 
+    /// A server has no seat for this application, so the next start must not succeed by avoiding the server.
+    pub(super) fn discard(&mut self) {
+        if !self.is_discarded && self.last_token().is_some_and(|token| token.allowance.starts_offline()) {
+            self.is_discarded = true;
+            self.actions.push(Action::Discard);
+        }
+    }
+
+    /// Decides about a token that is still stored: a server has confirmed the release, or there was no session.
+    pub(super) fn leave(&mut self, is_answered: bool) {
+        if let Some(seat) = self.leaving.take() {
+            let is_refused = seat.refusal.is_some();
+            if !is_refused && seat.token.is_some_and(|token| token.allowance.starts_offline()) {
+                self.actions.push(Action::Keep);
+            } else if is_answered || is_refused {
+                self.actions.push(Action::Forget);
+            }
+        }
+        self.idle(Ending::Confirmed);
+    }
+
     /// The session has ended, and a new one was refused. All servers share one ledger and would answer the same.
     fn refused(&mut self, now: &Reading, error: Error) {
         self.use_new_request_id();
@@ -110,7 +134,7 @@ impl Protocol {
             .patience()
             .map_or(0.0, |seconds| backoff::respect(seconds, 0.0, (self.chance)()));
         self.due = Some(now.boot + wait.max(patience));
-        (self.standing.is_refused, self.standing.is_failing) = (true, false);
+        (self.standing.refusal, self.standing.is_failing) = (Some(error.clone()), false);
         self.standing.error = Some(error);
         self.settle(now);
     }

@@ -110,6 +110,13 @@ pub(crate) struct HeldLoan {
     pub(crate) token: Token,
 }
 
+/// Why the last token was deleted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Deleted {
+    Released,
+    Refused,
+}
+
 /// The content of the state directory at the start.
 #[derive(Default)]
 pub(crate) struct Kept {
@@ -117,8 +124,8 @@ pub(crate) struct Kept {
     /// The session of a process that has ended.
     pub(crate) leftover: Option<String>,
     pub(crate) loan: Option<HeldLoan>,
-    /// Whether there is no token because the last run released its seat.
-    pub(crate) was_released: bool,
+    /// Why there is no token.
+    pub(crate) deleted: Option<Deleted>,
     /// Whether a token or a loan is not used, because it is for other units or serves another process.
     pub(crate) has_unusable: bool,
 }
@@ -130,8 +137,12 @@ pub(crate) enum Action {
     GiveBack(Call),
     /// Write the state file.
     Save(Token),
-    /// Delete the token from the state file.
+    /// Delete the stored token. Nothing is saved after this.
     Forget,
+    /// Delete the stored token, because a server has refused a seat. The token of a later grant is saved again.
+    Discard,
+    /// Keep the stored token for an offline start. Its session has ended.
+    Keep,
     /// Save the used time of this loan, and report whether the machine still has it and which loan ends last.
     CheckLoan(HeldLoan),
     Announce(StateChange),

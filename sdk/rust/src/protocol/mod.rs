@@ -5,6 +5,8 @@
 
 mod answers;
 mod backoff;
+#[cfg(test)]
+mod laws;
 mod mark;
 mod messages;
 mod offline;
@@ -15,7 +17,7 @@ mod traces;
 mod waiting;
 
 pub(crate) use mark::Mark;
-pub(crate) use messages::{Action, Call, Ending, HeldLoan, Kept, Missed, Outcome, Queued, Request};
+pub(crate) use messages::{Action, Call, Deleted, Ending, HeldLoan, Kept, Missed, Outcome, Queued, Request};
 use rounds::Rounds;
 pub(crate) use standing::{Phase, Standing, Token};
 pub use standing::{State, StateChange};
@@ -53,7 +55,12 @@ pub(crate) struct Protocol {
     chance: Source<f64>,
     new_id: Source<String>,
     announced: State,
+    /// The code of the refusal that was announced as the cause of the grace.
+    cause: Option<String>,
     kept: Kept,
+    is_discarded: bool,
+    /// During a release: the seat, if its token is still stored.
+    leaving: Option<Standing>,
     /// The loan that is in use.
     loan: Option<HeldLoan>,
     session: Option<String>,
@@ -80,7 +87,10 @@ impl Protocol {
             chance,
             new_id,
             announced: State::Idle,
+            cause: None,
             kept: Kept::default(),
+            is_discarded: false,
+            leaving: None,
             loan: None,
             session: None,
             request_id: String::new(),
@@ -124,8 +134,8 @@ impl Protocol {
         self.rounds.answered();
         match outcome {
             Outcome::Missed(missed) => self.missed(call, sent, now, missed),
-            Outcome::Done => self.idle(Ending::Confirmed),
-            _ if self.standing.phase == Phase::Releasing => self.idle(Ending::Confirmed),
+            Outcome::Done => self.leave(true),
+            _ if self.standing.phase == Phase::Releasing => self.leave(true),
             Outcome::Granted { allowance, leader } => self.granted(call, sent, now, *allowance, leader),
             Outcome::Queued(queued) => self.queued(call, sent, now, queued),
             Outcome::Denied(error) => self.denied(call, sent, now, error),
@@ -206,14 +216,15 @@ impl Protocol {
             .or(leftover)
             .or(ticket)
             .filter(|_| phase != Phase::Over);
+        self.leaving = self.standing.outlasts_release().then(|| self.standing.clone());
         self.standing = Standing::of(Phase::Releasing, None, self.standing.error.take());
         // While starting, the file's token belongs to an earlier run. Cancelling the acquire does not release it.
         if phase != Phase::Starting {
-            self.actions.push(Action::Forget);
+            self.actions.extend(self.leaving.is_none().then_some(Action::Forget));
             self.settle(now);
         }
         if self.session.is_none() {
-            self.idle(Ending::Confirmed);
+            self.leave(false);
             return self.take_actions();
         }
         self.rounds.leave_untried_leader();
@@ -251,7 +262,7 @@ impl Protocol {
     /// Whether the token ended before its heartbeat was due, because the wall clock was set forward.
     fn has_ended_early(&self, now: &Reading) -> bool {
         let seat = &self.standing;
-        seat.phase == Phase::Holding && !seat.is_failing && !seat.is_refused && seat.life_left(now) <= 0.0
+        seat.phase == Phase::Holding && !seat.is_failing && seat.refusal.is_none() && seat.life_left(now) <= 0.0
     }
 
     /// Ends a failed round and returns the seconds until the next one.
@@ -345,28 +356,31 @@ impl Protocol {
                 .mark
                 .clone()
                 .covering(token.life_left(now).max(0.0) + UNSAVED_SECONDS);
-            self.actions.push(Action::Save(token.with_mark(mark)));
+            self.actions
+                .extend((!self.is_discarded).then(|| Action::Save(token.with_mark(mark))));
         }
     }
 
-    /// Announces the state if it has changed.
+    /// Announces the state if it has changed, or the cause of the grace.
     fn settle(&mut self, now: &Reading) {
         let state = self.standing.state(now);
         let previous = std::mem::replace(&mut self.announced, state);
-        if state == previous {
+        let refusal = self.standing.present_refusal().filter(|_| state == State::Grace);
+        let cause = refusal.map(|refusal| refusal.code().to_owned());
+        if std::mem::replace(&mut self.cause, cause) == self.cause && state == previous {
             return;
         }
         let reason = self
             .standing
-            .error
-            .clone()
+            .cause()
+            .cloned()
             .filter(|_| !matches!(state, State::Active | State::Idle));
         self.actions.push(Action::Announce(StateChange {
             previous,
             state,
             reason,
         }));
-        if state == State::Grace {
+        if state == State::Grace && previous != state {
             self.save(now);
         }
     }

@@ -1,11 +1,12 @@
 //! Explains why an application cannot start without a server.
 
-use super::messages::Kept;
+use super::messages::{Deleted, Kept};
 use crate::clock::{Reading, minute};
 use crate::error::{Error, ErrorKind};
 
-const RELEASED: &str = "The application released its seat when it was last closed, so it needs the server to start. To \
-                        start without a network, borrow a seat beforehand.";
+const RELEASED: &str = "The application released its seat when it was last closed, so it needs the server to start.";
+
+const REFUSED: &str = "The server refused a seat when it last answered, so the application needs it to start.";
 
 const UNUSABLE: &str = "The stored or borrowed seat is for other units, or another program is using it.";
 
@@ -22,8 +23,11 @@ pub(super) fn explained(error: Error, kept: &Kept, now: &Reading) -> Error {
             )
         }
         (None, Some(token)) => ("The offline grace has ended.".to_owned(), Some(&token.mark)),
-        (None, None) if kept.was_released => (RELEASED.to_owned(), None),
-        (None, None) => return error,
+        (None, None) => match kept.deleted {
+            Some(Deleted::Released) => (RELEASED.to_owned(), None),
+            Some(Deleted::Refused) => (REFUSED.to_owned(), None),
+            None => return error,
+        },
     };
     if let Some(mark) = mark.filter(|mark| mark.is_set_back(now)) {
         let seen = minute(mark.at.wall);

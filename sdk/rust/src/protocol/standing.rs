@@ -20,7 +20,7 @@ pub enum State {
     Active,
     /// The token is still valid, but no server answered the last call.
     Degraded,
-    /// The token has ended, and the offline grace is still running.
+    /// The session has ended, and the offline grace is still running. The seat's reason says why there is no new one.
     Grace,
     /// The seat is lost.
     Lost,
@@ -46,6 +46,8 @@ impl fmt::Display for State {
 }
 
 /// A change of a seat's state.
+///
+/// In the grace, a change of the cause is reported too: the server begins to refuse a seat, or stops answering.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct StateChange {
@@ -110,8 +112,8 @@ pub(crate) struct Standing {
     pub(crate) permit: Option<HeldPermit>,
     /// Whether the last round of calls ended without an answer.
     pub(crate) is_failing: bool,
-    /// Whether the server refused a new seat after the session had ended.
-    pub(crate) is_refused: bool,
+    /// Why the server refused a new seat after the session had ended.
+    pub(crate) refusal: Option<Error>,
     /// The last error.
     pub(crate) error: Option<Error>,
     /// When the server last granted a token, on this machine's wall clock.
@@ -144,7 +146,7 @@ impl Standing {
             (Phase::Over | Phase::Holding, _) => return State::Lost,
             _ => return State::Idle,
         };
-        if !self.is_refused && token.life_left(now) > 0.0 {
+        if self.refusal.is_none() && token.life_left(now) > 0.0 {
             return if self.is_failing {
                 State::Degraded
             } else {
@@ -152,7 +154,7 @@ impl Standing {
             };
         }
         // After a refusal, only a lenient client may use its grace. A strict token has none.
-        let may_use_grace = !self.is_refused || token.allowance.claims.offline == OfflineMode::Lenient;
+        let may_use_grace = self.refusal.is_none() || token.allowance.claims.offline == OfflineMode::Lenient;
         if may_use_grace && token.grace_left(now) > 0.0 {
             State::Grace
         } else {
@@ -163,7 +165,28 @@ impl Standing {
     /// Why the state is not `Active` at `now`.
     pub(crate) fn reason(&self, now: &Reading) -> Option<Error> {
         let run_out = || Some(self.permit.as_ref()?.permit.run_out());
-        (self.state(now) != State::Active).then(|| self.error.clone().or_else(run_out))?
+        (self.state(now) != State::Active).then(|| self.cause().cloned().or_else(run_out))?
+    }
+
+    /// The refusal of a new seat, if the last round of calls ended with it.
+    pub(super) fn present_refusal(&self) -> Option<&Error> {
+        self.refusal
+            .as_ref()
+            .filter(|_| self.phase == Phase::Holding && !self.is_failing)
+    }
+
+    /// The last error. One server that is down does not hide the refusal of the others.
+    pub(super) fn cause(&self) -> Option<&Error> {
+        self.present_refusal().or(self.error.as_ref())
+    }
+
+    /// Whether the stored token stays until a server has confirmed the release.
+    pub(crate) fn outlasts_release(&self) -> bool {
+        self.phase == Phase::Holding
+            && self
+                .token
+                .as_ref()
+                .is_some_and(|token| token.allowance.is_plain_lenient())
     }
 
     pub(super) fn life_left(&self, now: &Reading) -> f64 {

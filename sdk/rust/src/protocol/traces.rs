@@ -7,7 +7,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use trust::{FingerprintHash, OfflineMode, Seconds, Seq, SessionClaims, UnixSeconds};
 
-use super::{Action, Call, HeldLoan, Kept, Mark, Missed, Outcome, Pace, Protocol, Queued, Request, Token};
+use super::{Action, Call, Deleted, HeldLoan, Kept, Mark, Missed, Outcome, Pace, Protocol, Queued, Request, Token};
 use crate::allowance::{Allowance, Signed};
 use crate::clock::Reading;
 use crate::error::Error;
@@ -32,7 +32,7 @@ fn reading(value: &Value) -> Reading {
     }
 }
 
-fn allowance(value: &Value) -> Allowance {
+pub(super) fn allowance(value: &Value) -> Allowance {
     let whole = |name: &str| value[name].as_u64().unwrap();
     let claims = SessionClaims {
         cluster: text(&value["iss"]).unwrap().parse().unwrap(),
@@ -57,7 +57,11 @@ fn allowance(value: &Value) -> Allowance {
     Allowance {
         claims,
         dates: trust::LicenseDates::default(),
-        usage: trust::SessionUse::default(),
+        usage: trust::SessionUse {
+            adds_up: value["sum"] == true,
+            starts_offline: value["ost"] == true,
+            ..trust::SessionUse::default()
+        },
         signed: Signed {
             session_id: text(&value["session_id"]).unwrap(),
             ..Signed::default()
@@ -137,6 +141,8 @@ fn written(action: &Action) -> Value {
         Action::GiveBack(sent) => call("give_back", sent),
         Action::Save(token) => json!(["save", token.allowance.claims.seq.get(), mark(&token.mark)]),
         Action::Forget => json!(["forget"]),
+        Action::Discard => json!(["discard"]),
+        Action::Keep => json!(["keep"]),
         Action::CheckLoan(loan) => json!(["check_loan", loan.code, mark(&loan.token.mark)]),
         Action::Announce(change) => json!([
             "announce",
@@ -167,14 +173,17 @@ fn replay(trace: &Value) {
         let now = reading(&step["now"]);
         let mut actions = match (step.get("start"), step["release"].as_f64(), last.take()) {
             (Some(kept), ..) => {
-                let (leftover, was_released) = (text(&kept["leftover"]), kept["was_released"] == true);
+                let deleted = kept["deleted"].as_str().map(|why| match why {
+                    "released" => Deleted::Released,
+                    _ => Deleted::Refused,
+                });
                 protocol.start(
                     &now,
                     Kept {
                         token: token(&kept["token"]),
-                        leftover,
+                        leftover: text(&kept["leftover"]),
                         loan: loan(&kept["loan"]),
-                        was_released,
+                        deleted,
                         has_unusable: false,
                     },
                 )

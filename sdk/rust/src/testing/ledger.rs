@@ -195,6 +195,7 @@ impl Ledger {
         let usage = SessionUse {
             named: share.named.clone(),
             adds_up: !share.named.is_empty(),
+            starts_offline: false,
         };
         let Ok(token) = self.signer.sign_2(&claims, &self.dates(), &usage) else {
             return problem(500, "INTERNAL");

@@ -49,6 +49,7 @@ class Plan:
     default_use: Optional[Mapping[str, int]] = field(default_factory=dict)
     """What a request that names nothing is charged. With None it is refused."""
     has_queue: bool = True
+    offline_start: bool = False
 
     @property
     def token_seconds(self) -> float:

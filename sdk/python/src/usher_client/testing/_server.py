@@ -82,6 +82,7 @@ class FakeUsher:
         users: bool = False,
         seat: str = "floating",
         units: Optional[Mapping[str, int]] = None,
+        offline_start: bool = False,
     ) -> None:
         """Create keys and listen. `certificate` overrides claims of the cluster's certificate.
 
@@ -95,6 +96,7 @@ class FakeUsher:
             raise ValueError(f'seat is {seat!r}; give "floating" or "activation".')
         self.plan.seat = seat
         self.plan.units = dict(units or {})
+        self.plan.offline_start = offline_start
         self.license_key = LICENSE_KEY
         self.trial_key = TRIAL_KEY
         self.latency_seconds = 0.0
@@ -421,7 +423,7 @@ class FakeUsher:
         exp = iat + int(plan.token_seconds)
         gex = exp if plan.offline == STRICT else max(iat + plan.grace_seconds, exp)
         is_large = len(json.dumps(dict(plan.entitlements))) > OLD_TOKEN_ENTITLEMENT_BYTES
-        is_token_2 = bool(plan.late_seconds or plan.updates_until or is_large or session.units)
+        is_token_2 = bool(plan.late_seconds or plan.updates_until or is_large or session.units or plan.offline_start)
         token = self._vendor.token(
             {
                 "aud": plan.product,
@@ -438,6 +440,7 @@ class FakeUsher:
                 "fph": fingerprint_hash(session.hardware_id),
                 "ent": dict(plan.entitlements),
                 **(dates(plan.license_expires_at, plan.updates_until) if is_token_2 else {}),
+                **({"ost": True} if plan.offline_start else {}),
                 **({"use": dict(session.use)} if session.use else {}),
                 **({"sum": True} if set(session.units) - set(plan.largest) else {}),
             },

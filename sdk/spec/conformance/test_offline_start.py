@@ -1,0 +1,171 @@
+"""Tokens that outlast a release, and the reason for a grace."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+from usher_client.testing import FakeUsher
+from usher_kit import REPOSITORY
+
+from .conftest import Serve
+from .machine import HOUR, Machine, bodies
+from .program import ONE_ROUND, Sdk
+from .vendor import Vendor
+
+
+@pytest.fixture
+def server(serve: Serve) -> FakeUsher:
+    return serve(offline_start=True, entitlements={"gpu": True})
+
+
+@pytest.mark.bindings
+def test_a_closed_program_starts_offline_until_its_grace_ends(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    machine.run(sdk).acquire().release()
+    assert server.seats_in_use == 0
+    with server.cut_off():
+        for hours in (12, 11):
+            machine.reboot(hours * HOUR)
+            program = machine.run_offline(sdk).acquire()
+            assert (program.state(), program.seat["entitlements"]) == ("grace", {"gpu": True})
+            assert program.seat["reason"]["code"] == "CONNECTION_FAILED"
+            program.release()
+        machine.reboot(2 * HOUR)
+        assert "grace has ended" in machine.run_offline(sdk).error("acquire")["message"]
+
+
+def test_a_real_plan_allows_it(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
+    vendor.sell(machine, "--offline-start")
+    machine.run(sdk, real_time=True).acquire().release()
+    machine.run(sdk, real_time=True, hardware_id="another-machine").acquire()
+    offline = {"url": f"http://{closed}", "acquire_timeout": ONE_ROUND}
+    assert machine.run(sdk, None, real_time=True, **offline).acquire().state() == "degraded"
+    machine.crash()
+    assert machine.run(sdk, real_time=True).refusal() == "SEAT_LIMIT_REACHED"
+    assert "refused a seat" in machine.run(sdk, None, real_time=True, **offline).error("acquire")["message"]
+
+
+def test_it_takes_a_seat_as_soon_as_a_server_answers(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    machine.run(sdk).acquire().release()
+    with server.cut_off():
+        machine.reboot(HOUR)
+        program = machine.run_offline(sdk).acquire()
+    machine.tick_until(lambda: program.state() == "active", "a seat")
+    assert server.seats_in_use == 1
+    assert "replaces" not in bodies(server, "acquire")[-1]
+
+
+@pytest.mark.parametrize("code", ["RATE_LIMITED", "NO_LEADER", "INTERNAL"])
+def test_a_busy_server_has_not_refused(sdk: Sdk, machine: Machine, server: FakeUsher, code: str) -> None:
+    machine.run(sdk).acquire().release()
+    server.refuse(code)
+    for _ in range(2):
+        program = machine.run_offline(sdk).acquire()
+        program.release()
+
+
+@pytest.mark.bindings
+def test_a_grace_says_why_and_a_refusal_ends_the_next_start(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    machine.run(sdk).acquire().release()
+    machine.reboot(HOUR)
+    server.refuse("SEAT_LIMIT_REACHED", "acquire")
+
+    def cause_becomes(code: str) -> None:
+        machine.tick_until(lambda: program.seat["reason"]["code"] == code, code, step=5)
+        change = program.event()
+        assert (change["previous"], change["state"], change["reason"]["code"]) == ("grace", "grace", code)
+
+    with server.cut_off():
+        program = machine.run_offline(sdk).acquire()
+        assert program.events(1) == ["grace"]
+    cause_becomes("SEAT_LIMIT_REACHED")
+    with server.cut_off():
+        cause_becomes("CONNECTION_FAILED")
+        program.release(ONE_ROUND)
+        assert "refused a seat" in machine.run_offline(sdk).error("acquire")["message"]
+
+
+def test_a_seat_after_a_refusal_allows_it_again(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    program = machine.run(sdk).acquire()
+    server.refuse("SEAT_LIMIT_REACHED", "acquire", times=1)
+    machine.advance(HOUR)
+    assert program.events(2) == ["active", "grace"]
+    machine.advance(1)
+    assert program.events(1) == ["active"]
+    program.release()
+    with server.cut_off():
+        machine.run_offline(sdk).acquire()
+
+
+def test_it_ends_when_the_plan_no_longer_allows_it(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    machine.run(sdk).acquire().release()
+    server.plan.offline_start = False
+    machine.run(sdk).acquire().release()
+    with server.cut_off():
+        assert "released its seat" in machine.run_offline(sdk).error("acquire")["message"]
+
+
+def test_it_ends_when_a_person_ends_the_session(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    program = machine.run(sdk).acquire()
+    server.refuse("SESSION_REVOKED", "heartbeat")
+    machine.tick_until(lambda: program.state() == "lost", "the end", step=100)
+    program.release()
+    with server.cut_off():
+        assert machine.run_offline(sdk).refusal() == "CONNECTION_FAILED"
+
+
+def test_a_diagnosis_shows_the_kept_token_and_changes_no_file(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    machine.run(sdk, real_time=True).acquire().release()
+    before = {file: file.read_bytes() for file in machine.folder.glob("state/*")}
+    findings = machine.run(sdk, real_time=True).do("doctor")["findings"]
+    assert {"check": "state file", "verdict": "ok"} in findings
+    assert {file: file.read_bytes() for file in machine.folder.glob("state/*")} == before
+
+
+@pytest.mark.parametrize(
+    ("plan", "then"),
+    [({}, "degraded"), ({"offline": "reserved"}, None), ({"offline": "strict"}, None), ({"units": {"cores": 8}}, None)],
+)
+def test_a_release_that_a_proxy_answers_leaves_only_a_plain_lenient_token(
+    sdk: Sdk, machine: Machine, serve: Serve, plan: dict[str, object], then: str | None
+) -> None:
+    server = serve(**plan)
+    server.plan.default_use = dict.fromkeys(server.plan.units, 1)
+    program = machine.run(sdk).acquire()
+    server.answer_like_a_portal(503)
+    program.release(1)
+    program = machine.run_offline(sdk)
+    assert (None if "error" in program.ask("acquire") else program.state()) == then
+
+
+def test_one_starts_from_what_the_other_has_kept(first: Sdk, second: Sdk, machine: Machine, server: FakeUsher) -> None:
+    machine.run(first).acquire().release()
+    with server.cut_off():
+        machine.run_offline(second).acquire().release()
+    server.refuse("SEAT_LIMIT_REACHED", "acquire")
+    assert machine.run(second).refusal() == "SEAT_LIMIT_REACHED"
+    with server.cut_off():
+        assert "refused a seat" in machine.run_offline(first).error("acquire")["message"]
+
+
+def test_a_program_of_release_0_3_shares_the_state_folder(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    paths = ["sdk/python/src", "sdk/spec/python_driver.py"]
+    archive = subprocess.run(["git", "-C", REPOSITORY, "archive", "7f370ce", *paths], capture_output=True)
+    if archive.returncode != 0:
+        pytest.skip("this clone does not have commit 7f370ce")
+    subprocess.run(["tar", "--extract"], input=archive.stdout, cwd=machine.folder, check=True)
+    source, driver = (machine.folder / path for path in paths)
+    old = Sdk("0.3.0", f"env PYTHONPATH={source} {sys.executable} {driver}")
+
+    machine.run(sdk).acquire().release()
+    with server.cut_off():
+        assert machine.run_offline(old).refusal() == "CONNECTION_FAILED"
+    machine.run(old).acquire().release()
+    with server.cut_off():
+        machine.run_offline(sdk).acquire().release()
+    machine.reboot(20 * HOUR)
+    newer = machine.run(old).acquire().seat["session"]
+    with server.cut_off():
+        machine.reboot(20 * HOUR)
+        assert machine.run_offline(sdk).acquire().seat["session"] == newer
