@@ -14,12 +14,15 @@ from orchestration import settings
 from orchestration.places import private_folder, state_home
 
 from .auth import AUDIENCE, CHANGES, SHORTEST_SECRET
+from .shared_seat import revocation_file
 
 
 def serve(host: str, port: int, workers: int) -> int:
     """Run the API until it is stopped."""
     try:
         private_folder(state_home(os.environ) / "servers")
+        # In a container, the previous server had the same name.
+        revocation_file(os.environ).unlink(missing_ok=True)
     except OSError as error:
         sys.stderr.write(
             f"{error.filename}: {error.strerror}. Set CODITECT_STATE_DIR to a folder for the server's files.\n"
@@ -27,6 +30,7 @@ def serve(host: str, port: int, workers: int) -> int:
         return 1
     if host not in ("127.0.0.1", "localhost", "::1"):
         sys.stderr.write(f"Listening on {host}: put a proxy with TLS in front, since callers send their tokens.\n")
+    settings.unload(os.environ)  # Each worker reads the files, and reads them again for a new key.
     uvicorn.run("api.main:app", host=host, port=port, workers=workers)
     return 0
 

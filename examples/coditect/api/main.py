@@ -91,6 +91,8 @@ def _answer(asked: ExecuteRequest, line: str, by: Caller, request: Request, stat
     )
     if asked.session:
         orchestrator.resume(asked.session)
+    if warning := orchestrator.seat.warning():
+        recorder.notice(warning)
     before = len(orchestrator.journal.session.changes)
     try:
         output = orchestrator.command(line)
@@ -166,6 +168,18 @@ def license_status(by: _Caller, request: Request) -> LicenseStatus:  # noqa: ARG
     """Whether commands can run, and what to do if not."""
     licensed, detail = request.app.state.seat.standing()
     return LicenseStatus(licensed=licensed, detail=detail)
+
+
+@app.post(
+    "/api/v1/license",
+    status_code=202,
+    responses={403: {"model": Problem, "description": "The token was made without `--may-change`."}},
+)
+def request_seat(by: _Caller, request: Request) -> None:
+    """Request a seat again after a person has ended the server's session. `/ready` shows the result."""
+    if not by.may_change:
+        raise HTTPException(403, "This needs a token that was made with `coditect token NAME --may-change`.")
+    request.app.state.seat.allow_request()
 
 
 @app.get("/health")

@@ -1,7 +1,8 @@
 """One license seat for a server with any number of workers.
 
 The workers of a server share a lock file. The worker with the lock holds the seat and writes into a state file whether
-commands may run; the others read it. If that worker ends, another one gets the lock and the seat.
+commands may run; the others read it. If that worker ends, another one gets the lock and the seat. A third
+file records that a person has ended the session, so that no worker requests a seat again.
 """
 
 from __future__ import annotations
@@ -12,11 +13,15 @@ import multiprocessing
 import os
 import sys
 import threading
+import time
 from collections.abc import Mapping
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from filelock import FileLock, Timeout
+from usher_client import Seat, SessionRevoked
 
+from orchestration import seat_words
 from orchestration.places import private_folder, state_home
 from orchestration.seat_keeper import NoSeat, Say, SeatKeeper
 from orchestration.tiers import Feature, NotInPlan, refusal
@@ -27,15 +32,29 @@ TURN_SECONDS = 0.5
 RETRY_SECONDS = 15.0
 
 
+@dataclass(frozen=True)
+class _State:
+    """The content of the state file."""
+
+    licensed: bool = False
+    detail: str = "Asking for a license seat…"
+    excluded: str = ""
+    warning: str = ""
+
+
 class SharedSeat(SeatKeeper):
     """The server's seat, as each worker sees it."""
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         super().__init__(environment)
+        self.way_on = "To request a new one, call POST /api/v1/license or restart the server."
         folder = private_folder(state_home(environment) / "servers")
         self._lock = FileLock(folder / f"{server()}.lock")
         self._starting = FileLock(folder / "start.lock")
         self._file = folder / f"{server()}.json"
+        self._revocation = revocation_file(environment)
+        self._recording = threading.Lock()
+        self._recorded: Seat | None = None
         self._ended = threading.Event()
         self._turn = threading.Thread(target=self._take_turn, name="shared-seat", daemon=True)
         self.report_to(lambda _: self._write())
@@ -47,23 +66,30 @@ class SharedSeat(SeatKeeper):
 
     def standing(self) -> tuple[bool, str]:
         """Whether commands may run, and why or why not."""
-        licensed, detail, excluded = self._read()
-        return licensed and not excluded, excluded or detail
+        state = self._read()
+        return state.licensed and not state.excluded, state.excluded or state.detail
 
-    def _read(self) -> tuple[bool, str, str]:
+    def warning(self) -> str:
+        """Why the server's seat is in its grace, and until when; otherwise an empty text."""
+        return self._read().warning
+
+    def _read(self) -> _State:
         try:
-            found = json.loads(self._file.read_text("utf-8"))
-            return bool(found["licensed"]), str(found["detail"]), str(found["excluded"])
-        except (OSError, ValueError, KeyError):
-            return False, "Asking for a license seat…", ""
+            return _State(**json.loads(self._file.read_text("utf-8")))
+        except (OSError, ValueError, TypeError):
+            return _State()
 
     def require(self, say: Say = lambda _: None) -> None:  # noqa: ARG002 - this never waits
         """Return if the server holds a seat whose plan includes the REST mode."""
-        licensed, detail, excluded = self._read()
-        if excluded:
-            raise NotInPlan(excluded)
-        if not licensed:
-            raise NoSeat(detail)
+        state = self._read()
+        if state.excluded:
+            raise NotInPlan(state.excluded)
+        if not state.licensed:
+            raise NoSeat(state.detail)
+
+    def allow_request(self) -> None:
+        """A person wants a seat again. The worker with the lock requests it in its next turn."""
+        self._revocation.unlink(missing_ok=True)
 
     def release(self) -> None:
         """A request ends; the seat is the server's and stays."""
@@ -90,18 +116,45 @@ class SharedSeat(SeatKeeper):
                 continue
 
     def _hold(self) -> None:
+        retry_at = 0.0
         while not self._ended.is_set():
-            if not self.entitled:
-                self._ask()
+            if self._record_revocation():
+                super().release()  # From here on, only the file blocks requests.
+            if self._is_blocked():
+                retry_at = 0.0
+            # The SDK keeps the seat and reports what changes; this only asks after a refusal or with a new key.
+            elif self._is_due() and (time.monotonic() >= retry_at or self._settings() != self._tried):
+                self._ask(self._is_due)
+                retry_at = 0.0 if self.entitled else time.monotonic() + RETRY_SECONDS
             self._write()
-            # The SDK keeps the seat and reports what changes; this only asks again after a refusal.
-            self._ended.wait(TURN_SECONDS if self.entitled else RETRY_SECONDS)
+            self._ended.wait(TURN_SECONDS)
+        self._record_revocation()
         super().release()
         self._file.unlink(missing_ok=True)
 
+    def _record_revocation(self) -> bool:
+        """Write the file once for a revoked seat; whether that is done. If it fails, the seat still blocks requests."""
+        with self._recording, contextlib.suppress(OSError):
+            if self.revoked and self._recorded is not self.seat:
+                replace(self._revocation, self._tried.encode())
+                self._recorded = self.seat
+        return self.revoked and self._recorded is self.seat
+
+    def _is_blocked(self) -> bool:
+        """Whether a person has ended a session that had the present settings."""
+        try:
+            if self._revocation.read_text("utf-8") == self._settings():
+                return True
+            self._revocation.unlink()
+        except OSError:
+            pass
+        return False
+
     def _write(self) -> None:
+        self._record_revocation()  # First, so that `allow_request` works as soon as a caller sees the state.
         excluded = refusal(Feature.REST_API, self, self._environment)
-        state = json.dumps({"licensed": self.entitled, "detail": self.sentence(), "excluded": excluded}).encode()
+        detail = seat_words.lost(SessionRevoked(""), self.way_on) if self._is_blocked() else self.sentence()
+        state = json.dumps(asdict(_State(self.entitled, detail, excluded, super().warning()))).encode()
         try:
             if not self._file.exists() or self._file.read_bytes() != state:
                 replace(self._file, state)
@@ -109,6 +162,11 @@ class SharedSeat(SeatKeeper):
             # Such as a full disk. The next turn tries again; until then no worker may read an old state.
             with contextlib.suppress(OSError):
                 self._file.unlink(missing_ok=True)
+
+
+def revocation_file(environment: Mapping[str, str]) -> Path:
+    """The file that exists after a person has ended this server's session."""
+    return state_home(environment) / "servers" / f"{server()}.revoked"
 
 
 def server() -> str:

@@ -125,6 +125,13 @@ def _run(arguments: list[str] | None) -> int:
         case "serve" | "token":
             return _api(given)
     log.begin(os.environ)
+    if given.command == "doctor":
+        return _doctor(given.project or Path.cwd())
+    if given.print is not None:
+        given.print = _with_input(given.print).strip()
+        if not given.print:
+            sys.stderr.write("coditect: -p needs a text, or something to read from a pipe\n")
+            return USAGE
     seat = SeatKeeper(os.environ)
     seat.begin()
     return _work(given, seat)
@@ -134,7 +141,7 @@ def _work(given: argparse.Namespace, seat: SeatKeeper) -> int:
     # Loaded while the license server answers.
     from usher_client import exit_on_sigterm
 
-    from .one_answer import answer, with_input
+    from .one_answer import answer
     from .orchestrator import ProjectOrchestrator
     from .plain import PlainSurface
 
@@ -155,21 +162,28 @@ def _work(given: argparse.Namespace, seat: SeatKeeper) -> int:
     if given.resume:
         orchestrator.sync.refresh()
         orchestrator.resume()
-    if given.command == "doctor":
-        from .doctor import report
-        from .terminal.ink import fitted
-
-        seat.wait(60)
-        for line in report(os.environ, orchestrator.library, seat):
-            sys.stdout.write(f"{fitted(line)}\n")
-        orchestrator.close()
-        return 0 if seat.error is None else 1
     if given.print is not None:
-        if not (text := with_input(given.print).strip()):
-            surface.notice("coditect: -p needs a text, or something to read from a pipe")
-            return USAGE
-        return answer(orchestrator, surface, text, given.wait)
+        return answer(orchestrator, surface, given.print, given.wait)
     return orchestrator.run()
+
+
+def _with_input(text: str) -> str:
+    """The text, and what a pipe brings."""
+    if sys.stdin is None or sys.stdin.isatty():
+        return text
+    piped = sys.stdin.read().strip()
+    return f"{text}\n\n{piped}" if piped else text
+
+
+def _doctor(project: Path) -> int:
+    from .doctor import LicenseCheck, report
+    from .library import Library
+    from .terminal.ink import fitted
+
+    check = LicenseCheck(os.environ)
+    for line in report(os.environ, Library(project.resolve(), os.environ), check):
+        sys.stdout.write(f"{fitted(line)}\n")
+    return 0 if check.passed else 1
 
 
 def _login() -> int:

@@ -1,18 +1,15 @@
-"""`/doctor`: checks everything, and says how to fix problems. Needs neither a seat nor a model."""
+"""`/doctor`: checks everything, and says how to fix problems. Needs no model, and never requests a seat."""
 
 from __future__ import annotations
 
-import os
 import platform
-import subprocess
-import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 
-from usher_client import Explained
+import usher_client
 
-from . import log, product, settings
+from . import last_refusal, license_settings, log, product, seat_words, settings
 from .library import Library
 from .plural import counted
 from .seat_keeper import SeatKeeper
@@ -20,16 +17,14 @@ from .seat_keeper import SeatKeeper
 MOST_PROBLEMS = 12
 
 
-def report(environment: Mapping[str, str], library: Library, seat: SeatKeeper) -> Iterator[str]:
+def report(environment: Mapping[str, str], library: Library, license_lines: Iterable[str]) -> Iterator[str]:
     """The whole report, line by line as it is found."""
     yield f"CODITECT {product.version()}, Python {platform.python_version()}, {platform.system()} {platform.machine()}"
     files = [str(path) for path in settings.env_files(environment) if path.is_file()]
     yield f"Settings: {', '.join(files) or 'only from the environment'}"
     yield f"Log: {log.log_file(environment)}"
     yield ""
-    yield from license_report(seat)
-    if seat.set_up:
-        yield from _license_check(environment)
+    yield from license_lines
     yield ""
     yield from _providers(environment)
     yield ""
@@ -39,11 +34,9 @@ def report(environment: Mapping[str, str], library: Library, seat: SeatKeeper) -
 def license_report(seat: SeatKeeper) -> Iterator[str]:
     """The seat with its dates and entitlements."""
     yield seat.sentence()
-    if seat.error is not None and seat.set_up:
-        request = f", request {seat.error.request_id}" if seat.error.request_id else ""
-        yield f"  For the support: {seat.error.code}{request}"
-    if isinstance(seat.error, Explained) and seat.error.explanation_url:
-        yield f"  Why: {seat.error.explanation_url}"
+    cause = seat.error or (seat.seat.reason if seat.seat else None)
+    if cause is not None and seat.set_up:
+        yield from last_refusal.details(cause)
     held = seat.seat
     if held is None or not seat.entitled:
         return
@@ -58,19 +51,38 @@ def license_report(seat: SeatKeeper) -> Iterator[str]:
     yield f"  Session {held.session} on machine {held.hardware_id[:12]}…"
 
 
-def _license_check(environment: Mapping[str, str]) -> Iterator[str]:
-    """The SDK's own check of key, address, certificate and clock."""
+class LicenseCheck:
+    """The lines about key, address, certificate, clock and license. After them, `passed` has the result."""
+
+    def __init__(self, environment: Mapping[str, str], seat: SeatKeeper | None = None) -> None:
+        self._environment, self._seat = environment, seat
+        self.passed = False
+
+    def __iter__(self) -> Iterator[str]:
+        environment = self._environment
+        if self._seat is not None:
+            yield from license_report(self._seat)
+        if not license_settings.is_set_up(environment):
+            if self._seat is None:
+                has_key = license_settings.source(environment, license_settings.KEY)
+                yield seat_words.NO_ROOT if has_key else seat_words.no_key(product.shop_url(environment))
+            return
+        if self._seat is None:
+            yield from last_refusal.lines(environment)
+            yield "This check requests no seat, so it does not show whether one is free."
+        for group, what in ((license_settings.KEY, "license key"), (license_settings.TOKEN, "user token")):
+            if name := license_settings.source(environment, group):
+                where = "a settings file" if settings.is_from_file(environment, name) else "the environment"
+                yield f"  The {what} is {name} in {where}."
+        found = diagnosis(environment)
+        self.passed = found.ok
+        yield from (f"  {line}" for line in str(found).splitlines())
+
+
+def diagnosis(environment: Mapping[str, str]) -> usher_client.Diagnosis:
+    """The SDK's check, which acquires nothing and changes no file."""
     url = product.license_url(environment)
-    command = [sys.executable, "-m", "usher_client", "doctor", *(["--url", url] if url else [])]
-    if root := product.packaged_root():
-        command += ["--root", str(root)]
-    try:
-        done = subprocess.run(command, capture_output=True, timeout=30, env=os.environ)  # noqa: S603
-    except (OSError, subprocess.SubprocessError) as error:
-        yield f"  The license check did not run: {error}"
-        return
-    for line in done.stdout.decode("utf-8", "replace").splitlines():
-        yield f"  {line}"
+    return usher_client.doctor(url=url, root=product.packaged_root(), product=product.CODE)
 
 
 def _providers(environment: Mapping[str, str]) -> Iterator[str]:

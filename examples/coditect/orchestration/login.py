@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from . import product
+from . import license_settings, product
 
 
 class LoginFailed(Exception):
@@ -25,4 +25,7 @@ def login(environment: Mapping[str, str], say: Callable[[str], None]) -> str:
         done = usher_client.login(product.license_url(environment), on_page=show)
     except usher_client.UsherError as error:
         raise LoginFailed(calm(error)) from None
-    return f"Signed in as {done.email}."
+    said = f"Signed in as {done.email}."
+    if name := license_settings.source(environment, license_settings.TOKEN):
+        said += f" A token in {name} has priority unless it has expired."
+    return said

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 import time
 
 from llm_abstractions.errors import ProviderError
@@ -25,12 +24,16 @@ def answer(orchestrator: ProjectOrchestrator, surface: PlainSurface, text: str, 
     if not _seated(seat, surface, wait):
         surface.notice(seat.sentence())
         return _without_seat(seat)
+    if warning := seat.warning():
+        surface.notice(warning)
     orchestrator.sync.begin()
     try:
         if text.startswith("/"):
             orchestrator.command(text)
         else:
             orchestrator.ask(text)
+        if (later := seat.warning()) and later != warning:
+            surface.notice(later)
     except NoSeat as error:
         surface.notice(str(error))
         return _without_seat(seat)
@@ -65,11 +68,3 @@ def _seated(seat: SeatKeeper, surface: PlainSurface, wait: float | None) -> bool
         time.sleep(min(left, POLL_SECONDS))
         seat.ask_again()
     return True
-
-
-def with_input(text: str) -> str:
-    """The text, and what a pipe brings."""
-    if sys.stdin is None or sys.stdin.isatty():
-        return text
-    piped = sys.stdin.read().strip()
-    return f"{text}\n\n{piped}" if piped else text

@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from pathlib import Path
 
 NAME = "coditect"
+# The product's code on the license server. Keys of other products are refused.
+CODE = "coditect"
 # The license server, unless the environment or the settings name another one.
 LICENSE_URL = "https://license.coditect.ai"
 # Where licenses are sold. Empty: on the license server's page /buy.

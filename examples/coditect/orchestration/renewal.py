@@ -5,14 +5,12 @@ from __future__ import annotations
 import contextlib
 import ssl
 from collections.abc import Mapping
-from pathlib import Path
 
 import httpx2
 
 from llm_abstractions.wire import is_loopback
 
-from . import product
-from .text_files import decoded
+from . import license_settings, product
 
 
 def page(environment: Mapping[str, str], seconds: float) -> str | None:
@@ -21,7 +19,7 @@ def page(environment: Mapping[str, str], seconds: float) -> str | None:
         with contextlib.suppress(httpx2.HTTPError, httpx2.InvalidURL, OSError, ValueError):
             answer = httpx2.post(
                 f"{url}/api/v1/licenses/check",
-                json={"license_key": _key(environment)},
+                json={"license_key": license_settings.value(environment, license_settings.KEY)},
                 timeout=seconds,
                 verify=ssl.create_default_context(cafile=environment.get("USHER_CACERT") or None),
                 trust_env=not is_loopback(url),
@@ -31,12 +29,3 @@ def page(environment: Mapping[str, str], seconds: float) -> str | None:
                     return found
             return None
     return None
-
-
-def _key(environment: Mapping[str, str]) -> str:
-    for name in ("USHER_LICENSE_KEY", "CODITECT_LICENSE_KEY"):
-        if key := environment.get(name):
-            return key.strip()
-        if file := environment.get(f"{name}_FILE"):
-            return decoded(Path(file).expanduser().read_bytes())[0].strip()
-    return ""

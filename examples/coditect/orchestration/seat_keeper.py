@@ -6,13 +6,14 @@ rest of this file creates the messages for the user.
 
 from __future__ import annotations
 
+import os
 import threading
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, ClassVar
 
-from . import product
+from . import license_settings, product, settings
 
 if TYPE_CHECKING:
     from usher_client import Seat, StateChange, UsherError
@@ -26,25 +27,49 @@ QUIET_SECONDS = 1.0
 Say = Callable[[str], None]
 """Shows the user a line."""
 
-_KEY = ("USHER_LICENSE_KEY", "CODITECT_LICENSE_KEY", "USHER_LICENSE_KEY_FILE", "CODITECT_LICENSE_KEY_FILE")
-_ROOT = ("USHER_ROOT", "CODITECT_LICENSE_ROOT")
-
 
 class NoSeat(Exception):
     """Licensed work has to wait; the message says why and what to do."""
 
 
+def prepare(
+    environment: Mapping[str, str], key: str | None = None, url: str | None = None, root: str | None = None, **more: Any
+) -> Seat:
+    """A seat of this product that is not acquired yet. What is not given comes from the environment."""
+    import usher_client
+
+    return usher_client.seat(
+        key,
+        url=url or product.license_url(environment),
+        root=product.packaged_root() or root,
+        product=product.CODE,
+        timeout=TIMEOUT_SECONDS,
+        acquire_timeout=ACQUIRE_SECONDS,
+        app=product.NAME,
+        app_version=product.version(),
+        **more,
+    )
+
+
 class SeatKeeper:
     """One seat. Safe from any thread."""
 
-    def __init__(self, environment: Mapping[str, str]) -> None:
+    of_client: ClassVar[SeatKeeper | None] = None
+    """The keeper of this process's `LicenseClient`, once that has acquired a seat."""
+
+    def __init__(self, environment: Mapping[str, str], user_token: Callable[[], str] | None = None) -> None:
+        self.way_on = "Start CODITECT again to request a new one."
+        """What a person can do after the seat is lost."""
         self._environment = environment
+        self._user_token = user_token
         self._on_change: Say = lambda _: None
         self._guard = threading.Lock()
         self._first = threading.Lock()
         self._settled = threading.Event()
         self._seat: Seat | None = None
         self._error: UsherError | None = None
+        # The digests of the settings of the last request, and of the request that got the seat.
+        self._tried = self._granted = ""
         self._away = False
         self._renewal_url: str | None = None
 
@@ -66,17 +91,24 @@ class SeatKeeper:
     @property
     def error(self) -> UsherError | None:
         """Why there is no seat, if the server or the configuration said no."""
-        return None if self.entitled else self._error
+        if self.entitled:
+            return None
+        return self._error if self._seat is None else self._seat.reason or self._error
 
     @property
     def seat(self) -> Seat | None:
         """The SDK's seat, for its entitlements and dates."""
         return self._seat
 
+    @property
+    def revoked(self) -> bool:
+        """Whether a person has ended the session. Only a person may then request a seat again."""
+        reason = None if self._seat is None else self._seat.reason
+        return reason is not None and reason.code == "SESSION_REVOKED"
+
     def require(self, say: Say = lambda _: None) -> None:
-        """Return if a seat is held, after asking once more if necessary; else raise `NoSeat`."""
-        if not self.entitled:
-            self.ask_again(say)
+        """Return if a seat is held, after asking once more if that is necessary and allowed; else raise `NoSeat`."""
+        self._ask_after_first(say, self._is_due)
         if not self.entitled:
             raise NoSeat(self.sentence())
 
@@ -91,13 +123,12 @@ class SeatKeeper:
         return self.entitled
 
     def ask_again(self, say: Say = lambda _: None) -> None:
-        """Try to acquire a seat now. `say` gets a line if the license server takes long to answer."""
-        with _announced_wait(say):
-            answered = self._settled.is_set()
-            self.begin()
-            self._settled.wait()
-            if answered:
-                self._ask()
+        """Ask for a seat now, unless the server has confirmed one for the present settings. For a person's request."""
+        self._ask_after_first(say, lambda: self._settings() != self._granted or not _is_active(self._seat))
+
+    def renew(self, say: Say = lambda _: None) -> None:
+        """Ask for a new seat, such as after signing in. The old one is released only if the new one is granted."""
+        self._ask_after_first(say, lambda: True)
 
     def sentence(self) -> str:
         """The present moment in one sentence."""
@@ -105,17 +136,22 @@ class SeatKeeper:
             return "Asking for a license seat…"
         from . import seat_words
 
-        seat, now = self._seat, datetime.now(UTC)
+        seat, error, now = self._seat, self._error, datetime.now(UTC)
         if seat is not None and seat.state.entitled:
-            if seat.state.value == "active":
-                return seat_words.held(seat.license, now, self._renewal_url)
-            return seat_words.offline(seat.offline_until, now)
-        if seat is not None and self._error is None:
-            return seat_words.lost(seat.reason)
-        shop = product.shop_url(self._environment)
-        if self._error is None or not self._has(_KEY):
-            return seat_words.no_key(shop)
-        return seat_words.refused(self._error, shop) if self.set_up else seat_words.NO_ROOT
+            if _is_active(seat):
+                said = seat_words.held(seat.license, now, self._renewal_url)
+            else:
+                said = seat_words.grace(seat.reason, seat.offline_until, now, self._environment)
+            return f"{said} {seat_words.old_settings(error)}" if error and self._tried != self._granted else said
+        if seat is not None and (error is None or seat.reason is not None):
+            return seat_words.lost(seat.reason, self.way_on)
+        if error is None or not license_settings.source(self._environment, license_settings.KEY):
+            return seat_words.no_key(product.shop_url(self._environment))
+        return seat_words.refused(error, self._environment) if self.set_up else seat_words.NO_ROOT
+
+    def warning(self) -> str:
+        """The sentence while work continues without the server's confirmation; otherwise an empty text."""
+        return self.sentence() if self.entitled and not _is_active(self._seat) else ""
 
     def badge(self) -> str:
         """The same in two or three words."""
@@ -126,18 +162,13 @@ class SeatKeeper:
         from . import seat_words
 
         seat = self._seat
-        state, until = (State.IDLE, None) if seat is None else (seat.state, seat.offline_until)
-        return seat_words.badge(state, until, datetime.now(UTC))
+        if seat is None:
+            return seat_words.badge(State.IDLE, None, None, datetime.now(UTC))
+        return seat_words.badge(seat.state, seat.reason, seat.offline_until, datetime.now(UTC))
 
     def report_to(self, on_change: Say) -> None:
         """Call this when the seat's state changes: with a sentence if the user should know, else with an empty text."""
         self._on_change = on_change
-
-    def renew(self) -> None:
-        """Give the seat back and ask with what the environment says now, such as after signing in."""
-        self.release()
-        self._seat = None
-        self._ask()
 
     def release(self) -> None:
         """Give the seat back. Without a network this takes two seconds at most, and the offline grace stays."""
@@ -147,29 +178,66 @@ class SeatKeeper:
     @property
     def set_up(self) -> bool:
         """Whether the user has entered what a seat needs."""
-        return self._has(_KEY) and (product.packaged_root() is not None or self._has(_ROOT))
+        return license_settings.is_set_up(self._environment)
 
-    def _has(self, names: tuple[str, ...]) -> bool:
-        return any(self._environment.get(name) for name in names)
+    def _settings(self) -> str:
+        """Read the settings again, and return their digest."""
+        with suppress(OSError):
+            settings.load(os.environ)
+        return license_settings.digest(self._environment)
 
-    def _ask(self) -> None:
+    def _is_due(self) -> bool:
+        """Whether to ask without a person's request. A new key counts as one."""
+        return self._settings() != self._tried or not (self.entitled or self.revoked)
+
+    def _ask_after_first(self, say: Say, is_needed: Callable[[], bool]) -> None:
+        with _announced_wait(say):
+            answered = self._settled.is_set()
+            self.begin()
+            self._settled.wait()
+            if answered:
+                self._ask(is_needed)
+
+    def _ask(self, is_needed: Callable[[], bool] = lambda: True) -> None:
         with self._guard:
-            if self.entitled:
+            if not is_needed():
                 return
-            import usher_client
+            from usher_client import UsherError
+
+            from . import last_refusal
 
             try:
-                self._seat = self._seat or self._prepare()
+                self._tried = self._settings()
+                self._replace_seat()
                 self._error = None
-                self._seat.acquire()
-                self._away = self._seat.state is not usher_client.State.ACTIVE
-                self._find_renewal_page(self._seat)
-            except usher_client.UsherError as error:
+            except UsherError as error:
                 self._error = error
             finally:
+                last_refusal.record(self._environment, self._error)
                 self._settled.set()
         # The SDK does not report a failure, which is no change of the seat's state.
         self._on_change("")
+
+    def _replace_seat(self) -> None:
+        old = self._seat
+        if old is not None and not old.state.entitled:
+            old.release(RELEASE_SECONDS)  # It has locked the state file.
+        new: Seat = prepare(
+            self._environment, jwt_token=self._user_token, on_state=lambda change: self._changed(new, change)
+        )
+        new.acquire()
+        if self.entitled and not _is_active(new):
+            # No server answered, and the SDK used the stored token.
+            reason = new.reason
+            new.release(RELEASE_SECONDS)
+            if reason is not None:
+                raise reason
+            return
+        self._seat, self._granted, self._error = new, self._tried, None
+        self._away = not _is_active(new)
+        if old is not None:
+            old.release(RELEASE_SECONDS)
+        self._find_renewal_page(new)
 
     def _find_renewal_page(self, seat: Seat) -> None:
         from . import seat_words
@@ -179,28 +247,22 @@ class SeatKeeper:
 
             self._renewal_url = seat.renewal_url or renewal.page(self._environment, TIMEOUT_SECONDS)
 
-    def _prepare(self) -> Seat:
-        import usher_client
-
-        return usher_client.seat(
-            url=product.license_url(self._environment),
-            root=product.packaged_root(),
-            timeout=TIMEOUT_SECONDS,
-            acquire_timeout=ACQUIRE_SECONDS,
-            app=product.NAME,
-            app_version=product.version(),
-            on_state=self._changed,
-        )
-
-    def _changed(self, change: StateChange) -> None:
-        """One line when the seat is offline, online again, or lost. One failed heartbeat is not reported."""
+    def _changed(self, seat: Seat, change: StateChange) -> None:
+        """One line when a grace begins, ends or has a new cause. One failed heartbeat is not reported."""
+        if seat is not self._seat:
+            return
         state, said = change.state.value, ""
-        if state in ("grace", "lost") and self._settled.is_set():
+        # The caller of the request reports the state in which a seat starts.
+        if state in ("grace", "lost") and change.previous.value != "idle":
             said = self.sentence()
         elif state == "active" and self._away:
-            said = "The license server answers again."
+            said = "The license server has confirmed your seat again."
         self._away = state in ("grace", "lost") or (self._away and state != "active")
         self._on_change(said)
+
+
+def _is_active(seat: Seat | None) -> bool:
+    return seat is not None and seat.state.value == "active"
 
 
 @contextmanager

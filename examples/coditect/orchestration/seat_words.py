@@ -3,14 +3,28 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from datetime import datetime, timedelta
 
-from usher_client import Explained, LicenseExpired, LicenseInfo, SeatLimitReached, State, UserRequired, UsherError
+from usher_client import (
+    Explained,
+    LicenseExpired,
+    LicenseInfo,
+    LicenseNotFound,
+    Refused,
+    SeatLimitReached,
+    SessionRevoked,
+    SignatureInvalid,
+    State,
+    TokenInvalid,
+    UserRequired,
+    UsherError,
+)
 
-from .product import WARN_DAYS
+from . import license_settings
+from .product import WARN_DAYS, shop_url
 
 _DETAILS = re.compile(r" \[[A-Z][A-Z_]+(, [^\]]+)?\]( Why: \S+)?")
-STILL_WORKS = "You can still read, search, export and change settings."
 NO_ROOT = (
     "The vendor's root file is not set up, so the license server cannot be verified. Run `coditect activate` with the "
     "file that the vendor publishes. If you are the vendor, put it into the package with scripts/package-root."
@@ -42,16 +56,37 @@ def held(terms: LicenseInfo | None, now: datetime, renewal_url: str | None) -> s
     return said
 
 
-def offline(until: datetime | None, now: datetime) -> str:
-    """No server answers, and the signed grace runs."""
-    if until is None:
-        return "The license server cannot be reached. CODITECT keeps trying."
-    return f"Offline: the license server cannot be reached. You can continue to work until {moment(until, now)}."
+def grace(cause: UsherError | None, until: datetime | None, now: datetime, environment: Mapping[str, str]) -> str:
+    """Why the server has not confirmed the seat, and until when the signed grace lasts."""
+    left = "CODITECT keeps trying." if until is None else f"You can continue to work until {moment(until, now)}."
+    if isinstance(cause, SeatLimitReached):
+        return f"Another device has your seat. {left} Close CODITECT there to get the seat back."
+    if isinstance(cause, UserRequired):
+        return f"Your sign-in has ended. {left} {_token_advice(cause, environment) or 'Run `coditect login`.'}"
+    if isinstance(cause, Refused):
+        return f"The license server refuses a seat. {left} {calm(cause)}"
+    return f"Offline: the license server cannot be reached. {left}"
 
 
-def refused(error: UsherError, shop: str) -> str:
-    """Why there is no seat, and what to do next."""
+def refused(error: UsherError, environment: Mapping[str, str]) -> str:
+    """Why a start or a request has no seat, and what to do next."""
+    said = not_accepted(error, environment)
+    if isinstance(error, LicenseNotFound) or _is_of_other_product(error):
+        if name := license_settings.overriding_key(environment):
+            return f"{said} The key comes from the variable {name}, which has priority over `coditect activate`."
+        return f"{said} To enter another key, run `coditect activate`."
+    if isinstance(error, Explained) and error.explanation_url:
+        said += " `coditect doctor` shows a link to the details."
+    return said
+
+
+def not_accepted(error: UsherError, environment: Mapping[str, str]) -> str:
+    """Why a key gets no seat."""
     if isinstance(error, UserRequired):
+        if advice := _token_advice(error, environment):
+            return f"No license seat: {advice}"
+        if isinstance(error, TokenInvalid):
+            return "No license seat: your sign-in has ended. Run `coditect login`."
         return "This license is for people who have signed in. Run `coditect login`."
     said = calm(error)
     if isinstance(error, SeatLimitReached) and error.limit and not error.machines:
@@ -59,34 +94,58 @@ def refused(error: UsherError, shop: str) -> str:
         seats = "the only one is" if error.limit == 1 else f"all {error.limit} are"
         said = f"{seats} in use. Close CODITECT on another device."
     if said.startswith("jwt_token:"):
-        said = "CODITECT_JWT_TOKEN is not a complete token. Correct it, or remove it."
+        name = license_settings.source(environment, license_settings.TOKEN) or "The user token"
+        said = f"{name} is not a complete token. Correct it, or remove it."
     if isinstance(error, LicenseExpired):
         said += " Your key works again after the renewal."
         if not error.renewal_url:
-            said += f" Or buy a new license at {shop} and run `coditect activate`."
-    if isinstance(error, Explained) and error.explanation_url:
-        said += " `coditect doctor` shows a link to the details."
+            said += f" Or buy a new license at {shop_url(environment)} and run `coditect activate`."
     return f"No license seat: {said}"
+
+
+def _token_advice(error: UserRequired, environment: Mapping[str, str]) -> str:
+    """What to do about the token in a variable; empty if there is none."""
+    name = license_settings.source(environment, license_settings.TOKEN)
+    if not name:
+        return ""
+    if name in error.message:  # It has expired, so the SDK uses a login in its place.
+        return f"{error.message} Run `coditect login`, or put a new token there."
+    return f"The token in {name} is not accepted. Replace it, or remove it and run `coditect login`."
+
+
+def _is_of_other_product(error: UsherError) -> bool:
+    return isinstance(error, SignatureInvalid) and error.reason == "wrong_product"
+
+
+def old_settings(error: UsherError) -> str:
+    """The settings have changed and got no seat, so the program keeps the one that it has."""
+    return f"CODITECT still uses the previous license settings, because the new ones got no seat: {calm(error)}"
 
 
 def calm(error: UsherError) -> str:
     """The SDK's text without the codes for the support and the long link, which /license and /doctor show."""
-    return _DETAILS.sub("", str(error))
+    if _is_of_other_product(error):
+        return "This key is for another product."
+    return _DETAILS.sub("", str(error)).replace("`python -m usher_client doctor`", "`coditect doctor`")
 
 
-def lost(error: UsherError | None) -> str:
+def lost(error: UsherError | None, way_on: str) -> str:
     """A seat that this program held is gone."""
     why = f" {calm(error)}" if error is not None else ""
-    return f"The license seat was lost.{why} Your work is saved. {STILL_WORKS} /license requests a new one."
+    if isinstance(error, SessionRevoked):
+        why = " A person has ended this session. If the key was replaced, run `coditect activate` with the new one."
+    return f"The license seat was lost.{why} Your work is saved. {way_on}"
 
 
-def badge(state: State, until: datetime | None, now: datetime) -> str:
-    """Two or three words for the line below the prompt."""
+def badge(state: State, cause: UsherError | None, until: datetime | None, now: datetime) -> str:
+    """A few words for the line below the prompt."""
     if state is State.ACTIVE:
         return "licensed"
-    if state.entitled:
-        return "offline" if until is None else f"offline, licensed until {moment(until, now)}"
-    return "no seat: read-only"
+    if not state.entitled:
+        return "no seat: read-only"
+    causes = {SeatLimitReached: "seat on another device", UserRequired: "sign-in ended", Refused: "seat refused"}
+    why = next((words for kind, words in causes.items() if isinstance(cause, kind)), "offline")
+    return why if until is None else f"{why}, licensed until {moment(until, now)}"
 
 
 def moment(at: datetime, now: datetime) -> str:

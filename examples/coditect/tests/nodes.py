@@ -55,12 +55,10 @@ class Nodes:
 def nodes(folder: Path) -> Iterator[Nodes]:
     """Start the cluster of the binary that `USHER` names, and end it with the block."""
     with Cluster(built_usher(), folder / "data") as cluster:
-        renewal = "https://acme.example/renew"
-        product = {"code": "coditect-app", "name": "CODITECT", "key_prefix": "CODITECT", "renewal_url": renewal}
-        product_id = cluster.must("POST", "/products", product)["id"]
+        product_id = cluster.must("PATCH", "/products/coditect", {"renewal_url": "https://acme.example/renew"})["id"]
         customer = cluster.must("POST", "/customers", {"name": "Ada Ltd"})["id"]
         terms = {"ttl_seconds": 120, "heartbeat_seconds": 1, "offline": "lenient", "grace_seconds": 86_400}
-        plan = {"product": product_id, "code": "pro", "name": "Pro", "entitlements": {"projects": 20}, **terms}
+        plan = {"product": product_id, "code": "own", "name": "Pro", "entitlements": {"projects": 20}, **terms}
         yield Nodes(cluster, product_id, customer, cluster.must("POST", "/plans", plan)["id"])
 
 

@@ -24,7 +24,9 @@ from fastapi import HTTPException
 from usher_client.testing import FakeUsher, eventually
 
 from api import session_lock
+from api.auth import CHANGES
 from llm_abstractions.conversation import UserTurn
+from orchestration import settings
 from orchestration.state_manager import StateManager
 from stand_ins import Call, Reply, StandIn
 
@@ -282,9 +284,13 @@ def test_three_workers_hold_one_seat_and_pass_it_on(model: StandIn, project: Pat
         assert statuses == {200}
         assert len(usher.sessions) == 1
         usher.revoke_sessions()
-        usher.refuse("SEAT_LIMIT_REACHED", "acquire")
         eventually(lambda: server.status("/ready") == 503)
-        assert server.execute("/plan", "x").status_code == 503
+        refused = server.execute("/plan", "x")
+        assert (refused.status_code, "call POST /api/v1/license" in refused.text) == (503, True)
+        again = f"{server.url}/api/v1/license"
+        assert (server.client.post(again, headers=token()).status_code, usher.sessions) == (403, [])
+        assert server.client.post(again, headers=token(scope=CHANGES)).status_code == 202
+        eventually(lambda: server.status("/ready") == 200)
     assert usher.seats_in_use == 0
 
 
@@ -313,3 +319,35 @@ def test_the_rest_mode_follows_the_plan_while_it_runs(model: StandIn, project: P
         usher.plan.entitlements = {"rest_api": "off"}
         eventually(lambda: server.status("/ready") == 503)
         assert server.execute("/plan", "x").status_code == 403
+
+
+def test_a_result_says_that_the_seat_is_in_its_grace(model: StandIn, project: Path) -> None:
+    with (
+        FakeUsher(heartbeat_seconds=1) as usher,
+        serving(project, model.environment("claude"), usher.environment) as server,
+    ):
+        eventually(lambda: server.status("/ready") == 200)
+        with usher.cut_off():
+            eventually(lambda: "Offline" in server.get("/ready").text)
+            assert "You can continue to work until" in str(server.execute("/plan", "x").json()["notices"])
+
+
+def test_the_workers_of_a_running_server_use_a_new_key(project: Path) -> None:
+    port = free_port()
+    command = [sys.executable, "-m", "orchestration.cli", "serve", "--port", str(port), "--workers", "2"]
+
+    def ready() -> str:
+        with suppress(httpx2.TransportError):
+            return httpx2.get(f"http://127.0.0.1:{port}/ready", trust_env=False).text
+        return ""
+
+    with FakeUsher() as usher:
+        settings.keep(os.environ, {"CODITECT_LICENSE_KEY": "CODITECT-REPLACED"})
+        environment = {**os.environ, **usher.environment, "USHER_LICENSE_KEY": "", "CODITECT_PROJECT": str(project)}
+        with subprocess.Popen(command, cwd=Path(__file__).parents[1], env=environment) as server:
+            try:
+                eventually(lambda: "No license seat" in ready())
+                settings.keep(os.environ, {"CODITECT_LICENSE_KEY": usher.license_key})
+                eventually(lambda: "Licensed: Pro." in ready())
+            finally:
+                server.terminate()

@@ -107,7 +107,7 @@ def test_a_model_without_tools_answers_and_the_user_is_told_once(make: Make) -> 
         assert one.ask("Hi") == one.ask("Again") == "Yes."
         (notice,) = surface.notices
         assert notice.startswith("smol:latest cannot call tools")
-        assert f"Ollama: 1 model\n  {notice}" in "\n".join(doctor.report(os.environ, one.library, one.seat))
+        assert f"Ollama: 1 model\n  {notice}" in "\n".join(doctor.report(os.environ, one.library, []))
 
 
 def test_a_model_without_tools_is_only_chosen_by_its_name(make: Make) -> None:

@@ -12,7 +12,7 @@ import usher_client
 from usher_client.testing import FakeUsher
 
 from orchestration import product, seat_keeper
-from orchestration.doctor import license_report, report
+from orchestration.doctor import LicenseCheck, license_report, report
 from orchestration.library import Library
 from orchestration.orchestrator import ProjectOrchestrator
 from orchestration.seat_keeper import NoSeat, SeatKeeper
@@ -80,7 +80,7 @@ def test_what_was_never_entered_is_asked_for_in_the_users_words(
     monkeypatch.delenv("USHER_LICENSE_KEY")
     assert seat.sentence().startswith("No license key is set up. Run `coditect activate`")
     # The SDK's check speaks to developers.
-    assert "seat()" not in "\n".join(report(os.environ, Library(project, os.environ), seat))
+    assert "seat()" not in "\n".join(report(os.environ, Library(project, os.environ), LicenseCheck(os.environ, seat)))
 
 
 def test_the_doctor_checks_the_products_own_server(
@@ -89,7 +89,7 @@ def test_the_doctor_checks_the_products_own_server(
     monkeypatch.delenv("USHER_URL")
     monkeypatch.setattr(product, "LICENSE_URL", usher.url)
     seat = asked()
-    said = "\n".join(report(os.environ, Library(project, os.environ), seat))
+    said = "\n".join(report(os.environ, Library(project, os.environ), LicenseCheck(os.environ, seat)))
     seat.release()
     assert "Licensed: Pro." in said
     assert f"server {usher.url}: usher answers" in said

@@ -31,3 +31,27 @@ def test_a_full_disk_does_not_end_the_search_for_a_seat(monkeypatch: pytest.Monk
         finally:
             seat.end()
         assert usher.seats_in_use == 0
+
+
+def test_no_worker_takes_back_a_seat_that_a_person_ended(monkeypatch: pytest.MonkeyPatch) -> None:
+    turns: list[Path] = []
+
+    def counted(path: Path, content: bytes) -> None:
+        turns.append(path)
+
+    monkeypatch.setattr(shared_seat, "RETRY_SECONDS", 0.0)
+    with FakeUsher(heartbeat_seconds=1) as usher:
+        for name, value in usher.environment.items():
+            monkeypatch.setenv(name, value)
+        first, second = shared_seat.SharedSeat(os.environ), shared_seat.SharedSeat(os.environ)
+        first.begin()
+        eventually(lambda: first.standing()[0])
+        usher.revoke_sessions()
+        eventually(lambda: len(usher.sessions) == 1 or not first.standing()[0])
+        first.end()
+        # Without its state file, the next worker tries to write it in every turn.
+        monkeypatch.setattr(shared_seat, "replace", counted)
+        second.begin()
+        eventually(lambda: len(turns) >= 2)
+        second.end()
+        assert len([request for request in usher.requests if request.path.endswith("acquire")]) == 1

@@ -177,7 +177,7 @@ class Builtins:
             self._say(str(error))
 
     def license(self, rest: str) -> None:  # noqa: ARG002
-        """Show the license seat; without one, request it."""
+        """Show the license seat; request one if there is none, or if the key has changed."""
         from ..doctor import license_report
 
         self._orchestrator.seat.ask_again(self._say)
@@ -190,16 +190,17 @@ class Builtins:
 
         try:
             self._say(login(self._orchestrator.environment, self._say))
-            self._orchestrator.seat.renew()
-            self._say(self._orchestrator.seat.sentence())
+            self._orchestrator.seat.renew(self._say)
+            self._say(wrapped(self._orchestrator.seat.sentence()))
         except LoginFailed as error:
             self._say(str(error))
 
     def doctor(self, rest: str) -> None:  # noqa: ARG002
         """Check the license, the model providers and the agents' files."""
-        from ..doctor import report
+        from ..doctor import LicenseCheck, report
 
-        for line in report(self._orchestrator.environment, self._orchestrator.library, self._orchestrator.seat):
+        check = LicenseCheck(self._orchestrator.environment, self._orchestrator.seat)
+        for line in report(self._orchestrator.environment, self._orchestrator.library, check):
             self._say(wrapped(line))
 
     def retry(self, rest: str) -> None:  # noqa: ARG002

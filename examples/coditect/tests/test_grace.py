@@ -1,0 +1,149 @@
+"""Work without a confirmed seat: the message names the cause, and nothing ends the grace early."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from usher_client.testing import FakeUsher, eventually
+
+from api.shared_seat import SharedSeat
+from orchestration.doctor import license_report
+from orchestration.seat_keeper import NoSeat, SeatKeeper
+from stand_ins import Reply, StandIn
+
+from .terminal import run
+from .tokens import EXPIRED, user_token
+from .users import sign_in
+
+UNTIL = r"until \d\d:\d\d to"
+
+
+@pytest.fixture
+def usher(monkeypatch: pytest.MonkeyPatch) -> Iterator[FakeUsher]:
+    with FakeUsher(heartbeat_seconds=1, offline_start=True) as server:
+        for name, value in server.environment.items():
+            monkeypatch.setenv(name, value)
+        yield server
+
+
+@pytest.fixture
+def seat(usher: FakeUsher) -> Iterator[SeatKeeper]:
+    keeper = SeatKeeper(os.environ)
+    keeper.require()
+    yield keeper
+    keeper.release()
+
+
+def end_session(usher: FakeUsher, refusal: str) -> None:
+    usher.refuse(refusal, "acquire")
+    usher.refuse("SESSION_EXPIRED", "heartbeat")
+
+
+@pytest.mark.parametrize(
+    ("refusal", "sentence", "badge"),
+    [
+        ("SEAT_LIMIT_REACHED", "Another device has your seat", "seat on another device"),
+        ("TOKEN_INVALID", "Your sign-in has ended", "sign-in ended"),
+        ("HOLDER_LIMIT_REACHED", "The license server refuses a seat", "seat refused"),
+    ],
+)
+def test_a_grace_names_its_cause_and_its_end(
+    usher: FakeUsher, seat: SeatKeeper, refusal: str, sentence: str, badge: str
+) -> None:
+    said: list[str] = []
+    seat.report_to(said.append)
+    end_session(usher, refusal)
+    eventually(lambda: any(said))
+    for text in (next(filter(None, said)), next(license_report(seat))):
+        assert re.match(rf"{sentence}\. You can continue to work {UNTIL}", text)
+    assert re.match(f"{badge}, licensed {UNTIL}", seat.badge())
+
+
+def test_the_rest_mode_names_the_cause_of_a_grace(usher: FakeUsher) -> None:
+    seat = SharedSeat(os.environ)
+    seat.begin()
+    try:
+        eventually(lambda: seat.standing()[0])
+        end_session(usher, "SEAT_LIMIT_REACHED")
+        eventually(lambda: not seat.standing()[1].startswith("Licensed"))
+        assert re.match(f"Another device has your seat.* {UNTIL}", seat.standing()[1])
+        assert (seat.standing()[0], seat.warning()) == (True, seat.standing()[1])
+    finally:
+        seat.end()
+
+
+def test_a_script_starts_offline_after_a_close_and_says_until_when(usher: FakeUsher, project: Path) -> None:
+    with StandIn([Reply("Hello.")]) as model:
+        assert run(project, model.environment("claude"), "-p", "Hi").returncode == 0
+        with usher.cut_off():
+            done = run(project, model.environment("claude"), "-p", "Hi")
+    assert (done.returncode, done.stdout) == (0, "Hello.\n")
+    assert re.search(f"Offline: .* {UNTIL}", done.stderr)
+
+
+@pytest.mark.parametrize("check", ["doctor", "activate"])
+def test_a_check_on_a_full_license_keeps_the_offline_start(usher: FakeUsher, project: Path, check: str) -> None:
+    closed = SeatKeeper(os.environ)
+    closed.require()
+    closed.release()
+    usher.refuse("SEAT_LIMIT_REACHED", "acquire")
+    run(project, {}, check, *([usher.license_key] if check == "activate" else []))
+    with usher.cut_off():
+        closed.require()
+        closed.release()
+
+
+def test_the_doctor_requests_no_seat(usher: FakeUsher, project: Path) -> None:
+    assert run(project, {}, "doctor").returncode == 0
+    assert [request.path for request in usher.requests if request.path.endswith(("acquire", "release"))] == []
+
+
+def test_a_failed_renewal_keeps_the_seat_and_a_granted_one_replaces_it(usher: FakeUsher, seat: SeatKeeper) -> None:
+    (old,) = usher.sessions
+    usher.refuse("TOKEN_INVALID", "acquire")
+    seat.renew()
+    with usher.cut_off():
+        seat.renew()
+    assert (seat.entitled, [one.name for one in usher.sessions]) == (True, [old.name])
+    usher.allow()
+    seat.renew()
+    (new,) = usher.sessions
+    assert (seat.entitled, new.name != old.name) == (True, True)
+
+
+def test_only_a_person_requests_a_seat_that_a_person_ended(usher: FakeUsher, seat: SeatKeeper) -> None:
+    usher.revoke_sessions()
+    eventually(lambda: not seat.entitled)
+    with pytest.raises(NoSeat, match=r"A person has ended this session.* Start CODITECT again"):
+        seat.require()
+    assert usher.sessions == []
+    seat.ask_again()
+    assert seat.entitled
+
+
+@pytest.mark.parametrize(
+    ("token", "says"),
+    [
+        (EXPIRED, r"CODITECT_JWT_TOKEN expired at 2023-11-14.* Run `coditect login`"),
+        (user_token(4_000_000_000), "CODITECT_JWT_TOKEN is not accepted. Replace it, or remove it"),
+    ],
+    ids=["expired", "foreign"],
+)
+def test_a_refused_token_is_named_with_a_remedy_that_works(
+    monkeypatch: pytest.MonkeyPatch, token: str, says: str
+) -> None:
+    with FakeUsher(users=True) as usher:
+        for name, value in {**usher.environment, "CODITECT_JWT_TOKEN": token}.items():
+            monkeypatch.setenv(name, value)
+        seat = SeatKeeper(os.environ)
+        with pytest.raises(NoSeat, match=says):
+            seat.require()
+        sign_in(usher)
+        if token != EXPIRED:
+            monkeypatch.delenv("CODITECT_JWT_TOKEN")
+        seat.require()
+        seat.release()
