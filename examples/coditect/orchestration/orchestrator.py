@@ -14,7 +14,7 @@ from llm_abstractions.conversation import Json, ToolCall, Usage, UserTurn
 from llm_abstractions.errors import ProviderError
 from llm_abstractions.provider import Provider
 
-from . import money
+from . import log, money
 from .agent_registry import Agent
 from .executor import Executor, Limits
 from .insertions import insert
@@ -61,7 +61,7 @@ class ProjectOrchestrator:
         self.environment = os.environ if environment is None else environment
         self.workspace = Workspace(project or Path.cwd())
         self.project = self.workspace.root
-        self.seat = seat or SeatKeeper(self.environment)
+        self.seat = seat or SeatKeeper.of_client or SeatKeeper(self.environment)
         self.library = library or Library(self.project, self.environment)
         self.catalogue = Catalogue(settings_home(self.environment) / "models.toml")
         self.state = state or StateManager(sessions_folder(self.environment, self.project))
@@ -78,6 +78,13 @@ class ProjectOrchestrator:
 
     def run(self) -> int:
         """The terminal mode, as `python -m orchestration.cli` starts it; the exit code."""
+        from .terminal.foreground import foreground
+
+        log.begin(self.environment)
+        with foreground():
+            return self._run()
+
+    def _run(self) -> int:
         from .terminal.ink import fitted
         from .terminal.session import TerminalSession
 

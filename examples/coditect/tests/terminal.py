@@ -127,6 +127,10 @@ class Terminal:
         """Press keys."""
         os.write(self._ours, keys.encode())
 
+    def send(self, number: int) -> None:
+        """Send a signal."""
+        self._process.send_signal(number)
+
     def kill(self, number: int = signal.SIGKILL) -> None:
         """Send a signal, by default one that ends the program without warning, and wait for the end."""
         self._process.send_signal(number)

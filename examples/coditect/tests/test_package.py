@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -16,59 +13,14 @@ from orchestration import settings
 from stand_ins import Call, Reply, StandIn
 
 from .terminal import Terminal, run
+from .wheel import DRAFTED, install, package_root
 
 pytestmark = pytest.mark.xdist_group("package")  # They share one wheel.
-
-# The start-up code of the integration document, word for word but for its ellipses.
-DRAFTED = """
-import asyncio
-import os
-import signal
-import sys
-from llm_abstractions.license_client import LicenseClient
-from orchestration.orchestrator import ProjectOrchestrator
-
-async def shutdown(license_client: LicenseClient):
-    print("Shutting down CODITECT...")
-    await license_client.release_license()
-    sys.exit(0)
-
-async def main():
-    license_client = LicenseClient(
-        license_api_url="https://license.coditect.ai",
-        license_key=os.getenv("CODITECT_LICENSE_KEY"),
-        jwt_token=os.getenv("CODITECT_JWT_TOKEN"),
-    )
-    if not await license_client.acquire_license():
-        print("Failed to acquire license. Please check your license key.")
-        sys.exit(1)
-    signal.signal(signal.SIGINT, lambda s, f: shutdown(license_client))
-    signal.signal(signal.SIGTERM, lambda s, f: shutdown(license_client))
-    orchestrator = ProjectOrchestrator()
-    orchestrator.run()
-    await license_client.release_license()
-
-asyncio.run(main())
-"""
-
-
-def package_root(source: Path, root: str) -> subprocess.CompletedProcess[str]:
-    """Run the vendor's command in a new copy of this application."""
-    shutil.copytree(Path(__file__).parents[1], source, ignore=shutil.ignore_patterns(".*", "venv", "__pycache__"))
-    (source / "root.json").write_text(root)
-    command = [sys.executable, "scripts/package-root", "root.json"]
-    return subprocess.run(command, cwd=source, capture_output=True, text=True, check=False)
 
 
 @pytest.fixture(scope="module")
 def installed(usher: FakeUsher, tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
-    folder = tmp_path_factory.mktemp("package")
-    done = package_root(folder / "source", usher.environment["USHER_ROOT"])
-    assert done.returncode == 0, done.stderr
-    subprocess.run([sys.executable, "-m", "hatchling", "build", "-t", "wheel"], cwd=folder / "source", check=True)
-    (wheel,) = folder.glob("source/dist/*.whl")
-    shutil.unpack_archive(wheel, folder / "installed", "zip")
-    return {"PYTHONPATH": str(folder / "installed")}
+    return install(tmp_path_factory.mktemp("package"), usher.environment["USHER_ROOT"])
 
 
 def three_variables(usher: FakeUsher) -> dict[str, str]:
@@ -91,7 +43,7 @@ def test_three_variables_are_enough(
         user.see("in this session")
         user.press("y")
         user.see(r"Done\.")
-        assert usher.seats_in_use == 1
+        assert len(usher.sessions) == 1
         user.type("/quit")
         assert user.end() == 0
     assert usher.seats_in_use == 0

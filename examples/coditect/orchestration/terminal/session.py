@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 import contextlib
 import os
+import signal
 import sys
 import threading
 from collections import deque
@@ -37,6 +37,12 @@ from .recap import recap
 if TYPE_CHECKING:
     from ..orchestrator import ProjectOrchestrator
 
+_WAY_ON = "You can still read, search, export and change settings. /license requests a new one."
+
+
+class _Interrupted(Exception):
+    """SIGINT has arrived at the prompt. Ctrl-C is a key there, so the signal comes from another program."""
+
 
 class TerminalSession:
     """What a user has open for an hour."""
@@ -48,7 +54,6 @@ class TerminalSession:
         self._model = "looking for a model…"
         self._painter = Painter(_one_key)
         orchestrator.surface = self._painter
-        orchestrator.seat.report_to(self._changed)
         self._builtins = Builtins(orchestrator, self._say)
         table = {**self._builtins.table(), **ENDS}
         self._prompt: PromptSession[str] = PromptSession(
@@ -61,6 +66,9 @@ class TerminalSession:
             key_bindings=_keys(),
             style=Style.from_dict({"bottom-toolbar": "noreverse ansibrightblack"}),
         )
+        orchestrator.seat.way_on = _WAY_ON
+        # Last, because another thread can call it at once.
+        orchestrator.seat.report_to(self._changed)
 
     def run(self) -> int:
         """Until the user ends it."""
@@ -72,9 +80,12 @@ class TerminalSession:
             while self._news:
                 self._say(self._ink(wrapped(self._news.popleft()), "yellow"))
             try:
-                line = self._prompt.prompt(ANSI(self._ink("> ", "cyan", "bold")), in_thread=_in_a_loop()).strip()
+                line = self._prompt.prompt(ANSI(self._ink("> ", "cyan", "bold"))).strip()
             except KeyboardInterrupt:
                 continue
+            except _Interrupted:
+                self._orchestrator.close()
+                return 128 + signal.SIGINT
             except EOFError:
                 break
             if line.lower().removeprefix("/") in ENDS:
@@ -179,6 +190,10 @@ def _keys() -> KeyBindings:
     def _(event: KeyPressEvent) -> None:
         event.current_buffer.insert_text("\n")
 
+    @keys.add("<sigint>")
+    def _(event: KeyPressEvent) -> None:
+        event.app.exit(exception=_Interrupted)
+
     return keys
 
 
@@ -201,13 +216,4 @@ def _one_key(question: str, allowed: str) -> str:
     if not sys.stdin.isatty():
         return "n"
     session: PromptSession[str] = PromptSession(key_bindings=keys)
-    return session.prompt(question, in_thread=_in_a_loop())
-
-
-def _in_a_loop() -> bool:
-    """Whether an event loop runs on this thread, as in the drafted start-up code. The prompt then needs its own."""
-    try:
-        asyncio.get_running_loop()
-    except RuntimeError:
-        return False
-    return True
+    return session.prompt(question)
