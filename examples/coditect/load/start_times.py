@@ -1,4 +1,4 @@
-"""How long a user waits for the prompt: with a seat, and without a network but with a kept token.
+"""How long a user waits for the prompt: with a seat, and without a network after a close and after a crash.
 
 python load/start_times.py [ROUNDS]
 """
@@ -10,6 +10,7 @@ import statistics
 import sys
 import tempfile
 import time
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
@@ -20,36 +21,58 @@ from stand_ins import StandIn
 from tests.terminal import Terminal
 
 
-def measure(project: Path, environment: dict[str, str], says: str, rounds: int) -> str:
-    """The median and the longest time from the start of the process to the prompt, and the processor's part of it.
+@dataclass
+class Starts:
+    """The starts of one computer, which has its own stored token."""
 
-    On a busy machine the processor's part is closer to what a user sees.
-    """
-    times, worked = [], []
-    for _ in range(rounds):
-        with Terminal(project, environment) as user:
+    project: Path
+    environment: dict[str, str]
+    crashes: bool
+    times: list[float] = field(default_factory=list)
+    worked: list[float] = field(default_factory=list)
+
+    def measure(self, says: str) -> None:
+        """Start once, measure the time until the prompt, and end."""
+        with Terminal(self.project, self.environment) as user:
             user.see(says)
             user.see("> ")
-            times.append(time.monotonic() - user.begun)
-            worked.append(user.processor_seconds())
-            user.kill()  # A release that may have reached the server would end the stored token.
-    median, processor = statistics.median(times), statistics.median(worked)
-    return f"median {median:.2f} s, longest {max(times):.2f} s, processor {processor:.2f} s"
+            self.times.append(time.monotonic() - user.begun)
+            self.worked.append(user.processor_seconds())
+            if self.crashes:
+                user.kill()
+            else:
+                user.type("/exit")
+                user.end()
+
+    def __str__(self) -> str:
+        """The times. On a busy machine the processor's part is closer to what a user sees."""
+        median, processor = statistics.median(self.times), statistics.median(self.worked)
+        return f"median {median:.2f} s, longest {max(self.times):.2f} s, processor {processor:.2f} s"
+
+
+def compare(title: str, says: str, rounds: int, closed: Starts, crashed: Starts) -> None:
+    """Measure both in turn, so that other load on the machine affects them equally."""
+    closed, crashed = (replace(one, times=[], worked=[]) for one in (closed, crashed))
+    for _ in range(rounds):
+        closed.measure(says)
+        crashed.measure(says)
+    ratio = statistics.median(closed.times) / statistics.median(crashed.times)
+    sys.stdout.write(f"{title}\n  after a close: {closed}\n  after a crash: {crashed}\n  close / crash: {ratio:.2f}\n")
 
 
 def main() -> None:
     """Measure each case."""
     rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 10
-    with tempfile.TemporaryDirectory() as home, StandIn() as model, FakeUsher() as usher:
+    with tempfile.TemporaryDirectory() as home, StandIn() as model, FakeUsher(seats=2, offline_start=True) as usher:
         os.environ["HOME"] = home
         environment = {**model.environment("claude"), **usher.environment}
-        project = Path(home)
-        out = sys.stdout.write
-        out(f"with a seat: {measure(project, environment, 'Licensed', rounds)}\n")
+        closed = Starts(Path(home), environment | {"USHER_FINGERPRINT": "it-is-closed"}, crashes=False)
+        crashed = Starts(Path(home), environment | {"USHER_FINGERPRINT": "it-crashes"}, crashes=True)
+        compare("with a seat", "Licensed", rounds, closed, crashed)
         with usher.cut_off():
-            out(f"server refuses connections, kept token: {measure(project, environment, 'Offline', rounds)}\n")
+            compare("the server refuses connections", "Offline", rounds, closed, crashed)
         usher.latency_seconds = 30
-        out(f"server hangs, kept token: {measure(project, environment, 'Offline', rounds)}\n")
+        compare("the server hangs", "Offline", rounds, closed, crashed)
 
 
 if __name__ == "__main__":
