@@ -40,5 +40,21 @@ def test_settings_are_documented_and_used() -> None:
         for path in (ROOT / name).rglob("*.py")
     )
     documented = set(SETTING.findall(TEXT)) | set(SETTING.findall((ROOT / ".env.example").read_text("utf-8")))
-    used = set(SETTING.findall(code)) | {"CODITECT_JWT_TOKEN", "USHER_FINGERPRINT"}  # The SDK reads these two.
+    used = set(SETTING.findall(code)) | {"USHER_FINGERPRINT"}  # The SDK reads it.
     assert documented == used
+
+
+def test_each_row_about_the_document_names_a_test_that_exists_or_says_that_it_has_none() -> None:
+    tests = "\n".join(path.read_text("utf-8") for path in (ROOT / "tests").glob("*.py"))
+    tables = (ROOT / "docs/INTEGRATION.md").read_text("utf-8").partition("## Measurements")[0]
+    for row in re.findall(r"^\| (?!Item ).*", tables, re.MULTILINE):
+        cell = row.split(" | ")[-1]
+        names = re.findall(r"`(test_\w+)`", cell)
+        assert names or cell.startswith("none"), row
+        assert [name for name in names if f"def {name}(" not in tests] == []
+
+
+def test_every_plan_of_the_documents_allows_an_offline_start() -> None:
+    plans = re.findall(r"usher plan create .*", TEXT)
+    assert plans
+    assert [plan for plan in plans if "--offline-start" not in plan] == []
