@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::gate::Gate;
 use crate::refusals::with_clock;
-use crate::support::{Options, TestServer, free_address, leap, text, until};
+use crate::support::{Answer, Options, Sold, TestServer, free_address, leap, text, until};
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
@@ -135,36 +135,99 @@ async fn a_leaked_key_ends_with_its_sessions() {
         .problem(404, "LICENSE_NOT_FOUND");
 }
 
+/// Before cluster version 4 the seat is granted and taken back. From then on, the ledger refuses it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leaked_key_gets_no_seat_from_a_node_that_has_not_learned_of_the_change() {
-    let options = Options {
-        peer_address: free_address(),
-        ..Options::default()
-    };
-    let (ahead, gate) = (TestServer::with(options).await, Gate::open());
-    let (_third, behind) = (ahead.join().await, ahead.join_over(Arc::<Gate>::clone(&gate)).await);
-    let cluster = ahead.server.node().cluster();
-    until("three votes", async || {
-        let members = cluster.status().member_list.members;
-        (members.iter().filter(|member| member.voter).count() == 3).then_some(())
-    })
-    .await;
-    let sold = ahead.sell(json!({"seats": 5})).await;
-    let path = format!("/licenses/{}", sold.license);
-    behind.get(&path).await.expect(200);
+    for version in [ClusterVersion::V3, ClusterVersion::NEWEST] {
+        let nodes = Box::pin(Lagging::start(version)).await;
+        let sold = nodes.ahead.sell(json!({"seats": 5})).await;
+        let path = format!("/licenses/{}", sold.license);
+        nodes.behind.get(&path).await.expect(200);
 
-    gate.set_open(false);
-    let rotate = format!("{path}/rotate-key");
-    ahead.post(&rotate, json!({"end_sessions": true})).await.expect(200);
-    let license = sold.license.parse().unwrap();
-    let sessions = || cluster.ledger(|ledger| ledger.sessions_of(license, None).count());
-    let opened = async {
-        until("the grant", async || (sessions() == 1).then_some(())).await;
-        gate.set_open(true);
-    };
-    let (answer, ()) = tokio::join!(behind.acquire(&sold.key, "hardware-of-first"), opened);
-    answer.problem(404, "LICENSE_NOT_FOUND");
-    assert_eq!(sessions(), 0);
+        nodes.gate.set_open(false);
+        let rotate = format!("{path}/rotate-key");
+        nodes
+            .ahead
+            .post(&rotate, json!({"end_sessions": true}))
+            .await
+            .expect(200);
+        let (answer, sessions) = nodes
+            .meanwhile(nodes.behind.acquire(&sold.key, "hardware-of-first"), &sold)
+            .await;
+        answer.problem(404, "LICENSE_NOT_FOUND");
+        assert_eq!(sessions, usize::from(version == ClusterVersion::V3));
+        assert_eq!(nodes.sessions(&sold), 0);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_is_behind_signs_the_units_of_a_grant() {
+    let nodes = Box::pin(Lagging::start(ClusterVersion::NEWEST)).await;
+    let terms = json!({"units": {"cores": {"amount": 8}}, "default_use": {"cores": 2}});
+    let sold = nodes.ahead.sell(terms).await;
+    nodes
+        .behind
+        .get(&format!("/licenses/{}", sold.license))
+        .await
+        .expect(200);
+    nodes.gate.set_open(false);
+    let (answer, _) = nodes
+        .meanwhile(nodes.behind.acquire(&sold.key, "hardware-of-first"), &sold)
+        .await;
+    assert_eq!(answer.expect(200)["units"], json!({"cores": 2}));
+}
+
+/// Three nodes, of which one gets no entries while the gate is closed.
+struct Lagging {
+    ahead: TestServer,
+    behind: TestServer,
+    gate: Arc<Gate>,
+    _third: TestServer,
+}
+
+impl Lagging {
+    async fn start(cluster_version: ClusterVersion) -> Self {
+        let options = Options {
+            peer_address: free_address(),
+            cluster_version,
+            ..Options::default()
+        };
+        let (ahead, gate) = (TestServer::with(options).await, Gate::open());
+        let (third, behind) = (ahead.join().await, ahead.join_over(Arc::<Gate>::clone(&gate)).await);
+        until("three votes", async || {
+            let members = ahead.server.node().cluster().status().member_list.members;
+            (members.iter().filter(|member| member.voter).count() == 3).then_some(())
+        })
+        .await;
+        Self {
+            ahead,
+            behind,
+            gate,
+            _third: third,
+        }
+    }
+
+    fn sessions(&self, sold: &Sold) -> usize {
+        let license = sold.license.parse().unwrap();
+        self.ahead
+            .server
+            .node()
+            .cluster()
+            .ledger(|ledger| ledger.sessions_of(license, None).count())
+    }
+
+    /// Opens the gate when the leader has decided an acquire. Returns its answer, and the sessions at that moment.
+    async fn meanwhile(&self, acquire: impl Future<Output = Answer>, sold: &Sold) -> (Answer, usize) {
+        let records = || self.ahead.server.node().cluster().ledger(Ledger::audit_size);
+        let before = records();
+        let opened = async {
+            until("the decision", async || (records() > before).then_some(())).await;
+            let sessions = self.sessions(sold);
+            self.gate.set_open(true);
+            sessions
+        };
+        tokio::join!(acquire, opened)
+    }
 }
 
 #[tokio::test]

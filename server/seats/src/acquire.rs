@@ -187,8 +187,12 @@ async fn acquire(
     }
     let command = proposal.command.clone();
     let applied = api.propose(proposal).await?;
-    if !checks_key {
-        confirm_key(api, &key, license, &applied).await?;
+    if matches!(applied.outcome, Outcome::Granted(_) | Outcome::Permitted(_)) {
+        // A follower can get the outcome before it has applied the command, and the answer is made from its ledger too.
+        api.cluster().wait_for_command(applied.seq).await?;
+        if !checks_key {
+            confirm_key(api, &key, license, &applied).await?;
+        }
     }
     match (&applied.outcome, parts) {
         (Outcome::Granted(allowance), _) => {
@@ -244,17 +248,14 @@ fn parts_for_permit(
 /// Takes back a seat whose key was replaced between the lookup and the grant. Before cluster version 4, the command names
 /// only the license, so the session or the activation would outlive the key.
 async fn confirm_key(api: &Api, key: &SecretHash, license: LicenseId, applied: &Applied) -> Result<(), ApiError> {
-    let (granted, session) = match &applied.outcome {
-        Outcome::Granted(allowance) => (applied.seq, Some(allowance.session)),
-        Outcome::Permitted(_) => (applied.seq, None),
-        _ => return Ok(()),
+    let session = match &applied.outcome {
+        Outcome::Granted(allowance) => Some(allowance.session),
+        _ => None,
     };
-    // A follower can get the outcome before it has applied the commands that came earlier.
-    api.cluster().wait_for_command(granted).await?;
     if api.cluster().ledger(|ledger| ledger.license_by_key(key).is_some()) {
         return Ok(());
     }
-    let activation = ActivationNo::new(granted.get());
+    let activation = ActivationNo::new(applied.seq.get());
     let is_new = api
         .cluster()
         .ledger(|ledger| ledger.activation(license, activation).is_some());
