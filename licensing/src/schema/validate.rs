@@ -7,7 +7,7 @@ use crate::catalogue::{Entitlement, Entitlements, PlanTerms, TokenLimits, json_b
 use crate::history::{History, RETENTION_DAYS_MAX};
 use crate::outcome::Rejection;
 use crate::people::{EMAIL_CHARS_MAX, ProviderTerms, User, is_email};
-use crate::seat::{ClientInfo, token_life};
+use crate::seat::{ClientInfo, heartbeat_max};
 use crate::time::{At, Span};
 
 /// Seats, overage and ghosts.
@@ -326,10 +326,12 @@ pub(crate) fn terms(terms: &PlanTerms, limits: TokenLimits) -> Checked {
     )?;
     span("ttl_seconds", terms.ttl, TTL_MIN, TTL_MAX)?;
     span("grace_seconds", terms.grace, Span::default(), GRACE_MAX)?;
-    // A heartbeat interval and a sixth of it must fit into a token's lifetime, so that a retry after one lost heartbeat
-    // is still in time.
-    let heartbeat_max = Span::from_ms(token_life(terms.ttl).ms() / 7 * 6);
-    span("heartbeat_seconds", terms.heartbeat, HEARTBEAT_MIN, heartbeat_max)?;
+    span(
+        "heartbeat_seconds",
+        terms.heartbeat,
+        HEARTBEAT_MIN,
+        heartbeat_max(terms.ttl),
+    )?;
     entitlements(&terms.entitlements, limits)
 }
 

@@ -49,5 +49,6 @@ pub use types::commands::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith,
 pub use types::machine::{Mark, SessionMachine};
 pub use types::session::{ClientInfo, EndCause, EndedSession, Ghost, Seats, Session, SessionState};
 
-pub(crate) use types::deadlines::{Until, token_life};
+pub(crate) use types::deadlines::Until;
+pub use types::deadlines::heartbeat_max;
 pub(crate) use types::request::SeatRequest;

@@ -64,8 +64,14 @@ impl Until {
 }
 
 /// The lifetime of a token, which is always shorter than its session.
-pub(crate) fn token_life(ttl: Span) -> Span {
+fn token_life(ttl: Span) -> Span {
     ttl.less(margin(ttl))
+}
+
+/// The longest interval between heartbeats. It and a sixth of it must fit into a token's lifetime, so that a retry after one
+/// lost heartbeat is still in time.
+pub fn heartbeat_max(ttl: Span) -> Span {
+    Span::from_ms(token_life(ttl).ms() / 7 * 6)
 }
 
 /// The margin between a client's stop and the end of its seat, for a session of length `hold`.

@@ -2,6 +2,7 @@
 
 use licensing::activation::ActivationTerms;
 use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanSettings, PlanTerms};
+use licensing::seat::heartbeat_max;
 use licensing::time::Span;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Edit;
@@ -54,7 +55,8 @@ impl PlanFields {
         let defaults = defaults();
         let fitting = self
             .ttl_seconds
-            .map(|ttl| Span::from_secs((ttl.saturating_mul(3) / 4).max(1)));
+            .map(|ttl| (ttl.saturating_mul(3) / 4).min(heartbeat_max(Span::from_secs(ttl)).ms() / 1_000))
+            .map(|seconds| Span::from_secs(seconds.max(1)));
         let heartbeat = fitting.map_or(defaults.heartbeat, |fitting| fitting.min(defaults.heartbeat));
         let is_trial = settings.activation.is_some_and(|terms| terms.trial.is_some());
         self.terms(PlanTerms {
@@ -183,6 +185,7 @@ mod tests {
         assert_eq!(made(Some(86_400), None), (86_400, 300));
         assert_eq!(made(Some(300), None), (300, 225));
         assert_eq!(made(Some(2), None), (2, 1));
+        assert_eq!(made(Some(20), None), (20, 14));
         assert_eq!(made(Some(300), Some(20)), (300, 20));
     }
 
