@@ -3,7 +3,6 @@
 use anyhow::{Context, Result, ensure};
 use licensing::site::GrantedLicense;
 use licensing::time::{At, Span};
-use licensing::version::Feature;
 use trust::{GRANT_LICENSES_MAX, GrantClaims, IssuerClaims, SigningKey, issue_grant};
 use usher_node::signer::{point, seconds};
 
@@ -52,8 +51,8 @@ impl Issuer<'_> {
         );
         let until = until.min(point(self.claims.limits.expires_at));
         let claim = |mut granted: GrantedLicense| {
-            // The site's applications then need its server to start, as before. That must not block its renewal.
-            granted.settings.offline_start &= request.supports(Feature::OfflineStart);
+            // The site would refuse the whole grant.
+            granted.settings = granted.settings.up_to(request.version());
             let license = &mut granted.terms;
             let name = format!("{}:{}", license.product.code, license.plan.code);
             license.ends_at = license.ends_at.min(until);

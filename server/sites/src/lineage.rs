@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use licensing::consistency::is_consistent;
 use licensing::merkle::TreeHash;
-use licensing::version::Feature;
+use licensing::version::ClusterVersion;
 use serde::{Deserialize, Serialize};
 use trust::{GrantClaims, PublicKey, RequestClaims, Seconds, SiteState, UnixSeconds};
 use utoipa::ToSchema;
@@ -13,6 +13,9 @@ const REQUEST_VALID: Seconds = Seconds::new(30 * 86_400);
 
 /// How far a site's clock may be ahead.
 pub(crate) const AHEAD_MAX: Seconds = Seconds::new(86_400);
+
+/// The newest cluster version of the releases whose requests state none.
+pub(crate) const UNSTATED_VERSION: ClusterVersion = ClusterVersion::V3;
 
 /// Why a request needs the vendor's decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema, thiserror::Error)]
@@ -50,10 +53,9 @@ impl Request {
         Ok(Self { key, claims })
     }
 
-    /// Whether the site can install a grant with this feature. One that states no version may have those of version 3.
-    pub(crate) fn supports(&self, feature: Feature) -> bool {
-        let assumed = Feature::GrantSettings.since();
-        self.claims.version().map_or(assumed, Into::into) >= feature.since()
+    /// The site's cluster version. A grant has no settings that are newer.
+    pub(crate) fn version(&self) -> ClusterVersion {
+        self.claims.version().map_or(UNSTATED_VERSION, Into::into)
     }
 
     /// Compares it with the site's last grant. An error means that it cannot be answered at all.

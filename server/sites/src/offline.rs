@@ -5,7 +5,6 @@ use licensing::catalogue::{Entitlements, PlanSettings};
 use licensing::id::{LicenseId, PlanId, ProductId};
 use licensing::site::{GrantedLicense, GrantedTerms, Named};
 use licensing::time::At;
-use licensing::version::Feature;
 use serde::Deserialize;
 use trust::{
     GrantClaims, IssuerClaims, IssuerLimits, PathLength, RootSet, SigningKey, issue_certificate, read_grant_unverified,
@@ -80,7 +79,7 @@ impl Line {
             ..PlanSettings::default()
         };
         let settings = self.fields().settings(&self.units(), &before);
-        let settings = settings.map_err(|error| anyhow::Error::msg(error.problem("").detail))?;
+        let settings = settings.map_err(|error| anyhow::anyhow!("{product}:{plan}: {}", error.problem("").detail))?;
         let terms = self.fields().new_terms(&settings);
         let granted = GrantedTerms {
             id,
@@ -122,10 +121,12 @@ impl Order<'_> {
             bail!("{divergence} Check that --previous is its last grant. To issue the grant anyway, add --allow.");
         }
         let contents = self.contents(request.claims.cluster.as_str(), now).context("--terms")?;
-        let starts_offline = |license: &GrantedLicense| license.settings.offline_start;
-        if contents.licenses.iter().any(starts_offline) && !request.supports(Feature::OfflineStart) {
+        let mut settings = contents.licenses.iter().flat_map(|license| license.settings.to_list());
+        if let Some(newer) = settings.find(|setting| setting.needs().since() > request.version()) {
             bail!(
-                "--terms: offline_start: the site must first finish its upgrade to release 0.4.0; until then, leave this out"
+                "--terms: {}: the site must first finish its upgrade to cluster version {}; until then, leave this out",
+                newer.name(),
+                newer.needs().since()
             );
         }
         // The root certifies its own key, because a site's chain is recognised by its two certificates.

@@ -7,11 +7,12 @@ use crate::catalogue::{CreateLicense, CreatePlan, Dates, UpdateLicense, UpdatePl
 use crate::id::{LicenseId, PlanId};
 use crate::sharing::UnitTerms;
 use crate::time::At;
-use crate::version::Feature;
+use crate::version::{ClusterVersion, Feature};
 use crate::write::Write;
 
 /// Defines an enum of settings, and a struct with all of them that is stored as the list of those that are not at their
 /// default. A line is `Variant(field: Type) needs Feature;`. Lines are only appended, and their types never change.
+/// The default must be the stricter choice: a site that cannot read a setting gets its grant without it.
 macro_rules! settings {
     (
         $(#[$one_doc:meta])* enum $one:ident;
@@ -69,7 +70,15 @@ macro_rules! settings {
                 self.changes_from(&Self::default())
             }
 
-            /// The newest feature among those.
+            /// Without the settings that a cluster of this version cannot hold.
+            #[must_use]
+            pub fn up_to(&self, version: ClusterVersion) -> Self {
+                let mut list = self.to_list();
+                list.retain(|setting| setting.needs().since() <= version);
+                Self::default().with(&list)
+            }
+
+            /// The newest feature among the settings that are not at their default.
             pub fn needs(&self) -> Feature {
                 self.to_list().iter().map($one::needs).fold(Feature::First, Ord::max)
             }

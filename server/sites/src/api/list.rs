@@ -3,6 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
+use licensing::catalogue::PlanSetting;
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use trust::{GrantClaims, GrantedLicense};
@@ -19,7 +20,7 @@ use usher_node::documents::{self, Document, Stored, Transaction};
 use usher_reports::state::ReportsApi;
 use utoipa::{IntoParams, ToSchema};
 
-use crate::lineage::Divergence;
+use crate::lineage::{Divergence, UNSTATED_VERSION};
 use crate::record::{Refused, SiteRecord, mark, site_id};
 use crate::view::{SiteGrant, UsageSummary};
 
@@ -91,19 +92,14 @@ impl Known {
     }
 
     pub(super) fn shown(self, api: &Api) -> Site {
-        let notice = |granted: &GrantedLicense| {
-            let has_here = |ledger: &Ledger| {
-                let license = ledger.license(granted.id.as_str().parse().ok()?)?;
-                Some(ledger.plan_settings(license.plan).offline_start)
-            };
-            (api.cluster().ledger(has_here)? && !granted.offline_start).then(|| {
-                format!(
-                    "The grant lacks the offline start of {}:{}. The site gets it with its next renewal, if it has finished \
-                     its upgrade to release 0.4.0 by then.",
-                    granted.product, granted.plan
-                )
-            })
+        let notices = |ledger: &Ledger| {
+            self.grant
+                .licenses
+                .iter()
+                .flat_map(|granted| lacking(ledger, granted))
+                .collect()
         };
+        let notices = api.cluster().ledger(notices);
         let record = self.stored.value;
         Site {
             id: self.grant.cluster.to_string(),
@@ -114,9 +110,28 @@ impl Known {
             self_renewal: record.self_renewal,
             allowed: record.allowed,
             usage: record.usage,
-            notices: self.grant.licenses.iter().filter_map(notice).collect(),
+            notices,
         }
     }
+}
+
+/// A sentence for each setting of a license's plan that its grant lacks, among those that not every site can read.
+fn lacking(ledger: &Ledger, granted: &GrantedLicense) -> Vec<String> {
+    let license = granted.id.as_str().parse().ok().and_then(|id| ledger.license(id));
+    let mut settings = license.map_or_else(Vec::new, |license| ledger.plan_settings(license.plan).to_list());
+    let in_grant = crate::terms::settings(granted).to_list();
+    settings.retain(|setting| setting.needs().since() > UNSTATED_VERSION && !in_grant.contains(setting));
+    let sentence = |setting: &PlanSetting| {
+        format!(
+            "The grant lacks the {} of {}:{}. The site gets it with its next renewal, if it has finished its upgrade to \
+             cluster version {} by then.",
+            setting.name().replace('_', " "),
+            granted.product,
+            granted.plan,
+            setting.needs().since()
+        )
+    };
+    settings.iter().map(sentence).collect()
 }
 
 /// The page to show.
