@@ -12,6 +12,7 @@ use licensing::actor::Actor;
 use licensing::command::{Command, Proposal};
 use licensing::id::{NodeId, Seq, SessionNo};
 use licensing::outcome::{Allowance, Applied, Outcome, Rejection};
+use licensing::seat::{Acquirer, Detail};
 use licensing::time::At;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::task::{JoinSet, yield_now};
@@ -223,6 +224,11 @@ fn weight(command: &Command) -> usize {
     match command {
         // They have nearly the same size, and are too many to measure.
         Command::Acquire(_) | Command::Release { .. } | Command::Tick => 256,
+        Command::AcquireWith(with)
+            if matches!((&with.who, &with.details[..]), (Acquirer::Machine(_), [Detail::Key(_)])) =>
+        {
+            256
+        }
         other => postcard::experimental::serialized_size(other).unwrap_or(BATCH_BYTES_MAX),
     }
 }

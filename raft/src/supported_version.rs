@@ -100,7 +100,7 @@ mod tests {
             greeting: None,
             address: None,
         };
-        assert_eq!(written(&hello), [&bytes(FIRST_HELLO)[4..], &[3, 0, 0]].concat());
+        assert_eq!(written(&hello), [&bytes(FIRST_HELLO)[4..], &[4, 0, 0]].concat());
         let request: JoinRequest = read(&bytes(FIRST_JOIN_REQUEST));
         let request = JoinRequest {
             supports: SupportedVersion::OURS,

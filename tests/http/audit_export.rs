@@ -37,17 +37,26 @@ async fn not_even_the_clusters_key_can_show_a_record_with_another_text() {
 fn the_text_of_released_records_is_frozen() {
     // Each file with its number of released lines, and the bytes that make an event of them.
     let examples: [(&str, usize, &[u8]); 3] = [
-        (include_str!("../../licensing/tests/frozen/audit_events.hex"), 7, &[]),
-        (include_str!("../../licensing/tests/frozen/commands.hex"), 51, &[2]),
+        (include_str!("../../licensing/tests/frozen/audit_events.hex"), 11, &[]),
+        (include_str!("../../licensing/tests/frozen/commands.hex"), 79, &[2]),
         (
             include_str!("../../licensing/tests/frozen/rejections.hex"),
-            27,
+            38,
             &[3, 0, 0, 0],
         ),
     ];
+    // No log has these commands: they are recorded by their effects, or in an older shape.
+    let unrecorded = [
+        "acquire",
+        "borrow_seat_with",
+        "check_permit",
+        "end_activation",
+        "install_grant_with",
+    ];
     let mut page = Page::default();
     for (file, released, event) in examples {
-        for (_, hex) in file.lines().take(released).map(|line| line.split_once(' ').unwrap()) {
+        let lines = file.lines().take(released).map(|line| line.split_once(' ').unwrap());
+        for (_, hex) in lines.filter(|(name, _)| !unrecorded.iter().any(|start| name.starts_with(start))) {
             let mut leaf = [&[0; 5], event].concat();
             leaf.extend(
                 (0..hex.len())
@@ -59,7 +68,7 @@ fn the_text_of_released_records_is_frozen() {
     }
     let lines = page.finish(|claims| claims.sha256.to_string());
     assert!(
-        lines.contains("3c491597a3ede1755e6721bad4064c465e3e12f33eba712e9a2aa85f23785783"),
+        lines.contains("e5dbb72aac8f85f628baaee76cdf989efe79c2e544b0c9a1fe41c225aa585c2e"),
         "{lines}"
     );
 }

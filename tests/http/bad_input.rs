@@ -97,7 +97,7 @@ impl Fixture {
     fn valid(&self, schema: &str) -> Value {
         let terms = json!({
             "seats": 1, "overage_max": 0, "ttl_seconds": 360, "heartbeat_seconds": 300, "offline": "lenient",
-            "grace_seconds": 60, "ghosts_max": 1, "sessions_per_holder_max": 1, "holder": "fingerprint",
+            "grace_seconds": 60, "offline_start": false, "ghosts_max": 1, "sessions_per_holder_max": 1, "holder": "fingerprint",
             "entitlements": {"gpu": true}, "borrow_days": 0, "seat": "activation", "offline_for_seconds": 60,
             "check_every_seconds": 10, "free_after_seconds": 600, "moves": 1, "moves_period_seconds": 60,
             "allow_chosen_fingerprints": true, "list_machines": true, "trial_seconds": 60,

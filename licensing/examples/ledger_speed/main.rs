@@ -180,6 +180,8 @@ impl World {
             email: None,
             reference: None,
         }));
+        let version = ClusterVersion::NEWEST;
+        world.apply(Command::RaiseClusterVersion { version });
         world.sell(plan, 0..licenses);
         world
     }
@@ -213,10 +215,15 @@ impl World {
         self.ledger.apply(&entry).pop().unwrap().outcome
     }
 
+    /// The acquire of a client that sends no headers.
+    fn acquire_by_key(&mut self, n: u64, round: u64, license: u64) -> Outcome {
+        let ask = self.ask(n, round, LicenseId::from_bytes(scattered(license)));
+        let key = Detail::Key(SecretHash::from_bytes(wide(license)));
+        self.apply(Acquirer::Machine(ask).with(vec![key]))
+    }
+
     fn acquire(&mut self, n: u64, round: u64) {
-        let license = LicenseId::from_bytes(scattered(n / SEATS));
-        let ask = self.ask(n, round, license);
-        match self.apply(Command::Acquire(ask)) {
+        match self.acquire_by_key(n, round, n / SEATS) {
             Outcome::Granted(allowance) => self.live.push(allowance.session),
             other => panic!("{other:?}"),
         }
@@ -228,8 +235,6 @@ impl World {
             self.ledger.plans(None).next().unwrap().clone(),
             PlanId::from_bytes([4; 16]),
         );
-        let version = ClusterVersion::NEWEST;
-        self.apply(Command::RaiseClusterVersion { version });
         let create = CreatePlan {
             id: plan,
             product: like.product,
@@ -292,20 +297,18 @@ impl World {
     }
 
     fn refused(&mut self, n: u64) {
-        let ask = self.ask(
-            n + (1 << 32),
-            1,
-            LicenseId::from_bytes(scattered(n % (self.live.len() as u64 / SEATS))),
-        );
-        assert!(matches!(self.apply(Command::Acquire(ask)), Outcome::Rejected(_)));
+        let license = n % (self.live.len() as u64 / SEATS);
+        assert!(matches!(
+            self.acquire_by_key(n + (1 << 32), 1, license),
+            Outcome::Rejected(_)
+        ));
         self.take_sometimes(n);
     }
 
     fn replace(&mut self, n: u64) {
         let session = self.live[usize::try_from(n).unwrap()];
         self.apply(Command::Release { session });
-        let ask = self.ask(n, 2, LicenseId::from_bytes(scattered(n / SEATS)));
-        assert!(matches!(self.apply(Command::Acquire(ask)), Outcome::Granted(_)));
+        assert!(matches!(self.acquire_by_key(n, 2, n / SEATS), Outcome::Granted(_)));
         self.take_sometimes(n);
     }
 

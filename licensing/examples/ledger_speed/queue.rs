@@ -11,7 +11,6 @@ use licensing::outcome::Outcome;
 use licensing::seat::{Acquirer, Detail};
 use licensing::sharing::{Counter, Counting, Effect, Facts, Rule, Rules, Subject, Unit, UnitTerms};
 use licensing::time::Span;
-use licensing::version::ClusterVersion;
 use licensing::write::Write;
 
 use super::{SEATS, World, scattered};
@@ -74,9 +73,6 @@ impl World {
             PlanId::from_bytes([4; 16]),
         );
         like.terms.seats = 10_000;
-        self.apply(Command::RaiseClusterVersion {
-            version: ClusterVersion::NEWEST,
-        });
         let cores = Unit {
             amount: CORES,
             counting: Counting::Sum,
