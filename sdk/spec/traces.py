@@ -212,6 +212,8 @@ def _action(action: Action) -> list[object]:
         return ["announce", action.change.previous.value, action.change.state.value, _code(action.change.reason)]
     if isinstance(action, messages.Failed):
         return ["failed", action.error.code, action.error.message]
+    if isinstance(action, messages.Discard):
+        return ["discard", action.is_for_all]
     if isinstance(action, messages.Released):
         return ["released", action.ending.value]
     return [type(action).__name__.lower()]

@@ -24,7 +24,9 @@ pub(super) fn run(command: &Run) -> Answered {
             )))))
         }
         Err(usher_run::Failure::NoSeat(error)) => Err(match error.http_status().zip(error.problem()) {
-            Some((status, problem)) => CallError::Answered(Box::new(Problem::read("", status, &problem))).into(),
+            Some((status, problem)) => {
+                CallError::Answered(Box::new(Problem::read("the server", status, &problem))).into()
+            }
             None => anyhow!(error.advice()).into(),
         }),
     }

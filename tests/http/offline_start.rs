@@ -19,6 +19,13 @@ async fn only_a_client_that_reads_larger_tokens_gets_the_claim() {
     let plan = server.patch("/plans/pro", json!({"offline_start": true})).await;
     assert_eq!(plan.expect(200)["offline_start"], true);
     assert!(starts_offline().await);
+    for header in [("Usher-Wait", "true"), ("Usher-Project", "wing")] {
+        let seat = Machine::number(1)
+            .acquire(&server, &sold.key, &[header])
+            .await
+            .expect(200);
+        assert!(session(&server, &seat).usage.starts_offline, "{header:?}");
+    }
     let old = server.acquire(&sold.key, "a-machine-with-an-old-sdk").await.expect(200);
     assert!(!session(&server, &old).usage.starts_offline);
     server.release(&text(&old["session_id"])).await.expect(200);
@@ -30,6 +37,30 @@ async fn only_a_client_that_reads_larger_tokens_gets_the_claim() {
         .await
         .expect(200);
     assert!(!starts_offline().await);
+}
+
+#[tokio::test]
+async fn a_release_names_the_refusal_that_its_session_has_not_seen() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 3})).await;
+    let mut seats = Vec::new();
+    for machine in ["machine-one", "machine-two", "machine-three"] {
+        seats.push(server.acquire(&sold.key, machine).await.expect(200));
+    }
+    let refusal =
+        async |number: usize| server.release(&text(&seats[number]["session_id"])).await.expect(200)["refusal"].clone();
+    let (reason, revoke) = (
+        json!({"reason": "test"}),
+        format!("/sessions/{}/revoke", text(&seats[1]["session"])),
+    );
+    assert!(refusal(0).await.is_null() && refusal(0).await.is_null());
+    server.post(&revoke, reason.clone()).await.expect(200);
+    assert_eq!(refusal(1).await, "SESSION_REVOKED");
+    server
+        .post(&format!("/licenses/{}/revoke", sold.license), reason)
+        .await
+        .expect(200);
+    assert_eq!(refusal(2).await, "LICENSE_REVOKED");
 }
 
 #[tokio::test]

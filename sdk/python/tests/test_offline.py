@@ -262,7 +262,9 @@ def test_a_second_process_may_start_without_network_too(server: FakeUsher, clock
     first.release()
 
 
-def test_a_reserved_token_is_deleted_before_the_release_is_sent(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_reserved_token_is_deleted_before_the_release_is_sent(
+    server: FakeUsher, monkeypatch: pytest.MonkeyPatch
+) -> None:
     server.plan.offline = "reserved"
     files: List[List[Path]] = []
     release = server._ledger.release

@@ -364,12 +364,18 @@ impl Engine {
                 self.shared
                     .change(|progress| _ = progress.is_release_sent.get_or_insert(false));
             }
-            Action::Discard => {
+            Action::Discard { is_for_all } => {
                 let mut file = self.shared.file();
                 file.last = None;
-                file.store.delete(Some(Deleted::Refused));
+                file.store.discard(is_for_all);
             }
-            Action::Keep => self.shared.file().store.keep(),
+            Action::Keep => {
+                let mut file = self.shared.file();
+                if file.store.is_shared() {
+                    file.save_again(&self.shared.clock);
+                }
+                file.store.keep();
+            }
             Action::Announce(change) => {
                 change.log();
                 self.publish(|progress| progress.announce(Some(change)));

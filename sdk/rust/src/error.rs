@@ -257,9 +257,13 @@ impl Error {
         self
     }
 
-    pub(crate) fn with_code(mut self, code: &str) -> Self {
+    /// A refusal with the client's own explanation, also in its problem document.
+    pub(crate) fn explained_as(mut self, code: &str, title: &str, message: &str, remedy: &str) -> Self {
         code.clone_into(&mut self.0.code);
-        self
+        let problem = &mut self.0.problem;
+        (problem["code"], problem["title"]) = (code.into(), title.into());
+        problem["detail"] = format!("{message} {remedy}").into();
+        self.with_message(message.to_owned()).with_remedy(remedy)
     }
 
     pub(crate) fn with_status(mut self, status: u16) -> Self {
@@ -282,6 +286,11 @@ impl Error {
     /// Whether the server has decided this, so that every other server would answer the same.
     pub(crate) fn is_refusal(&self) -> bool {
         self.0.kind == ErrorKind::LimitReached || (self.0.http_status.is_some() && self.0.kind != ErrorKind::Connection)
+    }
+
+    /// Whether usher has this code. A gateway can answer in the same format.
+    pub(crate) fn is_known(&self) -> bool {
+        REFUSALS.iter().any(|(known, ..)| *known == self.0.code)
     }
 
     /// The seconds that the server asked to wait, if they are more than none.

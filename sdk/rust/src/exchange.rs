@@ -141,7 +141,10 @@ impl Exchange {
         match (&call.request, response.problem()) {
             (_, Some(error)) => Ok(Reply::Session(Outcome::of_problem(error))),
             (Request::Release { .. }, _) if is_success && response.json["released"].is_boolean() => {
-                Ok(Reply::Session(Outcome::Done))
+                let refused = |code| Outcome::Denied(Error::from_problem(403, json!({"code": code}), None));
+                Ok(Reply::Session(
+                    response.json["refusal"].as_str().map_or(Outcome::Done, refused),
+                ))
             }
             (Request::Acquire { .. }, _) if is_success && !response.json["permit"].is_null() => {
                 self.permitted(call, &response)

@@ -47,10 +47,7 @@ pub(crate) struct Expired {
 impl Expired {
     /// The error of an acquire for which none of the others was accepted.
     pub(crate) fn explain(&self, refusal: Error) -> Error {
-        refusal
-            .with_code("TOKEN_INVALID")
-            .with_message(self.message.clone())
-            .with_remedy(&self.remedy)
+        refusal.explained_as("TOKEN_INVALID", "The token has expired", &self.message, &self.remedy)
     }
 }
 
@@ -139,7 +136,7 @@ fn read(fetch: &Fetch) -> Result<Option<Secret>, Error> {
 fn ended(token: &str, now: f64) -> Option<f64> {
     ends(token)
         .filter(|end| *end <= now + RESERVE_SECONDS)
-        .map(|end| end.max(0.0))
+        .map(|end| end.min(now).max(0.0))
 }
 
 /// When a JWT ends, in seconds since 1970.

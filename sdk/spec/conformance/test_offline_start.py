@@ -115,6 +115,73 @@ def test_it_ends_when_a_person_ends_the_session(sdk: Sdk, machine: Machine, serv
         assert machine.run_offline(sdk).refusal() == "CONNECTION_FAILED"
 
 
+@pytest.mark.parametrize("what", ["session", "license"])
+def test_it_ends_if_a_person_acted_just_before_the_close(
+    sdk: Sdk, machine: Machine, vendor: Vendor, closed: str, what: str
+) -> None:
+    sold = vendor.sell(machine, "--offline-start")
+    program = machine.run(sdk, real_time=True, url=vendor.cluster.leader().url).acquire()
+    vendor.cluster.command(
+        what, "revoke", sold["id"] if what == "license" else program.seat["session"], "--reason=test"
+    )
+    program.release()
+    assert (
+        "refused a seat" in program.set(url=f"http://{closed}", acquire_timeout=ONE_ROUND).error("acquire")["message"]
+    )
+
+
+def test_a_gateway_does_not_end_it(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    machine.run(sdk).acquire().release()
+    server.refuse("access_denied", status=403)
+    assert machine.run(sdk).refusal() == "access_denied"
+    with server.cut_off():
+        machine.run_offline(sdk).acquire()
+
+
+@pytest.mark.parametrize(("code", "starts"), [("LICENSE_REVOKED", False), ("HOLDER_LIMIT_REACHED", True)])
+def test_the_refusal_of_a_second_program_counts_unless_the_first_has_the_seat(
+    first: Sdk, second: Sdk, machine: Machine, server: FakeUsher, code: str, starts: bool
+) -> None:
+    owner = machine.run(first).acquire()
+    server.refuse(code, "acquire")
+    assert machine.run(second).refusal() == code
+    owner.release()
+    with server.cut_off():
+        assert ("error" not in machine.run_offline(second).ask("acquire")) == starts
+    server.allow()
+    machine.run(first).acquire().release()
+    machine.crash()
+    with server.cut_off():
+        machine.run_offline(second).acquire()
+
+
+def test_a_program_that_has_lost_its_seat_lets_another_keep_a_token(
+    sdk: Sdk, machine: Machine, server: FakeUsher
+) -> None:
+    lost = machine.run(sdk).acquire()
+    server.refuse("SESSION_REVOKED", "heartbeat", times=1)
+    machine.tick_until(lambda: lost.state() == "lost", "the end", step=100)
+    machine.run(sdk).acquire().release()
+    with server.cut_off():
+        machine.run_offline(sdk).acquire()
+
+
+def test_a_run_on_a_loan_leaves_it(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
+    program = machine.run(sdk, real_time=True)
+    file = vendor.lend(machine, program, "--offline-start")
+    program.acquire().release()
+    program.set(url=f"http://{closed}", acquire_timeout=ONE_ROUND).do("borrow-import", file)
+    program.acquire().release()
+    program.do("borrow-return")
+    assert program.acquire().state() == "degraded"
+
+
+def test_an_application_that_begins_to_name_its_product_keeps_it(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    machine.run(sdk).acquire().release()
+    with server.cut_off():
+        machine.run_offline(sdk, product="coditect").acquire()
+
+
 def test_a_diagnosis_shows_the_kept_token_and_changes_no_file(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
     machine.run(sdk, real_time=True).acquire().release()
     before = {file: file.read_bytes() for file in machine.folder.glob("state/*")}

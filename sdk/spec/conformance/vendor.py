@@ -40,9 +40,9 @@ class Vendor:
         machine.options |= {"license_key": sold["license_key"], "url": urls, "root": self.cluster.root_file}
         return sold
 
-    def lend(self, machine: Machine, program: Program, **options: object) -> Path:
+    def lend(self, machine: Machine, program: Program, *terms: str, **options: object) -> Path:
         """Sells a license, and returns the token file of a loan for two days."""
-        key = self.sell(machine, "--entitlement", "usher.borrow_days=7", "--entitlement", "gpu")["license_key"]
+        key = self.sell(machine, "--entitlement", "usher.borrow_days=7", "--entitlement", "gpu", *terms)["license_key"]
         request, file = machine.folder / "request", machine.folder / "seat.loan"
         request.write_text(program.set(**machine.options | options).do("borrow-request")["request"])
         self.cluster.command("license", "borrow", key, "--request", request, "--until", "2d", "--out", file)

@@ -206,33 +206,22 @@ impl Extras {
     /// Reads them from this node's ledger, which must have applied the session's grant.
     fn of(api: &Api, allowance: &Allowance) -> Self {
         api.cluster().ledger(|ledger| {
-            let dates = ledger.dates(allowance.license);
-            let Some(demand) = ledger.holding(allowance.session).map(|holding| &holding.demand) else {
-                let plan = ledger.license(allowance.license).map(|license| license.plan);
-                // The plan may have changed since the grant.
-                let starts_offline = allowance.offline == OfflineMode::Lenient
-                    && plan.is_some_and(|plan| ledger.plan_settings(plan).offline_start)
-                    && ledger.loan(allowance.session).is_none();
-                return Self {
-                    dates,
-                    units: Counts::new(),
-                    usage: SessionUse {
-                        starts_offline,
-                        ..SessionUse::default()
-                    },
-                };
+            let plan = ledger.license(allowance.license).map(|license| license.plan);
+            let mut extras = Self {
+                dates: ledger.dates(allowance.license),
+                ..Self::default()
             };
-            let named = demand.named.iter().map(|(name, count)| (name.to_string(), *count));
-            let usage = SessionUse {
-                named: named.collect(),
-                adds_up: demand.adds_up(),
-                starts_offline: false,
-            };
-            Self {
-                dates,
-                units: demand.units(),
-                usage,
+            if let Some(demand) = ledger.holding(allowance.session).map(|holding| &holding.demand) {
+                let named = demand.named.iter().map(|(name, count)| (name.to_string(), *count));
+                (extras.usage.named, extras.usage.adds_up) = (named.collect(), demand.adds_up());
+                extras.units = demand.units();
             }
+            // The plan may have changed since the session began.
+            extras.usage.starts_offline = plan.is_some_and(|plan| ledger.plan_settings(plan).offline_start)
+                && allowance.offline == OfflineMode::Lenient
+                && extras.units.is_empty()
+                && ledger.loan(allowance.session).is_none();
+            extras
         })
     }
 

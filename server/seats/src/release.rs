@@ -21,11 +21,16 @@ use crate::state::SeatsApi;
 
 /// The session has ended.
 #[derive(Debug, Serialize, ToSchema)]
+#[allow(clippy::struct_field_names, reason = "these are the names in the API")]
 pub(crate) struct Released {
     /// The session's public name.
     session: id::SessionName,
     /// Whether this call ended the session. `false` if it had already ended or never existed.
     released: bool,
+    /// The code with which its next heartbeat would have been refused permanently, such as `SESSION_REVOKED`. A client then keeps no
+    /// token for an offline start.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    refusal: Option<&'static str>,
 }
 
 /// Release a seat, or give up a ticket. Repeating the call changes nothing and is not an error.
@@ -66,9 +71,12 @@ async fn release(api: &Api, request: SessionRequest) -> Result<Answer<Released>,
     if released {
         api.metrics().release();
     }
+    let hash = secret.hash();
+    let refusal = api.cluster().ledger(|ledger| ledger.final_refusal(&hash));
     Ok(Answer(Released {
-        session: Id(secret.hash().public()),
+        session: Id(hash.public()),
         released,
+        refusal: refusal.map(|rejection| ApiError::from(rejection).code().name()),
     }))
 }
 

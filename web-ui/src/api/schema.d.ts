@@ -7757,6 +7757,11 @@ export interface components {
         };
         /** @description The session has ended. */
         Released: {
+            /**
+             * @description The code with which its next heartbeat would have been refused permanently, such as `SESSION_REVOKED`. A client then keeps no
+             *     token for an offline start.
+             */
+            refusal?: string | null;
             /** @description Whether this call ended the session. `false` if it had already ended or never existed. */
             released: boolean;
             /** @description The session's public name. */

@@ -104,6 +104,12 @@ const INFINITIVES: { [name: string]: string } = {
   set_rules: "change a license's rules",
   set_provider_scope: 'set up an identity provider',
   borrow_seat_with: 'borrow a seat',
+  borrow_seat_with_details: 'borrow a seat',
+  set_plan_settings: "set a plan's settings",
+  set_license_settings: "set a license's settings",
+  install_grant_with: 'install a grant',
+  install_grant_with_units: 'install a grant',
+  install_grant_with_settings: 'install a grant',
 };
 
 const PAST: { [name: string]: string } = {
@@ -212,6 +218,8 @@ const PAST: { [name: string]: string } = {
   end_activation: 'Deactivation of a computer requested',
   install_endless_certificate: 'Endless certificate installed',
   set_plan_units: 'Units of a plan set',
+  set_plan_settings: 'Settings of a plan set',
+  set_license_settings: 'Settings of a license set',
   change_units: 'Units changed',
   set_rules: 'Rules changed',
   set_provider_scope: 'Identity provider set up',

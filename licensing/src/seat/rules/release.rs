@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use crate::actor::Actor;
-use crate::id::SessionNo;
+use crate::catalogue::rules::usable::check_usable;
+use crate::id::{SessionHash, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
 use crate::seat::{EndCause, SessionState};
@@ -59,6 +60,19 @@ impl Ledger {
             }
             SessionState::Ended(ended) => Err(self.why_ended(ended)),
         }
+    }
+
+    /// The refusal that a session would get instead of its next token, if no acquire could help: a person has ended it, or its
+    /// license cannot be used.
+    pub fn final_refusal(&self, hash: &SessionHash) -> Option<Rejection> {
+        let license = match self.session_by_hash(hash)? {
+            SessionState::Live(session) => session.license,
+            SessionState::Ended(ended) if matches!(ended.cause, EndCause::Revoked { .. }) => {
+                return Some(self.why_ended(ended));
+            }
+            SessionState::Ended(ended) => ended.license,
+        };
+        check_usable(self.catalogue.known_terms(license), self.meta.at).err()
     }
 
     /// Ends the expired sessions of a session's license, possibly including this one.

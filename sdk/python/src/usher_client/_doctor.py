@@ -29,6 +29,7 @@ from ._http import CallFailed, Response, Transport
 from ._keys import KeptKey, Keys
 from ._log import redacted
 from ._machine import License, identify
+from ._messages import Deleted
 from ._offline import not_covered
 from ._parts import Parts
 from ._permit import HeldPermit
@@ -300,8 +301,8 @@ def _state_file(options: Options, env: Mapping[str, str], verifier: Verifier, fo
     path = directory / f"{name.stem}.json"
     if not path.exists() or is_empty(path):
         path = kept_path(path)
-    if not path.exists() or is_empty(path):
-        return Finding("state file", OK, f"{store.path} does not exist yet: the first acquire creates it")
+    if not path.exists() or is_empty(path) or store.why_empty() is Deleted.REFUSED:
+        return Finding("state file", OK, f"{store.path} has no token, so a start needs the server")
     if os.name == "posix" and path.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO):
         return Finding("state file", WARN, f"{path} can be read by other users", f"chmod 600 {path}")
     return _kept_token(store, path, verifier, found)

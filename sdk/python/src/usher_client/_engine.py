@@ -205,6 +205,8 @@ class Engine:
             if not self.started.done():
                 self.started.set_exception(failure)
         finally:
+            if self.protocol.standing.phase is Phase.OVER:
+                self._store.close()
             self._leave_loan()
             self._announcer.close()
             self._exchange.close()
@@ -336,8 +338,10 @@ class Engine:
             self._token_stays = not (self._forget_for_release() if self._releasing else self._store.forget())
         elif isinstance(action, Discard):
             self._last_saved = None
-            self._store.delete(Deleted.REFUSED)
+            self._store.discard(is_for_all=action.is_for_all)
         elif isinstance(action, Keep):
+            if self._store.is_shared:
+                self._save_again()
             self._store.keep()
         elif isinstance(action, Announce):
             self._announced = action.change.state

@@ -461,6 +461,11 @@ _BY_CODE: Mapping[str, Type[UsherError]] = {
 _LATER = frozenset({408, 425, 429})
 
 
+def is_known(error: UsherError) -> bool:
+    """Return whether usher has this code. A gateway can answer in the same format."""
+    return error.code in _BY_CODE
+
+
 def from_problem(status: int, problem: Mapping[str, object], retry_after: Optional[float]) -> UsherError:
     """Turn a problem+json answer into its error.
 

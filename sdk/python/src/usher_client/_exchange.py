@@ -144,7 +144,8 @@ class Exchange:
 
     def _judge_success(self, call: Call, answer: Mapping[str, Any], leader: Optional[int]) -> Union[Outcome, Permitted]:
         if call.kind is Kind.RELEASE and isinstance(answer.get("released"), bool):
-            return Done()
+            refusal = text(answer.get("refusal"))
+            return Denied(from_problem(403, {"code": refusal}, None)) if refusal else Done()
         if call.kind in (Kind.RELEASE, Kind.WAIT):
             return Missed(ConnectionFailed(f"The answer to the {call.kind.value} is not from usher."), maybe_sent=True)
         try:

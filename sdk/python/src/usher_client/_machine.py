@@ -56,7 +56,9 @@ class License:
 
     def names(self, hardware_id: str) -> List[StateName]:
         """The names that the state file of this fingerprint can have; the first is the one that is used today."""
-        return [StateName(key, hardware_id, self.scope_of(key), self.instance) for key in self.spellings]
+        named = [StateName(key, hardware_id, self.scope_of(key), self.instance) for key in self.spellings]
+        # An earlier version of the application may not have named its product.
+        return [*named, StateName(self.key, hardware_id, prefix(self.key), self.instance)]
 
     def slot(self, hardware_id: str, number: int) -> StateName:
         """The name of a state file for jobs that name units. No instance has a line break in its name."""

@@ -168,12 +168,15 @@ class Save:
 
 @dataclass(frozen=True)
 class Forget:
-    """Delete the stored token. Nothing is saved after this."""
+    """Delete the stored token, but not a kept one. Nothing is saved after this."""
 
 
 @dataclass(frozen=True)
 class Discard:
     """Delete the stored token, because a server has refused a seat. The token of a later grant is saved again."""
+
+    is_for_all: bool
+    """Whether it also ends another process's token. A limit does not while that is valid: it may have the seat."""
 
 
 @dataclass(frozen=True)

@@ -33,6 +33,7 @@ from ._errors import (
     SessionRevoked,
     SignatureInvalid,
     UsherError,
+    is_known,
 )
 from ._mark import Mark
 from ._messages import (
@@ -40,6 +41,7 @@ from ._messages import (
     Announce,
     Call,
     CheckLoan,
+    Denied,
     Discard,
     Done,
     Ending,
@@ -86,6 +88,7 @@ AVOID_GRANTS = 20
 HANDOVER_SECONDS = 30.0
 # The server sets a ticket's share aside for this long.
 TURN_SECONDS = 10.0
+_FINAL = (LicenseRefused, SeatNotAssigned, SessionRevoked)
 
 
 @dataclass(frozen=True)
@@ -173,13 +176,16 @@ class Protocol:
         if isinstance(outcome, Missed):
             return self._missed(call, sent, now, outcome)
         if self.standing.phase is Phase.RELEASING or isinstance(outcome, Done):
-            return self._leave(is_answered=True) + self._idle(Ending.CONFIRMED)
+            is_ended = isinstance(outcome, Denied) and isinstance(outcome.error, _FINAL)
+            return self._leave(is_answered=True, is_ended=is_ended) + self._idle(Ending.CONFIRMED)
         if isinstance(outcome, Granted):
             return self._granted(call, sent, now, outcome)
         if isinstance(outcome, Queued):
-            return self._discard() + self._queued(call, sent, now, outcome)
-        is_refusal = call.kind is Kind.ACQUIRE and not isinstance(outcome.error, RequestTooLate)
-        return (self._discard() if is_refusal else []) + self._denied(call, sent, now, outcome.error)
+            return self._discard(now, is_limit=True) + self._queued(call, sent, now, outcome)
+        error = outcome.error
+        is_refusal = call.kind is Kind.ACQUIRE and is_known(error) and not isinstance(error, RequestTooLate)
+        discard = self._discard(now, is_limit=isinstance(error, LimitReached)) if is_refusal else []
+        return discard + self._denied(call, sent, now, error)
 
     def woke(self, now: Reading) -> List[Action]:
         """Time has passed."""
@@ -354,7 +360,7 @@ class Protocol:
             forget: List[Action] = [Forget()] if isinstance(error, (LicenseRefused, SeatNotAssigned)) else []
             return self._leave_queue() + forget + self._fail(error)
         # After a person has ended it, a seat comes back only when the application calls acquire() again.
-        if isinstance(error, (LicenseRefused, SeatNotAssigned, SessionRevoked)):
+        if isinstance(error, _FINAL):
             return self._over(now, error)
         if call.kind is Kind.HEARTBEAT:
             if not isinstance(error, SessionEnded):
@@ -434,10 +440,14 @@ class Protocol:
         self._url = self._askable(begins)[0]
         return begins - now.boot
 
+    def _last_token(self) -> Standing:
+        """Return the current token, or else the stored one."""
+        kept = Standing(allowance=self._kept.allowance, mark=self._kept.mark)
+        return self.standing if self.standing.allowance is not None else kept
+
     def _left(self, now: Reading) -> float:
         """Return the remaining life of the current or stored token, or else of its grace."""
-        kept = Standing(allowance=self._kept.allowance, mark=self._kept.mark)
-        token = self.standing if self.standing.allowance is not None else kept
+        token = self._last_token()
         life = token.life_left(now)
         return life if life > 0 else token.grace_left(now)
 
@@ -515,21 +525,21 @@ class Protocol:
         unsaved = max(self.standing.life_left(now), 0.0) + UNSAVED_SECONDS
         return [] if self._is_discarded else [Save(allowance, mark.covering(unsaved))]
 
-    def _discard(self) -> List[Action]:
+    def _discard(self, now: Reading, *, is_limit: bool) -> List[Action]:
         """A server has no seat for this application, so the next start must not succeed by avoiding the server."""
-        token = self.standing.allowance or self._kept.allowance
-        if self._is_discarded or token is None or not token.starts_offline:
+        token = self._last_token()
+        if self._is_discarded or token.allowance is None or not token.allowance.starts_offline:
             return []
         self._is_discarded = True
-        return [Discard()]
+        return [Discard(is_for_all=not is_limit or token.life_left(now) <= 0)]
 
-    def _leave(self, *, is_answered: bool) -> List[Action]:
+    def _leave(self, *, is_answered: bool, is_ended: bool = False) -> List[Action]:
         """Decide about a token that is still stored: a server has confirmed the release, or there was no session."""
         seat, self._leaving = self._leaving, None
         if seat is None or seat.allowance is None:
             return []
         if seat.allowance.starts_offline and seat.refusal is None:
-            return [Keep()]
+            return [Discard(is_for_all=True) if is_ended else Keep()]
         return [Forget()] if is_answered or seat.refusal is not None else []
 
     def _settle(self, now: Reading) -> List[Action]:

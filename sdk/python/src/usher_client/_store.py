@@ -98,6 +98,8 @@ class Store:
         self._is_closed = False
         self._closed = False
         self._is_forgotten = False
+        # The last token that was loaded or saved. Any other is a new grant.
+        self._token: Optional[str] = None
         self._warned: Set[str] = set()
         self.is_shared = False
         """Whether another process owned the file at the last attempt to take it."""
@@ -127,17 +129,19 @@ class Store:
 
     def _adopt(self) -> None:
         """Give the file of an earlier version its new name, unless a process still uses it."""
-        for name in self._former:
-            if self._directory is None or self._path is None or self._path.exists():
-                return
-            path = self._directory / f"{name.stem}.json"
+        if self._directory is None or self._path is None or self.why_empty() is not None:
+            return
+        stored = [(self._directory / f"{name.stem}.json", self._path, name) for name in self._former]
+        for path, to, name in [*stored, *((kept_path(path), kept_path(to), name) for path, to, name in stored)]:
             with contextlib.suppress(*BROKEN):
+                if self._path.exists() or kept_path(self._path).exists():
+                    return
                 lock = _FileLock.take(path.with_suffix(".lock")) if path.exists() else None
                 if lock is None:
                     continue
                 try:
                     if lock.is_exclusive:
-                        replace_private(self._path, _encoded(_decoded(path, name), self._name))
+                        replace_private(to, _encoded(_decoded(path, name), self._name))
                         erase(path)
                 finally:
                     lock.release()
@@ -150,7 +154,9 @@ class Store:
         for path in (self._path, kept_path(self._path), self._path):
             try:
                 if not is_empty(path):
-                    return self._read(path, verifier, clock)
+                    record = self._read(path, verifier, clock)
+                    self._token = record.allowance.token
+                    return None if record.allowance.starts_offline and self._is_marked(Deleted.REFUSED) else record
             except FileNotFoundError:
                 continue
             except BROKEN as error:
@@ -168,7 +174,13 @@ class Store:
     def save(self, record: Record) -> None:
         """Replace the file unless another process owns it. Each cause of a failure is logged once."""
         with self._guard:
-            if self._path is None or self._is_closed or not self._may_write():
+            if self._path is None or self._is_closed:
+                return
+            if record.allowance.token != self._token:
+                self._token = record.allowance.token
+                with contextlib.suppress(OSError, ValueError):
+                    _mark_deleted(self._path, None)
+            if not self._may_write():
                 return
             body = {
                 "grant": record.allowance.to_json(),
@@ -177,14 +189,15 @@ class Store:
             }
             with self._quietly():
                 replace_private(self._path, _encoded(body, self._name))
-                _mark_deleted(self._path, None)
                 with contextlib.suppress(FileNotFoundError):
                     erase(kept_path(self._path))
 
     def why_empty(self) -> Optional[Deleted]:
         """Return why the last token was deleted, if that is known."""
-        path = self._path
-        return next((why for why in Deleted if path and os.path.exists(path.with_suffix(f".{why.value}"))), None)  # noqa: PTH110 - never raises
+        return next((why for why in Deleted if self._is_marked(why)), None)
+
+    def _is_marked(self, why: Deleted) -> bool:
+        return self._path is not None and os.path.exists(self._path.with_suffix(f".{why.value}"))  # noqa: PTH110 - never raises
 
     def keep(self) -> None:
         """Keep the token for an offline start. Nothing is saved after this. If it cannot be moved, it stays."""
@@ -195,34 +208,42 @@ class Store:
                     rename(self._path, kept_path(self._path))
 
     def forget(self, why: Optional[Deleted] = None) -> bool:
-        """Like `delete`, and nothing is saved after this until `reopened`."""
+        """Delete the stored token unless another process owns the file; return False if that has failed.
+
+        Nothing is saved after this until `reopened`. Without locks the token may be another process's. That one saves
+        it again at its next heartbeat, which is better than keeping a released one.
+        """
         with self._guard:
             self._is_closed = True
-            if self._lock is not None and not self._is_forgotten:
-                self._is_forgotten = self.delete(why)
+            if self._path is not None and self._lock is not None and not self._is_forgotten:
+                self._is_forgotten = self._erase(self._path, why)
                 return self._is_forgotten
             return True
 
-    def delete(self, why: Optional[Deleted]) -> bool:
-        """Delete the token unless another process owns the file; return False if that has failed.
-
-        Without locks the token may be another process's. That one saves it again at its next heartbeat, which is better
-        than keeping a released one.
-        """
+    def discard(self, *, is_for_all: bool) -> None:
+        """End the offline start after a refusal. A process that does not own the file can only mark it as refused."""
         with self._guard:
-            if self._path is None or self._lock is None:
-                return True
-            for path in (kept_path(self._path), self._path):
-                try:
-                    erase(path)
-                except OSError as error:
-                    if os.path.isfile(path):  # noqa: PTH113 - never raises
-                        self._warn("cannot be deleted (%s): its token stays", error)
-                        return False
-                else:
-                    with self._quietly():
-                        _mark_deleted(self._path, why)
-            return True
+            if self._path is None or self._closed:
+                return
+            if self._lock is not None:
+                self._erase(kept_path(self._path), None)
+                self._erase(self._path, None)
+            if self._lock is not None or is_for_all:
+                with self._quietly():
+                    _mark_deleted(self._path, Deleted.REFUSED)
+
+    def _erase(self, path: Path, why: Optional[Deleted]) -> bool:
+        try:
+            erase(path)
+        except OSError as error:
+            if os.path.isfile(path):  # noqa: PTH113 - never raises
+                self._warn("cannot be deleted (%s): its token stays", error)
+                return False
+        else:
+            if why is not None:
+                with self._quietly():
+                    _mark_deleted(path, why)
+        return True
 
     @contextlib.contextmanager
     def reopened(self) -> Iterator[None]:

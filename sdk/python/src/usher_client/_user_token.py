@@ -80,7 +80,7 @@ class UserToken:
             yield sent
         if self._variable is None or sent is None or _ends(sent) > now + RESERVE_SECONDS:
             return
-        self._expired = f"The token in {self._variable} expired at {minute(_ends(sent))}."
+        self._expired = f"The token in {self._variable} expired at {minute(min(_ends(sent), now))}."
         if not self._has_warned:
             self._has_warned = True
             log.warning("%s Trying the stored login, and then no token", self._expired)

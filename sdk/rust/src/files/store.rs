@@ -6,6 +6,7 @@
 //! If the plan allows an offline start, a release renames the file instead of deleting it. Earlier versions do not know that
 //! name, and would not delete the token after a refusal.
 
+use std::cell::RefCell;
 use std::fs::{self, File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -24,7 +25,8 @@ use crate::protocol::{Deleted, Mark, Token};
 const VERSION: u32 = 1;
 
 /// The endings of the empty files beside the state file, by which an offline start can say why it has no token.
-const DELETED: [(Deleted, &str); 2] = [(Deleted::Released, "released"), (Deleted::Refused, "refused")];
+const DELETED: [(Deleted, &str); 2] = [(Deleted::Released, "released"), (Deleted::Refused, REFUSED)];
+const REFUSED: &str = "refused";
 
 /// The ending of the file whose token is kept for an offline start.
 const KEPT: &str = "kept";
@@ -52,10 +54,6 @@ impl StateName {
     fn checksum(&self, body: &RawValue) -> io::Result<String> {
         let text = canonical::value(body).ok_or_else(|| io::Error::other("it is damaged"))?;
         Ok(hmac(&self.key, &text))
-    }
-
-    fn read(&self, directory: &Path) -> io::Result<Box<RawValue>> {
-        self.read_at(&self.path(directory))
     }
 
     pub(super) fn read_at(&self, path: &Path) -> io::Result<Box<RawValue>> {
@@ -189,6 +187,8 @@ pub(crate) struct Store {
     lock: Lock,
     /// Whether saving is refused, because the token was forgotten.
     is_forgotten: bool,
+    /// The last token that was loaded or saved. Any other is a new grant.
+    token: RefCell<String>,
     has_warned: bool,
 }
 
@@ -200,6 +200,7 @@ impl Store {
             name,
             lock: Lock::Untried,
             is_forgotten: false,
+            token: RefCell::default(),
             has_warned: false,
         }
     }
@@ -222,16 +223,21 @@ impl Store {
 
     /// Gives the file of an earlier version its new name, unless a process still uses it.
     pub(crate) fn adopt(&self, former: &[StateName]) {
-        let Some(directory) = &self.directory else { return };
-        for name in former {
-            let path = name.path(directory);
+        let Some(directory) = self.directory.as_ref().filter(|_| self.why_empty().is_none()) else {
+            return;
+        };
+        let own = self.name.path(directory);
+        for (ending, name) in ["json", KEPT]
+            .into_iter()
+            .flat_map(|ending| former.iter().map(move |name| (ending, name)))
+        {
+            let path = name.path(directory).with_extension(ending);
             if path.exists()
-                && !self.name.path(directory).exists()
+                && !own.exists()
+                && !own.with_extension(KEPT).exists()
                 && let Ok(Lock::Held(_lock)) = Lock::take(&path)
-                && name
-                    .read(directory)
-                    .and_then(|body| self.name.write(directory, body))
-                    .is_ok()
+                && let Ok(body) = name.read_at(&path)
+                && self.name.write_at(&own.with_extension(ending), body).is_ok()
             {
                 let _ = fs::remove_file(path);
             }
@@ -261,7 +267,12 @@ impl Store {
         // The owner may move the token to the first file just before the second is read.
         for path in [&stored, &stored.with_extension(KEPT), &stored] {
             match read(path) {
-                Ok(record) => return Some(record),
+                Ok(record) => {
+                    let allowance = &record.token.allowance;
+                    self.token.replace(allowance.signed.token.clone());
+                    let is_refused = allowance.starts_offline() && stored.with_extension(REFUSED).exists();
+                    return Some(record).filter(|_| !is_refused);
+                }
                 Err(error) if error.kind() == io::ErrorKind::NotFound || is_emptied(path) => {}
                 Err(error) => {
                     log::warn!("The state file {} is not used: {error}", path.display());
@@ -277,6 +288,10 @@ impl Store {
         if self.is_forgotten {
             return;
         }
+        let signed = &token.allowance.signed.token;
+        if let Some(path) = self.path().filter(|_| self.token.replace(signed.clone()) != *signed) {
+            mark_deleted(&path, None);
+        }
         self.own();
         let (Some(directory), true) = (self.directory.clone(), self.may_write()) else {
             return;
@@ -291,10 +306,7 @@ impl Store {
             .map_err(io::Error::from)
             .and_then(|body| self.name.write(&directory, body))
         {
-            Ok(()) => {
-                mark_deleted(&path, None);
-                let _ = private::erase(&path.with_extension(KEPT));
-            }
+            Ok(()) => drop(private::erase(&path.with_extension(KEPT))),
             Err(error) => self.warn(&path, &error),
         }
     }
@@ -307,31 +319,36 @@ impl Store {
         }
     }
 
-    /// Like [`Self::delete`], and nothing is saved after this until `reopen`.
+    /// Deletes the stored token unless another process owns the file. Nothing is saved after this until `reopen`. Returns
+    /// `false` if the token is still there.
     pub(crate) fn forget(&mut self, why: Option<Deleted>) -> bool {
         self.is_forgotten = true;
         if matches!(self.lock, Lock::Closed) {
             return !self.path().is_some_and(|path| path.exists());
         }
-        self.delete(why)
-    }
-
-    /// Deletes the token unless another process owns the file. Returns `false` if the token is still there.
-    pub(crate) fn delete(&self, why: Option<Deleted>) -> bool {
-        let Some(stored) = self.path().filter(|_| self.may_write()) else {
+        let Some(path) = self.path().filter(|_| self.may_write()) else {
             return true;
         };
-        for path in [&stored.with_extension(KEPT), &stored] {
-            match private::erase(path) {
-                Ok(true) => mark_deleted(&stored, why),
-                Err(error) if path.is_file() => {
-                    log::warn!("The state file {} cannot be deleted: {error}", path.display());
-                    return false;
-                }
-                Ok(false) | Err(_) => {}
-            }
+        let erased = private::erase(&path);
+        match &erased {
+            Ok(true) if why.is_some() => mark_deleted(&path, why),
+            Ok(_) => {}
+            Err(error) => log::warn!("The state file {} cannot be deleted: {error}", path.display()),
         }
-        true
+        erased.is_ok()
+    }
+
+    /// Ends the offline start after a refusal. A process that does not own the file can only mark it as refused.
+    pub(crate) fn discard(&self, is_for_all: bool) {
+        let Some(path) = self.path().filter(|_| !matches!(self.lock, Lock::Closed)) else {
+            return;
+        };
+        if self.may_write() {
+            let _ = (private::erase(&path.with_extension(KEPT)), private::erase(&path));
+        }
+        if self.may_write() || is_for_all {
+            mark_deleted(&path, Some(Deleted::Refused));
+        }
     }
 
     /// Why the last token was deleted, if that is known.

@@ -65,9 +65,11 @@ impl License {
     }
 
     /// The names that the state file of a fingerprint can have; the first is the one that is used today.
-    pub(crate) fn names(&self, fingerprint: &str) -> [StateName; 3] {
-        self.spellings()
-            .map(|key| StateName::new([&key, fingerprint, self.scope_of(&key), &self.instance]))
+    pub(crate) fn names(&self, fingerprint: &str) -> [StateName; 4] {
+        let name = |key: &str, scope: &str| StateName::new([key, fingerprint, scope, &self.instance]);
+        let [normal, typed, lower] = self.spellings().map(|key| name(&key, self.scope_of(&key)));
+        // An earlier version of the application may not have named its product.
+        [normal, typed, lower, name(&self.key, self.prefix())]
     }
 
     /// The name of a state file for jobs that name units. No instance has a line break in its name.

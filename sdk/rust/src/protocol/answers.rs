@@ -15,6 +15,14 @@ pub(super) const START_CEILING_SECONDS: f64 = 3.0;
 /// How long to try to release a ticket, or a seat whose token cannot be verified.
 const GIVE_BACK_SECONDS: f64 = 2.0;
 
+/// Whether a refusal is one after which a running application does not ask again.
+pub(super) fn ends_the_seat(error: &Error) -> bool {
+    matches!(
+        error.kind(),
+        ErrorKind::LicenseRefused | ErrorKind::SeatNotAssigned | ErrorKind::SessionRevoked
+    )
+}
+
 impl Protocol {
     pub(super) fn granted(
         &mut self,
@@ -73,8 +81,8 @@ impl Protocol {
 
     pub(super) fn denied(&mut self, call: &Call, sent: &Reading, now: &Reading, error: Error) {
         let is_final = matches!(error.kind(), ErrorKind::LicenseRefused | ErrorKind::SeatNotAssigned);
-        if call.is_acquire() && error.kind() != ErrorKind::RequestTooLate {
-            self.discard();
+        if call.is_acquire() && error.is_known() && error.kind() != ErrorKind::RequestTooLate {
+            self.discard(now, error.kind() == ErrorKind::LimitReached);
         }
         if !call.is_poll() {
             self.leave_queue();
@@ -88,7 +96,7 @@ impl Protocol {
         } else if self.standing.phase == Phase::Starting {
             self.actions.extend(is_final.then_some(Action::Forget));
             self.fail(error);
-        } else if is_final || error.kind() == ErrorKind::SessionRevoked {
+        } else if ends_the_seat(&error) {
             // After a person has ended it, a seat comes back only when the application acquires it again.
             self.over(now, error);
         } else if call.is_acquire() {
@@ -105,19 +113,27 @@ impl Protocol {
     }
 
     /// A server has no seat for this application, so the next start must not succeed by avoiding the server.
-    pub(super) fn discard(&mut self) {
-        if !self.is_discarded && self.last_token().is_some_and(|token| token.allowance.starts_offline()) {
+    pub(super) fn discard(&mut self, now: &Reading, is_limit: bool) {
+        if let Some(token) = self
+            .last_token()
+            .filter(|token| !self.is_discarded && token.allowance.starts_offline())
+        {
+            let is_for_all = !is_limit || token.life_left(now) <= 0.0;
             self.is_discarded = true;
-            self.actions.push(Action::Discard);
+            self.actions.push(Action::Discard { is_for_all });
         }
     }
 
     /// Decides about a token that is still stored: a server has confirmed the release, or there was no session.
-    pub(super) fn leave(&mut self, is_answered: bool) {
+    pub(super) fn leave(&mut self, is_answered: bool, is_ended: bool) {
         if let Some(seat) = self.leaving.take() {
             let is_refused = seat.refusal.is_some();
             if !is_refused && seat.token.is_some_and(|token| token.allowance.starts_offline()) {
-                self.actions.push(Action::Keep);
+                self.actions.push(if is_ended {
+                    Action::Discard { is_for_all: true }
+                } else {
+                    Action::Keep
+                });
             } else if is_answered || is_refused {
                 self.actions.push(Action::Forget);
             }

@@ -108,7 +108,7 @@ impl Story {
         while let Some(action) = actions.pop_front() {
             match action {
                 Action::Save(token) => self.file = Some(token),
-                Action::Forget | Action::Discard => self.file = None,
+                Action::Forget | Action::Discard { .. } => self.file = None,
                 Action::Send(call) => {
                     let outcome = self.answer(&call);
                     actions.extend(program.answered(&call, &self.now, &self.now, outcome));

@@ -137,10 +137,13 @@ pub(crate) enum Action {
     GiveBack(Call),
     /// Write the state file.
     Save(Token),
-    /// Delete the stored token. Nothing is saved after this.
+    /// Delete the stored token, but not a kept one. Nothing is saved after this.
     Forget,
     /// Delete the stored token, because a server has refused a seat. The token of a later grant is saved again.
-    Discard,
+    Discard {
+        /// Whether it also ends the token of another process. A limit does not while that token is valid: it may have the seat.
+        is_for_all: bool,
+    },
     /// Keep the stored token for an offline start. Its session has ended.
     Keep,
     /// Save the used time of this loan, and report whether the machine still has it and which loan ends last.

@@ -134,8 +134,13 @@ impl Protocol {
         self.rounds.answered();
         match outcome {
             Outcome::Missed(missed) => self.missed(call, sent, now, missed),
-            Outcome::Done => self.leave(true),
-            _ if self.standing.phase == Phase::Releasing => self.leave(true),
+            Outcome::Done => self.leave(true, false),
+            other if self.standing.phase == Phase::Releasing => {
+                self.leave(
+                    true,
+                    matches!(other, Outcome::Denied(error) if answers::ends_the_seat(&error)),
+                );
+            }
             Outcome::Granted { allowance, leader } => self.granted(call, sent, now, *allowance, leader),
             Outcome::Queued(queued) => self.queued(call, sent, now, queued),
             Outcome::Denied(error) => self.denied(call, sent, now, error),
@@ -224,7 +229,7 @@ impl Protocol {
             self.settle(now);
         }
         if self.session.is_none() {
-            self.leave(false);
+            self.leave(false, false);
             return self.take_actions();
         }
         self.rounds.leave_untried_leader();

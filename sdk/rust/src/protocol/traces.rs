@@ -141,7 +141,7 @@ fn written(action: &Action) -> Value {
         Action::GiveBack(sent) => call("give_back", sent),
         Action::Save(token) => json!(["save", token.allowance.claims.seq.get(), mark(&token.mark)]),
         Action::Forget => json!(["forget"]),
-        Action::Discard => json!(["discard"]),
+        Action::Discard { is_for_all } => json!(["discard", is_for_all]),
         Action::Keep => json!(["keep"]),
         Action::CheckLoan(loan) => json!(["check_loan", loan.code, mark(&loan.token.mark)]),
         Action::Announce(change) => json!([

@@ -77,7 +77,7 @@ impl Waiting {
 
 impl Protocol {
     pub(super) fn queued(&mut self, call: &Call, sent: &Reading, now: &Reading, queued: Queued) {
-        self.discard();
+        self.discard(now, true);
         self.note_full();
         let is_turn = queued.is_ready && call.is_poll();
         // No earlier acquire has taken the seat. But just after one, a server may not know yet that it has.

@@ -95,6 +95,12 @@ export const toTerms = (values: Values) => ({
   entitlements: joinBorrowing(values.entitlements, hasActivations(values) ? '' : values.borrow_days),
 });
 
+/** The terms of a new plan. A node of an earlier release would refuse the offline start even if it is off. */
+export function newTerms(values: Values) {
+  const terms = toTerms(values);
+  return 'offline_start' in terms && !terms.offline_start ? { ...terms, offline_start: undefined } : terms;
+}
+
 /** The terms that differ from the plan's. */
 export function changeOf(plan: Plan, values: Values): Schemas['PlanChange'] {
   const before: { [field: string]: unknown } = toTerms(toValues(plan));
