@@ -22,9 +22,6 @@ USHER := $(TARGET)/debug/usher
 FIRST_RELEASE := $(TARGET)/released/$(firstword $(RELEASES))/usher
 LAST_RELEASE := $(TARGET)/released/$(lastword $(RELEASES))/usher
 
-# Compiled with the `licensing` crate of a release, so no package of today's has it.
-RECORDER := licensing/tests/released/recorder/main.rs
-
 # Without the flags of .cargo/config.toml and the features of other packages, which only tests need.
 RELEASE := RUSTFLAGS= cargo build --package usher --release --locked --quiet
 
@@ -190,7 +187,6 @@ lint: tools ## Check formatting, links, and the lints that compile nothing
 	cargo fmt --manifest-path sdk/Cargo.toml --all --check
 	cargo fmt --manifest-path bench/peers/Cargo.toml --all --check
 	cargo fmt --manifest-path chaos-tests/fuzz/Cargo.toml --check
-	rustfmt --edition 2024 --check $(RECORDER)
 	$(VENV)/bin/ruff format --check $(PYTHON_SOURCES)
 	$(VENV)/bin/ruff check $(PYTHON_SOURCES)
 	@$(MAKE) --no-print-directory web-lint
@@ -208,7 +204,6 @@ fix: tools ## Format the code and apply automatic fixes
 	cargo fmt --manifest-path sdk/Cargo.toml --all
 	cargo fmt --manifest-path bench/peers/Cargo.toml --all
 	cargo fmt --manifest-path chaos-tests/fuzz/Cargo.toml
-	rustfmt --edition 2024 $(RECORDER)
 	$(VENV)/bin/ruff format $(PYTHON_SOURCES)
 	$(VENV)/bin/ruff check --fix $(PYTHON_SOURCES)
 	$(WEB) npm run --silent fix

@@ -15,12 +15,6 @@ rm -rf "$source/licensing/tests/released" "$source/licensing/tests/random"
 mkdir -p "$source/licensing/tests/released"
 cp -r licensing/tests/released/recorder "$source/licensing/tests/released/"
 cp -r licensing/tests/random "$source/licensing/tests/"
-cat >> "$source/licensing/Cargo.toml" <<'TOML'
-
-[[example]]
-name = "recorder"
-path = "tests/released/recorder/main.rs"
-TOML
 
 cd "$source"
 export CARGO_TARGET_DIR=$target/released/target CARGO_PROFILE_DEV_OPT_LEVEL=0

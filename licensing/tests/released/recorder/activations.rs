@@ -1,7 +1,7 @@
 //! Plans with activations, their permits and moves, and trials.
 
-use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented, SetPlan};
-use licensing::catalogue::{HolderPolicy, OldKey, UpdateLicense, UpdatePlan};
+use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented};
+use licensing::catalogue::{HolderPolicy, OldKey, SetPlan, UpdateLicense, UpdatePlan};
 use licensing::command::Command;
 use licensing::document::{LicenseChange, WriteDocuments};
 use licensing::id::{ActivationNo, HolderKey, LicenseId, Seq};
@@ -106,7 +106,7 @@ fn plans() -> Log {
         }
     }
     log.refuse(set_units(2, units()));
-    log.refuse(set_units(2, Default::default()));
+    log.refuse(set_units(2, licensing::sharing::UnitTerms::default()));
     log.refuse(Command::CreatePlan(plan(2, "again")));
     log.refuse(Command::UpdateLicense(move_to_plan(3)));
     let session = granted(&log.accept(borrow(loan(1, 1))));

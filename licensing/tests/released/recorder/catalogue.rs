@@ -2,7 +2,10 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::{CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlement, Entitlements, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct};
+use licensing::catalogue::{
+    CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlement, Entitlements, UpdateCustomer, UpdateLicense,
+    UpdatePlan, UpdateProduct,
+};
 use licensing::command::Command;
 use licensing::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use licensing::time::Span;

@@ -3,7 +3,10 @@
 use licensing::actor::Actor;
 use licensing::command::Command;
 use licensing::id::{CustomerId, LoginId, PersonId, SecretHash};
-use licensing::people::{AcceptInvitation, AllowUserToken, CreatePerson, NO_PASSWORD, NewInvitation, Role, SignIn, UpdatePerson, UserTokenStep};
+use licensing::people::{
+    AcceptInvitation, AllowUserToken, CreatePerson, NO_PASSWORD, NewInvitation, Role, SignIn, UpdatePerson,
+    UserTokenStep,
+};
 use licensing::time::{At, Span};
 
 use crate::catalogue::customer;

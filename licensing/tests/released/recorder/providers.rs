@@ -2,7 +2,9 @@
 
 use licensing::command::Command;
 use licensing::id::{CustomerId, LoginId, PersonId, ProviderId, SecretHash, SubjectHash};
-use licensing::people::{CreateIdentityProvider, ProviderKind, ProviderTerms, SignInByProvider, UpdateIdentityProvider, UpdatePerson};
+use licensing::people::{
+    CreateIdentityProvider, ProviderKind, ProviderTerms, SignInByProvider, UpdateIdentityProvider, UpdatePerson,
+};
 use licensing::time::Span;
 
 use crate::catalogue::customer;

@@ -2,10 +2,15 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::{CreateLicense, Entitlement, ExtraSeats, HolderPolicy, OfflineMode, OldKey, PlanTerms, ReplaceKey, UpdateLicense, UpdatePlan};
+use licensing::catalogue::{
+    CreateLicense, Entitlement, ExtraSeats, HolderPolicy, OfflineMode, OldKey, PlanTerms, ReplaceKey, UpdateLicense,
+    UpdatePlan,
+};
 use licensing::cluster::{BeginEpoch, EpochCause, FirstNode};
 use licensing::command::Command;
-use licensing::document::{AuditNote, BODY_BYTES_MAX, Collection, DocumentKey, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments};
+use licensing::document::{
+    AuditNote, BODY_BYTES_MAX, Collection, DocumentKey, DocumentWrite, LicenseAction, LicenseChange, WriteDocuments,
+};
 use licensing::id::{DocumentId, EpochId, LicenseId, NodeId, PlanId, ProductId, SecretHash, Seq, SessionNo};
 use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
 use licensing::seat::{Acquire, ClientInfo};

@@ -3,13 +3,16 @@
 use std::sync::Arc;
 
 use licensing::activation::ActivationTerms;
-use licensing::catalogue::PlanTerms;
+use licensing::catalogue::{PlanTerms, SetPlanUnits};
 use licensing::command::Command;
 use licensing::id::{AdditionNo, TicketNo};
 use licensing::loan::BorrowWith;
 use licensing::outcome::Outcome;
 use licensing::seat::{Acquirer, Detail};
-use licensing::sharing::{ChangeUnits, Counter, Counting, Counts, Effect, Facts, CountedFeature, Group, Network, Per, Rule, Rules, SetPlanUnits, Subject, Unit, UnitChange, UnitTerms};
+use licensing::sharing::{
+    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Group, Network, Per, Rule, Rules, Subject,
+    Unit, UnitChange, UnitTerms,
+};
 use licensing::site::InstallGrantWithUnits;
 use licensing::time::Span;
 use licensing::write::Write;
@@ -70,7 +73,7 @@ fn plans() -> Log {
             |asked| {
                 asked.1.features = (0..65)
                     .map(|name| (format!("f{name}").into(), feature("u", 1)))
-                    .collect()
+                    .collect();
             },
             |asked| _ = asked.1.units.insert("Cores".into(), unit(1)),
             |asked| _ = asked.1.units.insert("gpus".into(), unit(u32::MAX)),
@@ -218,14 +221,14 @@ fn rules() -> Log {
                 asked.rules = vec![allow(vec![Subject::Network(Network {
                     address: 0,
                     prefix: 129,
-                })])]
+                })])];
             },
             |asked| asked.rules = vec![allow(vec![Subject::SystemUser("*a*".into())])],
             |asked| {
                 asked.rules = vec![
                     rule(Effect::Deny, "cores", Some("a*")),
                     rule(Effect::Allow, "cores", Some("ab")),
-                ]
+                ];
             },
             |asked| asked.rules = vec![rule(Effect::Reserve(9), "cores", Some("a"))],
         ],
@@ -372,6 +375,11 @@ fn queue() -> Log {
     log.finish()
 }
 
+fn activate(asked: &mut InstallGrantWithUnits) {
+    asked.grant.extras[0].activation = Some(ActivationTerms::default());
+    asked.grant.grant.licenses[0].plan.code = "desk".into();
+}
+
 fn site() -> Log {
     let mut log = with_units("site with units", terms());
     let granted = |serial, amount| InstallGrantWithUnits {
@@ -386,10 +394,6 @@ fn site() -> Log {
         .into(),
     };
     let install = |grant| Command::InstallGrantWithUnits(Box::new(grant));
-    fn activate(asked: &mut InstallGrantWithUnits) {
-        asked.grant.extras[0].activation = Some(ActivationTerms::default());
-        asked.grant.grant.licenses[0].plan.code = "desk".into();
-    }
     log.refuse_each(
         &granted(1, 8),
         &[

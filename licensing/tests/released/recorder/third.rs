@@ -49,9 +49,9 @@ fn updated(license: UpdateLicense, dates: Dates) -> SetLicense {
     SetLicense { license, dates }
 }
 
-fn term(length: Span) -> Option<Term> {
+fn term(length: Span) -> Term {
     let started_at = Some(START);
-    Some(Term { length, started_at })
+    Term { length, started_at }
 }
 
 fn too_early() -> Log {
@@ -76,7 +76,7 @@ fn dates() -> Log {
     let all = Dates {
         updates_until: Some(START),
         late: Span::from_secs(4),
-        term: term(Span::from_secs(6)),
+        term: Some(term(Span::from_secs(6))),
     };
     for command in [set_license, with_documents] {
         log.refuse_each(
@@ -84,7 +84,7 @@ fn dates() -> Log {
             &[
                 |asked| asked.1.updates_until = Some(YEAR_10000),
                 |asked| asked.1.late = Span::from_secs(367 * 86_400),
-                |asked| asked.1.term = term(Span::from_ms(999)),
+                |asked| asked.1.term = Some(term(Span::from_ms(999))),
                 |asked| asked.0.expires_at = Some(START.after(DAY)),
                 |asked| asked.0.plan = plan(2, "").id,
                 |asked| (asked.0.plan, asked.1.term) = (plan(2, "").id, None),
@@ -196,13 +196,13 @@ fn site() -> Log {
                 asked.extras[0]
                     .activation
                     .iter_mut()
-                    .for_each(|it| it.offline_for = None)
+                    .for_each(|it| it.offline_for = None);
             },
             |asked| {
                 asked.extras[0]
                     .activation
                     .iter_mut()
-                    .for_each(|it| it.moves = Some(u32::MAX))
+                    .for_each(|it| it.moves = Some(u32::MAX));
             },
             |asked| asked.grant.licenses[0].plan.code = "pro".into(),
         ],
