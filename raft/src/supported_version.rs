@@ -106,7 +106,7 @@ mod tests {
             supports: SupportedVersion::OURS,
             ..request
         };
-        assert_eq!(written(&request), [&bytes(FIRST_JOIN_REQUEST)[4..], &[3]].concat());
+        assert_eq!(written(&request), [&bytes(FIRST_JOIN_REQUEST)[4..], &[4]].concat());
         assert_eq!(
             read::<JoinRequest>(&frame_of(&written(&request))).supports,
             SupportedVersion::OURS

@@ -166,7 +166,9 @@ def differences(old: Any, new: Any, path: str = "") -> Iterator[str]:
                 yield from differences(item, found[name(item, place)], f"{path}[{name(item, place)}]")
             else:
                 yield f"{path}[{name(item, place)}] is missing"
-    elif path.startswith(".mails[") and path.endswith("].text") and ACTIVATION_TEXT in new:
+    elif (
+        path.startswith(".mails[") and path.endswith("].text") and ACTIVATION_TEXT in new and ACTIVATION_TEXT not in old
+    ):
         yield from differences(old, new.replace(ACTIVATION_TEXT, ""), path)
     elif old != new and path != ".retention.at":
         yield f"{path} was {old!r} and is {new!r}"

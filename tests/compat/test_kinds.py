@@ -39,7 +39,7 @@ def test_computers_and_jobs_keep_what_they_have(node: Node, expected: Json) -> N
     api, jobs = node.client(expected["token"]), expected["jobs"]
     application = api.anonymous()
     assert application.must("PUT", "/licenses/heartbeat", {"session_id": jobs["session"]})
-    (ticket,) = api.must("GET", f"/licenses/{jobs['license']}/queue")["items"]
+    (ticket,) = api.must("GET", f"/licenses/{jobs['license']}/queue")["tickets"]
     assert ticket["position"] == 1
     assert application.call("POST", "/licenses/acquire", jobs["waiting"], **jobs["headers"]).status == 202
     application.must("POST", "/licenses/release", {"session_id": jobs["session"]})

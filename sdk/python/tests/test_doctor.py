@@ -111,7 +111,7 @@ def test_the_state_file_is_judged(secure: FakeUsher, monkeypatch: pytest.MonkeyP
     def state() -> Finding:
         return next(finding for finding in diagnose(Options()) if finding.check == "state file")
 
-    assert "does not exist yet" in state().detail
+    assert "has no token" in state().detail
     with secure.seat():
         path = next(secure.state_dir.glob("*.json"))
         path.chmod(0o644)

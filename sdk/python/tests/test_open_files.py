@@ -40,6 +40,7 @@ def test_a_token_that_cannot_be_deleted_is_emptied(server: FakeUsher, caplog: py
 
 
 def test_the_release_is_not_sent_while_the_token_stays(server: FakeUsher, caplog: pytest.LogCaptureFixture) -> None:
+    server.plan.offline = "reserved"
     seat, open_file = server.seat().acquire(), os.open
 
     def open_unless_emptying(path: str, flags: int, *more: Any) -> int:

@@ -144,10 +144,10 @@ impl Shared {
         self.file.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Deletes the token for a release. Returns `false` if it is still there.
-    pub(crate) fn forget_for_release(&self) -> bool {
+    /// Deletes the token. Returns `false` if it is still there.
+    pub(crate) fn forget(&self, why: Deleted) -> bool {
         let mut file = self.file();
-        let why = file.last.as_ref().map(|_| Deleted::Released);
+        let why = file.last.as_ref().map(|_| why);
         file.store.forget(why)
     }
 
@@ -395,10 +395,12 @@ impl Engine {
 
     /// Returns `false` if the token is still there.
     fn forget(&self) -> bool {
-        if self.shared.progress().release_within.is_some() {
-            return self.shared.forget_for_release();
-        }
-        self.shared.file().store.forget(None)
+        let is_release = self.shared.progress().release_within.is_some();
+        self.shared.forget(if is_release {
+            Deleted::Released
+        } else {
+            Deleted::Refused
+        })
     }
 
     fn send(&mut self, call: &Call) -> Vec<Action> {

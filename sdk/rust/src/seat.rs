@@ -12,7 +12,7 @@ use crate::clock::{Reading, moment};
 use crate::engine::{Progress, Shared};
 use crate::error::Error;
 use crate::options::Options;
-use crate::protocol::{Ending, Phase, Standing, State, StateChange};
+use crate::protocol::{Deleted, Ending, Phase, Standing, State, StateChange};
 use crate::settings::Settings;
 use crate::start::prepare;
 use crate::system;
@@ -153,7 +153,7 @@ impl Seat {
             )
         };
         // While starting, the stored token belongs to an earlier run.
-        let is_token_kept = phase != Phase::Starting && !needs_no_deletion && !shared.forget_for_release();
+        let is_token_kept = phase != Phase::Starting && !needs_no_deletion && !shared.forget(Deleted::Released);
         shared.change(|progress| {
             progress.release_within.get_or_insert(timeout.as_secs_f64());
             progress.is_release_sent = progress.is_release_sent.or(is_token_kept.then_some(false));

@@ -112,7 +112,7 @@ def test_it_ends_when_a_person_ends_the_session(sdk: Sdk, machine: Machine, serv
     machine.tick_until(lambda: program.state() == "lost", "the end", step=100)
     program.release()
     with server.cut_off():
-        assert machine.run_offline(sdk).refusal() == "CONNECTION_FAILED"
+        assert "refused a seat" in machine.run_offline(sdk).error("acquire")["message"]
 
 
 @pytest.mark.parametrize("what", ["session", "license"])
@@ -186,7 +186,8 @@ def test_a_diagnosis_shows_the_kept_token_and_changes_no_file(sdk: Sdk, machine:
     machine.run(sdk, real_time=True).acquire().release()
     before = {file: file.read_bytes() for file in machine.folder.glob("state/*")}
     findings = machine.run(sdk, real_time=True).do("doctor")["findings"]
-    assert {"check": "state file", "verdict": "ok"} in findings
+    (state,) = (finding for finding in findings if finding["check"] == "state file")
+    assert (state["verdict"], "offline grace left" in state["detail"]) == ("ok", True)
     assert {file: file.read_bytes() for file in machine.folder.glob("state/*")} == before
 
 

@@ -11,7 +11,9 @@ from .machine import HOUR, Machine, bodies
 from .program import Sdk
 from .vendor import Vendor
 
-EXPIRED = "e30." + base64.urlsafe_b64encode(b'{"exp":1700000000}').decode().rstrip("=") + ".c2lnbmF0dXJl"
+# A server without identity providers ignores other tokens than its own.
+PARTS = ('{"alg":"Ed25519","typ":"usher-user+jwt","kid":"%s"}' % ("A" * 43), '{"exp":1700000000}', "signature")
+EXPIRED = ".".join(base64.urlsafe_b64encode(part.encode()).decode().rstrip("=") for part in PARTS)
 VARIABLE = {"CODITECT_JWT_TOKEN": EXPIRED}
 
 

@@ -138,7 +138,7 @@ class Engine:
         if self._checks.standing is not None:
             self._close_seconds = self._checks.close()
         elif not self.is_ending and seat.phase is not Phase.STARTING and not seat.outlasts_release:
-            self._forget_for_release()
+            self._forget(Deleted.RELEASED)
         with self._wake:
             if self._release_budget is None:
                 self._release_budget = budget
@@ -148,8 +148,8 @@ class Engine:
         self._ended.add_done_callback(lambda _: self.close())
         return self._ended
 
-    def _forget_for_release(self) -> bool:
-        return self._store.forget(None if self._last_saved is None else Deleted.RELEASED)
+    def _forget(self, why: Deleted) -> bool:
+        return self._store.forget(None if self._last_saved is None else why)
 
     @property
     def is_ending(self) -> bool:
@@ -335,7 +335,7 @@ class Engine:
             self._last_saved = action
             self._store.save(Record(action.allowance, action.mark, self._instance))
         elif isinstance(action, Forget):
-            self._token_stays = not (self._forget_for_release() if self._releasing else self._store.forget())
+            self._token_stays = not self._forget(Deleted.RELEASED if self._releasing else Deleted.REFUSED)
         elif isinstance(action, Discard):
             self._last_saved = None
             self._store.discard(is_for_all=action.is_for_all)

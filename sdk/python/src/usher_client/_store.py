@@ -129,7 +129,7 @@ class Store:
 
     def _adopt(self) -> None:
         """Give the file of an earlier version its new name, unless a process still uses it."""
-        if self._directory is None or self._path is None or self.why_empty() is not None:
+        if self._directory is None or self._path is None or self._is_marked(Deleted.REFUSED):
             return
         stored = [(self._directory / f"{name.stem}.json", self._path, name) for name in self._former]
         for path, to, name in [*stored, *((kept_path(path), kept_path(to), name) for path, to, name in stored)]:
@@ -241,7 +241,7 @@ class Store:
                 return False
         else:
             if why is not None:
-                with self._quietly():
+                with contextlib.suppress(OSError):
                     _mark_deleted(path, why)
         return True
 

@@ -223,9 +223,7 @@ impl Store {
 
     /// Gives the file of an earlier version its new name, unless a process still uses it.
     pub(crate) fn adopt(&self, former: &[StateName]) {
-        let Some(directory) = self.directory.as_ref().filter(|_| self.why_empty().is_none()) else {
-            return;
-        };
+        let Some(directory) = &self.directory else { return };
         let own = self.name.path(directory);
         for (ending, name) in ["json", KEPT]
             .into_iter()
@@ -233,8 +231,9 @@ impl Store {
         {
             let path = name.path(directory).with_extension(ending);
             if path.exists()
-                && !own.exists()
-                && !own.with_extension(KEPT).exists()
+                && !["json", KEPT, REFUSED]
+                    .iter()
+                    .any(|ending| own.with_extension(ending).exists())
                 && let Ok(Lock::Held(_lock)) = Lock::take(&path)
                 && let Ok(body) = name.read_at(&path)
                 && self.name.write_at(&own.with_extension(ending), body).is_ok()
