@@ -176,7 +176,7 @@ def license_status(by: _Caller, request: Request) -> LicenseStatus:  # noqa: ARG
     responses={403: {"model": Problem, "description": "The token was made without `--may-change`."}},
 )
 def request_seat(by: _Caller, request: Request) -> None:
-    """Request a seat again after a person has ended the server's session. `/ready` shows the result."""
+    """Request a seat now, after a refusal or after a person has ended the session. `/ready` shows the result."""
     if not by.may_change:
         raise HTTPException(403, "This needs a token that was made with `coditect token NAME --may-change`.")
     request.app.state.seat.allow_request()

@@ -2,7 +2,8 @@
 
 The workers of a server share a lock file. The worker with the lock holds the seat and writes into a state file whether
 commands may run; the others read it. If that worker ends, another one gets the lock and the seat. A third
-file records that a person has ended the session, so that no worker requests a seat again.
+file records that a person has ended the session, so that no worker requests a seat again. A fourth passes a
+person's request for a seat to the worker with the lock.
 """
 
 from __future__ import annotations
@@ -53,6 +54,7 @@ class SharedSeat(SeatKeeper):
         self._starting = FileLock(folder / "start.lock")
         self._file = folder / f"{server()}.json"
         self._revocation = revocation_file(environment)
+        self._request = folder / f"{server()}.requested"
         self._recording = threading.Lock()
         self._recorded: Seat | None = None
         self._ended = threading.Event()
@@ -90,6 +92,7 @@ class SharedSeat(SeatKeeper):
     def allow_request(self) -> None:
         """A person wants a seat again. The worker with the lock requests it in its next turn."""
         self._revocation.unlink(missing_ok=True)
+        self._request.touch(0o600)
 
     def release(self) -> None:
         """A request ends; the seat is the server's and stays."""
@@ -120,17 +123,26 @@ class SharedSeat(SeatKeeper):
         while not self._ended.is_set():
             if self._record_revocation():
                 super().release()  # From here on, only the file blocks requests.
+            is_needed = self._is_unconfirmed if (is_requested := self._take_request()) else self._is_due
             if self._is_blocked():
                 retry_at = 0.0
             # The SDK keeps the seat and reports what changes; this only asks after a refusal or with a new key.
-            elif self._is_due() and (time.monotonic() >= retry_at or self._settings() != self._tried):
-                self._ask(self._is_due)
+            elif is_needed() and (is_requested or time.monotonic() >= retry_at or self._has_new_settings()):
+                self._ask(is_needed)
                 retry_at = 0.0 if self.entitled else time.monotonic() + RETRY_SECONDS
             self._write()
             self._ended.wait(TURN_SECONDS)
         self._record_revocation()
         super().release()
         self._file.unlink(missing_ok=True)
+
+    def _take_request(self) -> bool:
+        """Whether a person has asked for a seat since the last turn."""
+        try:
+            self._request.unlink()
+        except OSError:
+            return False
+        return True
 
     def _record_revocation(self) -> bool:
         """Write the file once for a revoked seat; whether that is done. If it fails, the seat still blocks requests."""

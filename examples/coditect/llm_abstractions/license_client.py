@@ -13,7 +13,7 @@ from typing import cast
 
 import usher_client
 
-from orchestration import license_settings, product, settings
+from orchestration import license_settings, product, seat_words, settings
 from orchestration.seat_keeper import SeatKeeper, prepare
 
 
@@ -57,8 +57,10 @@ class _KeptSeat:
 
     async def acquire(self) -> _KeptSeat:
         await asyncio.to_thread(self._keeper.ask_again)
-        if self._keeper.error is not None:
-            raise self._keeper.error
+        if (error := self._keeper.error) is not None:
+            if seat_words.is_about_token_text(error):
+                raise usher_client.ConfigurationError(seat_words.incomplete_token(os.environ)) from error
+            raise error
         SeatKeeper.of_client = self._keeper
         return self
 

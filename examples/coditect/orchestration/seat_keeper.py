@@ -70,7 +70,8 @@ class SeatKeeper:
         self._error: UsherError | None = None
         # The digests of the settings of the last request, and of the request that got the seat.
         self._tried = self._granted = ""
-        self._away = False
+        self._tried_token = ""
+        self._away = self._was_refused = False
         self._renewal_url: str | None = None
 
     def begin(self) -> None:
@@ -106,17 +107,27 @@ class SeatKeeper:
         reason = None if self._seat is None else self._seat.reason
         return reason is not None and reason.code == "SESSION_REVOKED"
 
+    @property
+    def must_stay_open(self) -> bool:
+        """Whether the grace ends with this process: a refusal has deleted the token for an offline start."""
+        seat = self._seat
+        return seat is not None and not _is_active(seat) and (self._was_refused or _is_refusal(seat.reason))
+
     def require(self, say: Say = lambda _: None) -> None:
         """Return if a seat is held, after asking once more if that is necessary and allowed; else raise `NoSeat`."""
         self._ask_after_first(say, self._is_due)
         if not self.entitled:
             raise NoSeat(self.sentence())
 
-    def check_start(self, say: Say) -> bool:
-        """Wait for the first answer; whether the program may start. If not, `say` gets the reason."""
+    def wait_for_answer(self, say: Say) -> None:
+        """Wait for the first answer, and say so if it is slow."""
         with _announced_wait(say):
             self.begin()
             self._settled.wait()
+
+    def check_start(self, say: Say) -> bool:
+        """Wait for the first answer; whether the program may start. If not, `say` gets the reason."""
+        self.wait_for_answer(say)
         if not self.entitled:
             say(self.sentence())
             say("`coditect sessions` lists your work and `coditect export` prints it. They need no license.")
@@ -124,7 +135,10 @@ class SeatKeeper:
 
     def ask_again(self, say: Say = lambda _: None) -> None:
         """Ask for a seat now, unless the server has confirmed one for the present settings. For a person's request."""
-        self._ask_after_first(say, lambda: self._settings() != self._granted or not _is_active(self._seat))
+        held = self._seat
+        self._ask_after_first(say, self._is_unconfirmed)
+        if held is not None and held is self._seat and _is_active(held) and not self._renewal_url:
+            self._find_renewal_page(held)
 
     def renew(self, say: Say = lambda _: None) -> None:
         """Ask for a new seat, such as after signing in. The old one is released only if the new one is granted."""
@@ -141,7 +155,9 @@ class SeatKeeper:
             if _is_active(seat):
                 said = seat_words.held(seat.license, now, self._renewal_url)
             else:
-                said = seat_words.grace(seat.reason, seat.offline_until, now, self._environment)
+                said = seat_words.grace(
+                    seat.reason, seat.offline_until, now, self._environment, must_stay_open=self.must_stay_open
+                )
             return f"{said} {seat_words.old_settings(error)}" if error and self._tried != self._granted else said
         if seat is not None and (error is None or seat.reason is not None):
             return seat_words.lost(seat.reason, self.way_on)
@@ -188,7 +204,22 @@ class SeatKeeper:
 
     def _is_due(self) -> bool:
         """Whether to ask without a person's request. A new key counts as one."""
-        return self._settings() != self._tried or not (self.entitled or self.revoked)
+        return self._has_new_settings() or not (self.entitled or self.revoked)
+
+    def _has_new_settings(self) -> bool:
+        """Whether the settings have changed since the last request. A token counts only after a failed sign-in."""
+        if self._settings() != self._tried:
+            return True
+        from usher_client import UserRequired
+
+        cause = self.error or (None if self._seat is None else self._seat.reason)
+        return isinstance(cause, UserRequired) and self._token() != self._tried_token
+
+    def _token(self) -> str:
+        return license_settings.value(self._environment, license_settings.TOKEN)
+
+    def _is_unconfirmed(self) -> bool:
+        return self._settings() != self._granted or not _is_active(self._seat)
 
     def _ask_after_first(self, say: Say, is_needed: Callable[[], bool]) -> None:
         with _announced_wait(say):
@@ -208,10 +239,12 @@ class SeatKeeper:
 
             try:
                 self._tried = self._settings()
+                self._tried_token = self._token()
                 self._replace_seat()
                 self._error = None
             except UsherError as error:
                 self._error = error
+                self._was_refused |= _is_refusal(error) and self._tried == self._granted and not _is_active(self._seat)
             finally:
                 last_refusal.record(self._environment, self._error)
                 self._settled.set()
@@ -234,7 +267,7 @@ class SeatKeeper:
                 raise reason
             return
         self._seat, self._granted, self._error = new, self._tried, None
-        self._away = not _is_active(new)
+        self._away, self._was_refused = not _is_active(new), False
         if old is not None:
             old.release(RELEASE_SECONDS)
         self._find_renewal_page(new)
@@ -252,6 +285,7 @@ class SeatKeeper:
         if seat is not self._seat:
             return
         state, said = change.state.value, ""
+        self._was_refused = state != "active" and (self._was_refused or _is_refusal(seat.reason))
         # The caller of the request reports the state in which a seat starts.
         if state in ("grace", "lost") and change.previous.value != "idle":
             said = self.sentence()
@@ -263,6 +297,12 @@ class SeatKeeper:
 
 def _is_active(seat: Seat | None) -> bool:
     return seat is not None and seat.state.value == "active"
+
+
+def _is_refusal(error: UsherError | None) -> bool:
+    from usher_client import Refused, UserRequired
+
+    return isinstance(error, Refused | UserRequired)
 
 
 @contextmanager

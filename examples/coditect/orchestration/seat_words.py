@@ -25,6 +25,7 @@ from . import license_settings
 from .product import WARN_DAYS, shop_url
 
 _DETAILS = re.compile(r" \[[A-Z][A-Z_]+(, [^\]]+)?\]( Why: \S+)?")
+IF_OPEN = ", if CODITECT stays open"
 NO_ROOT = (
     "The vendor's root file is not set up, so the license server cannot be verified. Run `coditect activate` with the "
     "file that the vendor publishes. If you are the vendor, put it into the package with scripts/package-root."
@@ -56,9 +57,21 @@ def held(terms: LicenseInfo | None, now: datetime, renewal_url: str | None) -> s
     return said
 
 
-def grace(cause: UsherError | None, until: datetime | None, now: datetime, environment: Mapping[str, str]) -> str:
+def grace(
+    cause: UsherError | None,
+    until: datetime | None,
+    now: datetime,
+    environment: Mapping[str, str],
+    *,
+    must_stay_open: bool,
+) -> str:
     """Why the server has not confirmed the seat, and until when the signed grace lasts."""
-    left = "CODITECT keeps trying." if until is None else f"You can continue to work until {moment(until, now)}."
+    condition = IF_OPEN if must_stay_open else ""
+    left = (
+        "CODITECT keeps trying."
+        if until is None
+        else f"You can continue to work until {moment(until, now)}{condition}."
+    )
     if isinstance(cause, SeatLimitReached):
         return f"Another device has your seat. {left} Close CODITECT there to get the seat back."
     if isinstance(cause, UserRequired):
@@ -93,14 +106,24 @@ def not_accepted(error: UsherError, environment: Mapping[str, str]) -> str:
         # Without `retry_after`: a seat is only free after that time if its holder has crashed.
         seats = "the only one is" if error.limit == 1 else f"all {error.limit} are"
         said = f"{seats} in use. Close CODITECT on another device."
-    if said.startswith("jwt_token:"):
-        name = license_settings.source(environment, license_settings.TOKEN) or "The user token"
-        said = f"{name} is not a complete token. Correct it, or remove it."
+    if is_about_token_text(error):
+        said = incomplete_token(environment)
     if isinstance(error, LicenseExpired):
         said += " Your key works again after the renewal."
         if not error.renewal_url:
             said += f" Or buy a new license at {shop_url(environment)} and run `coditect activate`."
     return f"No license seat: {said}"
+
+
+def is_about_token_text(error: UsherError) -> bool:
+    """Whether the server could not read the user token. Its message names the member of the request."""
+    return error.message.startswith("jwt_token:")
+
+
+def incomplete_token(environment: Mapping[str, str]) -> str:
+    """The variable whose text is not a JWT."""
+    name = license_settings.source(environment, license_settings.TOKEN) or "The user token"
+    return f"{name} is not a complete token. Correct it, or remove it."
 
 
 def _token_advice(error: UserRequired, environment: Mapping[str, str]) -> str:

@@ -107,3 +107,9 @@ def test_the_client_names_the_fingerprint_of_its_seat(usher: FakeUsher, monkeypa
     (session,) = usher.sessions
     seat.release()
     assert session.hardware_id == named
+
+
+def test_the_client_names_the_variable_of_an_incomplete_token(usher: FakeUsher, project: Path) -> None:
+    usher.refuse("INVALID_REQUEST", "acquire", detail="jwt_token: expected a signed JWT")
+    with Terminal(project, variables(usher) | {"CODITECT_JWT_TOKEN": "eyJhbGci..."}, "-c", DRAFTED) as user:
+        assert "CODITECT_JWT_TOKEN is not a complete token" in user.see("Failed to acquire license")

@@ -119,3 +119,13 @@ def test_every_refusal_blocks_the_start(usher: FakeUsher, project: Path, code: s
     surface = Recorder()
     assert ProjectOrchestrator(project, surface=surface).run() == 1
     assert "`coditect export`" in str(surface.notices)
+
+
+def test_a_renewal_page_that_the_server_gives_later_is_used(usher: FakeUsher) -> None:
+    usher.plan.license_expires_at = usher.now() + 5 * 86_400
+    seat = asked()
+    with patch("orchestration.renewal.page", return_value="https://acme.example/portal"):
+        seat.ask_again()
+    said = seat.sentence()
+    seat.release()
+    assert said.endswith("Renew it at https://acme.example/portal")

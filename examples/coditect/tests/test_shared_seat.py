@@ -55,3 +55,20 @@ def test_no_worker_takes_back_a_seat_that_a_person_ended(monkeypatch: pytest.Mon
         eventually(lambda: len(turns) >= 2)
         second.end()
         assert len([request for request in usher.requests if request.path.endswith("acquire")]) == 1
+
+
+def test_a_request_through_any_worker_ends_the_pause_after_a_refusal(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(shared_seat, "RETRY_SECONDS", 3_600.0)
+    with FakeUsher() as usher:
+        for name, value in usher.environment.items():
+            monkeypatch.setenv(name, value)
+        usher.refuse("LICENSE_SUSPENDED", "acquire")
+        seat = shared_seat.SharedSeat(os.environ)
+        seat.begin()
+        try:
+            eventually(lambda: seat.standing()[1].startswith("No license seat"))
+            usher.allow()
+            shared_seat.SharedSeat(os.environ).allow_request()
+            eventually(lambda: seat.standing()[0])
+        finally:
+            seat.end()
