@@ -8,6 +8,7 @@ from pathlib import Path
 
 from . import export
 from .places import sessions_folder
+from .session_list import titles
 from .state_manager import StateManager, read
 from .terminal.ink import plain
 
@@ -17,8 +18,8 @@ def list_sessions(project: Path) -> int:
     files = _files(project)
     if not files:
         sys.stderr.write(f"{project} has no sessions. For another project, run `coditect -C FOLDER sessions`.\n")
-    for session in map(read, files):
-        sys.stdout.write(f"{session.id}  {plain(session.title)}\n")
+    for name, title in titles(files).items():
+        sys.stdout.write(f"{name}  {plain(title)}\n")
     return 0
 
 

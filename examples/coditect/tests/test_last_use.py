@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 
+import pytest
 from usher_client.testing import FakeUsher
 
 from llm_abstractions.conversation import UserTurn
 from orchestration.places import sessions_folder
+from orchestration.saved_work import list_sessions
 from orchestration.state_manager import Journal, Session, StateManager
 from stand_ins import Reply, StandIn
 
@@ -59,3 +62,15 @@ def test_a_whole_name_wins_over_a_longer_one_that_was_used_later(tmp_path: Path)
     assert found is not None
     found.close()
     assert found.session.id == "talk"
+
+
+def test_the_list_distinguishes_sessions_with_one_title(project: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    for name, used_at in (("20200101-000000-aaaa", 1_000), ("20200101-000000-aaaa-other", 2_000)):
+        journal = Journal(Session(name, sessions_folder(os.environ, project) / f"{name}.jsonl"))
+        journal.turn(UserTurn("Topic"))
+        journal.close()
+        os.utime(journal.session.file, (used_at, used_at))
+    list_sessions(project)
+    other, own = capsys.readouterr().out.splitlines()
+    assert re.search(r"\d\d:\d\d, from another computer\) Topic$", other)
+    assert re.search(r"\d\d:\d\d\) Topic$", own)
