@@ -16,7 +16,7 @@ from ..plural import counted
 from ..seat_keeper import SeatKeeper
 from ..state_manager import StateManager
 from ..tiers import Feature, refusal
-from .versions import project_folder
+from .identity import Identity, identify
 
 if TYPE_CHECKING:
     from .exchange import Exchange
@@ -37,6 +37,11 @@ class Sync:
         self._news: deque[str] = deque()
         self._told: set[str] = set()
 
+    @property
+    def identity(self) -> Identity:
+        """The project's name on the server."""
+        return identify(self._project, self._state.folder)
+
     def begin(self) -> None:
         """Send and receive in the background, unless that is running. Never waits."""
         if self._on and not (self._worker is not None and self._worker.is_alive()):
@@ -45,10 +50,14 @@ class Sync:
             self._worker.start()
 
     def refresh(self) -> None:
-        """As `begin`, and wait briefly for the result."""
+        """As `begin`, and wait briefly for the result. `news` says if it has not come."""
         self.begin()
         if self._worker is not None:
             self._worker.join(WAIT_SECONDS)
+            if self._worker.is_alive():
+                self._news.append(
+                    "Sync has not finished, so this may not be the newest. Another computer may have more."
+                )
 
     def now(self) -> str | None:
         """Send and receive, and wait for the end. Returns a summary; after None, `news` has the reason."""
@@ -58,10 +67,10 @@ class Sync:
         if not self._on:
             self._tell("Sync is off. Set CODITECT_SYNC_URL to a WebDAV folder to turn it on.")
             return None
-        done = self._exchange()
+        done = self._exchange(has_summary=True)
         if done is None or not done.complete:
             return None
-        return f"Sent {counted(done.sent, 'session')}, received {done.received}."
+        return f"Sent {counted(done.sent, 'session')}, received {done.received}. {self.identity.sentence}"
 
     def end(self, file: Path) -> None:
         """Send the session that has ended, and wait briefly. What is not sent by then is sent at the next start."""
@@ -90,7 +99,7 @@ class Sync:
             self._told.add(line)
             self._news.append(line)
 
-    def _exchange(self, only: Path | None = None) -> Exchange | None:
+    def _exchange(self, only: Path | None = None, *, has_summary: bool = False) -> Exchange | None:
         self._seat.wait(_SEAT_SECONDS)
         if not self._seat.entitled:
             self._tell("Sync needs a license seat. `coditect doctor` shows why there is none.")
@@ -102,12 +111,15 @@ class Sync:
         from .exchange import Exchange
         from .webdav import Folder, SyncError
 
+        identity = self.identity
         try:
-            with contextlib.closing(Folder(self._environment, project_folder(self._project))) as folder:
+            with contextlib.closing(Folder(self._environment, identity.folder)) as folder:
                 exchange = Exchange(folder, self._project, self._state, self._tell)
                 if only is None:
                     with self._receiving():
                         exchange.receive()
+                    if exchange.received and identity.is_guess and not has_summary:
+                        self._tell(f"Received {counted(exchange.received, 'session')}. {identity.sentence}")
                 for file in self._state.sessions() if only is None else [only]:
                     exchange.send(file)
                 return exchange

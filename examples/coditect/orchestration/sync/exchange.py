@@ -108,8 +108,8 @@ class Exchange:
             held = mark(file)
         except InUse:
             self._skip(
-                f"The session {file.stem} was continued on another computer, but is open here. "
-                "Close it and start again to get the newer part. If you continue here, both versions are kept."
+                f"The session {file.stem} {versions.OPEN_HERE}. "
+                "Close it and run `coditect sync` to get the newer part. If you continue here, both versions are kept."
             )
             return
         try:
