@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import base64
+import contextlib
+import json
 import platform
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
@@ -11,13 +14,17 @@ import usher_client
 
 from . import last_refusal, license_settings, log, product, seat_words, settings
 from .library import Library
+from .places import sessions_folder
 from .plural import counted
 from .seat_keeper import SeatKeeper
+from .sync.identity import identify
 
 MOST_PROBLEMS = 12
 
 
-def report(environment: Mapping[str, str], library: Library, license_lines: Iterable[str]) -> Iterator[str]:
+def report(
+    environment: Mapping[str, str], library: Library, license_lines: Iterable[str], sync_lines: Iterable[str] = ()
+) -> Iterator[str]:
     """The whole report, line by line as it is found."""
     yield f"CODITECT {product.version()}, Python {platform.python_version()}, {platform.system()} {platform.machine()}"
     files = [str(path) for path in settings.env_files(environment) if path.is_file()]
@@ -25,6 +32,7 @@ def report(environment: Mapping[str, str], library: Library, license_lines: Iter
     yield f"Log: {log.log_file(environment)}"
     yield ""
     yield from license_lines
+    yield from sync_lines
     yield ""
     yield from _providers(environment)
     yield ""
@@ -44,7 +52,8 @@ def license_report(seat: SeatKeeper) -> Iterator[str]:
         ends = "has no end" if license.expires_at is None else f"ends on {license.expires_at.astimezone():%d %B %Y}"
         yield f"  License {license.id} of plan {license.plan_name or license.plan}; it {ends}."
     if held.offline_until is not None and held.offline_until > datetime.now(UTC):
-        yield f"  Without a network it works until {held.offline_until.astimezone():%d %B, %H:%M}."
+        condition = seat_words.IF_OPEN if seat.must_stay_open else ""
+        yield f"  Without a network it works until {held.offline_until.astimezone():%d %B, %H:%M}{condition}."
     if held.entitlements:
         named = (name if value is True else f"{name} = {value}" for name, value in held.entitlements.items())
         yield f"  Included: {', '.join(named)}"
@@ -74,9 +83,59 @@ class LicenseCheck:
             if name := license_settings.source(environment, group):
                 where = "a settings file" if settings.is_from_file(environment, name) else "the environment"
                 yield f"  The {what} is {name} in {where}."
-        found = diagnosis(environment)
+        found = usher_client.Diagnosis([*diagnosis(environment).findings, *_user_token(environment)])
         self.passed = found.ok
         yield from (f"  {line}" for line in str(found).splitlines())
+
+
+class SyncCheck:
+    """The lines about sync, if it is on. It only reads the server's folder. After them, `passed` has the result."""
+
+    def __init__(self, environment: Mapping[str, str], project: Path) -> None:
+        self._environment, self._project = environment, project
+        self.passed = True
+
+    def __iter__(self) -> Iterator[str]:
+        if not self._environment.get("CODITECT_SYNC_URL"):
+            return
+        from .sync.webdav import Folder, SyncError
+
+        identity = identify(self._project, sessions_folder(self._environment, self._project))
+        yield ""
+        yield f"Sync: {identity.sentence}"
+        try:
+            with contextlib.closing(Folder(self._environment, identity.folder)) as folder:
+                exists = folder.files() is not None
+        except SyncError as error:
+            self.passed = False
+            yield f"  [fail] {error}"
+            return
+        if exists:
+            yield "  [ok  ] The sync server lists this project's folder."
+        else:
+            yield "  [warn] The sync server has no folder for this project yet. `coditect sync` sends its sessions."
+
+
+def _user_token(environment: Mapping[str, str]) -> Iterator[usher_client.Finding]:
+    """What the token's text says. Only a request for a seat shows whether the plan needs it and accepts it."""
+    token = license_settings.value(environment, license_settings.TOKEN)
+    if not token:
+        return
+    parts = token.split(".")
+    if len(parts) != 3 or not all(parts):
+        yield usher_client.Finding("user token", "fail", seat_words.incomplete_token(environment))
+        return
+    name = license_settings.source(environment, license_settings.TOKEN)
+    try:
+        ends = datetime.fromtimestamp(json.loads(base64.urlsafe_b64decode(f"{parts[1]}=="))["exp"], UTC).astimezone()
+    except (ValueError, KeyError, TypeError, OverflowError, OSError):
+        yield usher_client.Finding("user token", "warn", f"the expiry of {name} cannot be read")
+        return
+    if ends > datetime.now(UTC):
+        yield usher_client.Finding("user token", "ok", f"{name} expires on {ends:%d %B %Y, %H:%M}")
+        return
+    remedy = "If your license counts people, a start fails until you run `coditect login` or put a new token there."
+    yield usher_client.Finding("user token", "warn", f"{name} expired on {ends:%d %B %Y, %H:%M}", remedy)
 
 
 def diagnosis(environment: Mapping[str, str]) -> usher_client.Diagnosis:
