@@ -57,16 +57,23 @@ def parser() -> argparse.ArgumentParser:
     made.add_argument(
         "--allow-changes", action="store_true", help="with -p: let the model change files and run commands"
     )
-    made.add_argument("--wait", type=float, metavar="SECONDS", help="with -p: how long to wait for a free seat")
+    made.add_argument(
+        "--wait",
+        type=float,
+        metavar="SECONDS",
+        help="with -p: how long to wait for a free seat, or for a license server that cannot be reached; 0 tries once "
+        "[default: the time that the server names, or else 60]",
+    )
     commands = made.add_subparsers(dest="command", metavar="COMMAND")
-    commands.add_parser("doctor", help="check the license, the model providers and the agents' files")
+    commands.add_parser("doctor", help="check the license, sync, the model providers and the agents' files")
     keys = commands.add_parser("activate", help="enter a license key")
     keys.add_argument("key", nargs="?", default="")
     keys.add_argument("--url", default="", help="the license server")
     keys.add_argument("--root", default="", help="the vendor's root file, if the package contains none")
     commands.add_parser("login", help="sign in through the browser, for licenses that count people")
     commands.add_parser("sessions", help="list the project's sessions; needs no license")
-    commands.add_parser("sync", help="send and receive the project's sessions now")
+    sync = commands.add_parser("sync", help="send and receive the project's sessions now")
+    sync.add_argument("--name", help="from now on, share sessions with the folders of this name; '' for the default")
     export = commands.add_parser("export", help="print a session, or write it to a file; needs no license")
     export.add_argument("session", nargs="?", default="", help="its name, or the beginning [default: the latest]")
     export.add_argument("-o", "--output", type=Path, metavar="FILE", help="Markdown, or JSON Lines for NAME.jsonl")
@@ -144,6 +151,7 @@ def _work(given: argparse.Namespace, seat: SeatKeeper) -> int:
     from .one_answer import answer
     from .orchestrator import ProjectOrchestrator
     from .plain import PlainSurface
+    from .sync.identity import choose
 
     exit_on_sigterm()
     if hasattr(signal, "SIGHUP"):
@@ -154,12 +162,16 @@ def _work(given: argparse.Namespace, seat: SeatKeeper) -> int:
         given.project, surface=surface, seat=seat, model=given.model, budget=given.budget
     )
     if given.command == "sync":
+        if given.name is not None:
+            choose(orchestrator.state.folder, given.name)
         summary = orchestrator.sync.now()
         orchestrator.close()
         if summary is not None:
             sys.stdout.write(f"{summary}\n")
         return 1 if summary is None else 0
     if given.resume:
+        # Sync needs the seat, and the start waits for that anyway. So this wait does not use up the time for sync.
+        seat.wait_for_answer(surface.notice)
         orchestrator.sync.refresh()
         orchestrator.resume()
     if given.print is not None:
@@ -176,14 +188,14 @@ def _with_input(text: str) -> str:
 
 
 def _doctor(project: Path) -> int:
-    from .doctor import LicenseCheck, report
+    from .doctor import LicenseCheck, SyncCheck, report
     from .library import Library
     from .terminal.ink import fitted
 
-    check = LicenseCheck(os.environ)
-    for line in report(os.environ, Library(project.resolve(), os.environ), check):
+    check, sync = LicenseCheck(os.environ), SyncCheck(os.environ, project)
+    for line in report(os.environ, Library(project.resolve(), os.environ), check, sync):
         sys.stdout.write(f"{fitted(line)}\n")
-    return 0 if check.passed else 1
+    return 0 if check.passed and sync.passed else 1
 
 
 def _login() -> int:

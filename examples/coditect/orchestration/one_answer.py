@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import time
 
+from usher_client import Refused
+
 from llm_abstractions.errors import ProviderError
 
 from .command_router import UnknownCommand
@@ -27,6 +29,8 @@ def answer(orchestrator: ProjectOrchestrator, surface: PlainSurface, text: str, 
     if warning := seat.warning():
         surface.notice(warning)
     orchestrator.sync.begin()
+    for line in orchestrator.sync.news():
+        surface.notice(line)
     try:
         if text.startswith("/"):
             orchestrator.command(text)
@@ -51,7 +55,7 @@ def _without_seat(seat: SeatKeeper) -> int:
 
 
 def _seated(seat: SeatKeeper, surface: PlainSurface, wait: float | None) -> bool:
-    """Wait for a seat: for the time that the caller gave, or else that the server reports."""
+    """Wait for a seat or the server: for the time that the caller gave, or else that the server reports."""
     begun, told = time.monotonic(), False
     seat.wait(60)
     while not seat.entitled:
@@ -63,7 +67,10 @@ def _seated(seat: SeatKeeper, surface: PlainSurface, wait: float | None) -> bool
         if left <= 0:
             return False
         if not told:
-            surface.notice(f"{error.message} Waiting for up to {left:.0f} s.")
+            what = "a seat" if isinstance(error, Refused) else "the license server"
+            surface.notice(
+                f"{error.message} Waiting for up to {left:.0f} s for {what}. `--wait SECONDS` sets this time."
+            )
         told = True
         time.sleep(min(left, POLL_SECONDS))
         seat.ask_again()

@@ -8,13 +8,19 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import usher_client
 from usher_client.testing import FakeUsher, eventually
 
 from api.shared_seat import SharedSeat
-from orchestration.doctor import license_report
+from orchestration import one_answer, seat_keeper, settings
+from orchestration.doctor import LicenseCheck, license_report
+from orchestration.orchestrator import ProjectOrchestrator
+from orchestration.plain import PlainSurface
 from orchestration.seat_keeper import NoSeat, SeatKeeper
+from orchestration.terminal.session import TerminalSession
 from stand_ins import Reply, StandIn
 
+from .conftest import Make
 from .terminal import run
 from .tokens import EXPIRED, user_token
 from .users import sign_in
@@ -60,6 +66,7 @@ def test_a_grace_names_its_cause_and_its_end(
     eventually(lambda: any(said))
     for text in (next(filter(None, said)), next(license_report(seat))):
         assert re.match(rf"{sentence}\. You can continue to work {UNTIL}", text)
+    assert "\n".join(license_report(seat)).count("if CODITECT stays open") == 2
     assert re.match(f"{badge}, licensed {UNTIL}", seat.badge())
 
 
@@ -147,3 +154,92 @@ def test_a_refused_token_is_named_with_a_remedy_that_works(
             monkeypatch.delenv("CODITECT_JWT_TOKEN")
         seat.require()
         seat.release()
+
+
+def test_an_outage_after_a_refusal_promises_no_offline_start(usher: FakeUsher, seat: SeatKeeper) -> None:
+    said: list[str] = []
+    seat.report_to(said.append)
+    end_session(usher, "SEAT_LIMIT_REACHED")
+    eventually(lambda: any(said))
+    with usher.cut_off():
+        eventually(lambda: seat.sentence().startswith("Offline"))
+        assert "if CODITECT stays open" in seat.sentence()
+
+
+def test_a_new_token_in_the_settings_is_used_at_the_next_request(usher: FakeUsher, seat: SeatKeeper) -> None:
+    end_session(usher, "TOKEN_INVALID")
+    eventually(lambda: seat.warning().startswith("Your sign-in has ended"))
+    token = user_token(4_000_000_000)
+    settings.keep(os.environ, {"CODITECT_JWT_TOKEN": token})
+    old = seat.seat
+    usher.allow()
+    try:
+        seat.require()
+    finally:
+        settings.unload(os.environ)
+    assert (seat.seat is not old, seat.warning()) == (True, "")
+
+
+@pytest.mark.parametrize(
+    ("token", "says", "passes"),
+    [
+        (EXPIRED, r"\[warn\] user token: CODITECT_JWT_TOKEN expired on 1. November 2023", True),
+        (user_token(4_000_000_000), r"\[ok  \] user token: CODITECT_JWT_TOKEN expires on .* 2096", True),
+        ("eyJhbGci...", r"\[fail\] user token: CODITECT_JWT_TOKEN is not a complete token", False),
+    ],
+    ids=["expired", "current", "incomplete"],
+)
+@pytest.mark.usefixtures("usher")
+def test_the_doctor_checks_the_user_token(monkeypatch: pytest.MonkeyPatch, token: str, says: str, passes: bool) -> None:
+    monkeypatch.setenv("CODITECT_JWT_TOKEN", token)
+    check = LicenseCheck(os.environ)
+    assert re.search(says, "\n".join(check))
+    assert check.passed is passes
+
+
+def test_a_question_without_a_seat_gets_one_line_and_can_be_sent_later(
+    usher: FakeUsher, make: Make, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with StandIn([Reply("Done.")]) as model:
+        app = make(model)
+        app.seat.require()
+        terminal = TerminalSession(app)
+        lines = iter(["One", "/retry", "/license", "/retry", "/exit"])
+
+        def typed(*_: object) -> str:
+            if (line := next(lines)) == "One":
+                usher.revoke_sessions()
+                eventually(lambda: not app.seat.entitled)
+            return line
+
+        monkeypatch.setattr(terminal._prompt, "prompt", typed)
+        terminal.run()
+        said = " ".join(capsys.readouterr().out.split())
+        # Once for the question, and once for the first /retry.
+        assert said.count("seat was lost") == said.count("Your question was not sent. /retry sends it.") == 2
+        assert "One" in str(model.questions)
+
+
+def test_a_script_says_how_to_shorten_the_wait_for_the_server(
+    usher: FakeUsher, project: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(seat_keeper, "ACQUIRE_SECONDS", 0.1)
+    app = ProjectOrchestrator(project)
+    with usher.cut_off():
+        app.seat.begin()
+        app.seat.wait(30)
+        assert one_answer.answer(app, PlainSurface(), "Hi", wait=0.2) == one_answer.NO_SEAT
+    assert "for the license server. `--wait SECONDS`" in capsys.readouterr().err
+
+
+def test_an_upgrade_keeps_the_token_that_was_stored_without_a_product(
+    usher: FakeUsher, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delenv("USHER_FINGERPRINT")
+    with usher_client.seat():
+        pass
+    upgraded = SeatKeeper(os.environ)
+    with usher.cut_off():
+        upgraded.require()
+        assert upgraded.warning().startswith("Offline")
+        upgraded.release()

@@ -19,6 +19,8 @@ from orchestration.seat_keeper import SeatKeeper
 from orchestration.state_manager import StateManager, read
 from orchestration.sync import versions, webdav
 from orchestration.sync.background import Sync
+from orchestration.sync.identity import identify
+from orchestration.terminal.session import TerminalSession
 from stand_ins import Reply, StandIn
 
 from .conftest import Make
@@ -49,9 +51,15 @@ def seat(monkeypatch: pytest.MonkeyPatch, usher: FakeUsher) -> Iterator[SeatKeep
     held.release()
 
 
+def clone(folder: Path, origin: str) -> Path:
+    (folder / ".git").mkdir(parents=True)
+    (folder / ".git/config").write_text(f'[core]\n[remote "origin"]\n\turl = {origin}\n')
+    return folder
+
+
 class Computer:
     def __init__(self, home: Path, environment: dict[str, str], seat: SeatKeeper) -> None:
-        self.project = home / "app"
+        self.project = clone(home / "app", "git@git.example:ada/app.git")
         self.state = StateManager(home / "sessions")
         self.environment = environment
         self._seat = seat
@@ -176,7 +184,9 @@ def test_start_and_exit_do_not_wait_for_a_hanging_server(
 
         threading.Thread(target=start_and_exit, daemon=True).start()
         eventually(ended.is_set)
-        assert sync.news() == ["This session is saved here, and is sent at the next start."]
+        unfinished, unsent = sync.news()
+        assert unfinished.startswith("Sync has not finished")
+        assert unsent == "This session is saved here, and is sent at the next start."
     laptop.sync()
     desktop.sync()
     assert desktop.talks() == {name: ["One"]}
@@ -268,15 +278,77 @@ def test_sync_is_off_by_default(project: Path, seat: SeatKeeper) -> None:
     assert "Set CODITECT_SYNC_URL" in sync.news()[0]
 
 
+def folder_on_server(project: Path) -> str:
+    return identify(project, project / "no-sessions").folder
+
+
 def test_clones_share_sessions_and_other_projects_of_the_same_name_do_not(tmp_path: Path) -> None:
     def folder_of(path: str, origin: str) -> str:
-        (tmp_path / path / ".git").mkdir(parents=True)
-        (tmp_path / path / ".git/config").write_text(f'[core]\n[remote "origin"]\n\turl = {origin}\n')
-        return versions.project_folder(tmp_path / path)
+        return folder_on_server(clone(tmp_path / path, origin))
 
     first = folder_of("a/app", "git@git.example:ada/app.git")
     assert first == folder_of("b/clone", "https://ada:secret@git.example/ada/app")
     assert first != folder_of("c/app", "git@git.example:ben/app.git")
+    assert first == folder_of("d/app", "ssh://git@Git.Example:2222/ada/app.git/")
+    assert first != folder_of("e/app", "git@other.example:ada/app.git")
+    assert folder_of("f", "git@git.example:acme/shop/app") != folder_of("g", "git@git.example:globex/shop/app")
+
+
+def test_a_folder_belongs_to_the_enclosing_repository(tmp_path: Path) -> None:
+    shop, bank = clone(tmp_path / "shop", "git@g.example:acme/shop"), clone(tmp_path / "bank", "git@g.example:x/bank")
+    assert len({folder_on_server(one) for one in (shop, shop / "backend", bank / "backend")}) == 3
+    (shop / ".git/worktrees/fix").mkdir(parents=True)
+    (shop / ".git/worktrees/fix/commondir").write_text("../..\n")
+    (tmp_path / "fix").mkdir()
+    (tmp_path / "fix/.git").write_text(f"gitdir: {shop}/.git/worktrees/fix\n")
+    assert folder_on_server(tmp_path / "fix/backend") == folder_on_server(shop / "backend")
+    (shop / "module").mkdir()
+    (shop / "module/.git").write_text("gitdir: ../../bank/.git\n")
+    assert folder_on_server(shop / "module") == folder_on_server(bank)
+
+
+def test_without_an_origin_the_user_sees_and_chooses_the_name(
+    laptop: Computer, desktop: Computer, store: Store, usher: FakeUsher, seat: SeatKeeper, tmp_path: Path
+) -> None:
+    laptop.project, desktop.project = tmp_path / "a/notes", tmp_path / "b/notes"
+    laptop.say("One")
+    laptop.sync()
+    sync = Sync(desktop.environment, desktop.project, desktop.state, seat)
+    sync.begin()
+    eventually(lambda: "coditect sync --name" in str(sync.news()))
+    desktop.project.mkdir(parents=True)
+    done = run(desktop.project, {**usher.environment, **store.environment}, "sync", "--name", "diary")
+    assert done.stdout == "Sent 0 sessions, received 0. The project is 'diary'.\n"
+    assert identify(desktop.project, sessions_folder(os.environ, desktop.project)).name == "diary"
+
+
+def test_the_doctor_checks_the_sync_server(store: Store, usher: FakeUsher, project: Path) -> None:
+    done = run(project, {**usher.environment, **store.environment, "CODITECT_SYNC_PASSWORD": "wrong"}, "doctor")
+    assert (done.returncode, "refuses access" in done.stdout) == (1, True)
+
+
+def test_a_question_is_held_back_if_another_computer_has_continued(
+    make: Make, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    with StandIn([Reply("Done.")]) as model:
+        app = make(model)
+        terminal = TerminalSession(app)
+        news = [["The session 1 was continued on another computer, but is open here."]] * 2
+        monkeypatch.setattr(app.sync, "news", lambda: news.pop() if news else [])
+        terminal._work("/compact")
+        assert "Nothing was sent" in capsys.readouterr().out
+        terminal._work("One")
+        assert (model.questions, "was continued" in capsys.readouterr().out) == ([], True)
+        terminal._work("/retry")
+        assert "One" in str(model.questions)
+
+
+def test_continue_waits_for_the_seat_before_it_waits_for_sync(project: Path) -> None:
+    with FakeUsher() as usher, StandIn([Reply("Done.")]) as model, socket.create_server(("127.0.0.1", 0)) as hanging:
+        usher.latency_seconds = 1.2
+        address = {"CODITECT_SYNC_URL": f"http://127.0.0.1:{hanging.getsockname()[1]}"}
+        said = run(project, {**model.environment("claude"), **usher.environment, **address}, "-c", "-p", "Hi").stderr
+    assert said.index("Waiting for the license server") < said.index("Sync has not finished")
 
 
 def test_sync_follows_the_plan_while_the_program_runs(

@@ -10,7 +10,7 @@ from llm_abstractions.errors import ProviderError
 
 from .. import export, money
 from ..in_use import InUse
-from ..state_manager import read
+from ..session_list import titles
 from .ink import plain, wrapped
 from .recap import is_answered, recap
 
@@ -29,6 +29,8 @@ class Builtins:
         self._orchestrator, self._say = orchestrator, say
         self.crashed = ""
         """The session that the crash notice named. `/resume` continues it, even if sync brings a later one."""
+        self.unsent: Callable[[], None] | None = None
+        """Sends the last question, if that is not in the session. `/retry` calls it."""
 
     def table(self) -> dict[str, str]:
         """The names with their help."""
@@ -131,7 +133,7 @@ class Builtins:
         """List earlier sessions of this project."""
         self._orchestrator.sync.refresh()
         files = self._orchestrator.state.sessions()[:15]
-        self._rows({session.id: plain(session.title) for session in map(read, files)} or {"": "No earlier sessions."})
+        self._rows({name: plain(title) for name, title in titles(files).items()} or {"": "No earlier sessions."})
 
     def resume(self, rest: str) -> None:
         """Continue the last session, or the one with this name."""
@@ -147,6 +149,7 @@ class Builtins:
         if found is None:
             self._say("There is no such session. /sessions lists them.")
             return
+        self.unsent = None
         self._say(recap(found.session))
 
     def sync(self, rest: str) -> None:  # noqa: ARG002
@@ -196,16 +199,19 @@ class Builtins:
             self._say(str(error))
 
     def doctor(self, rest: str) -> None:  # noqa: ARG002
-        """Check the license, the model providers and the agents' files."""
-        from ..doctor import LicenseCheck, report
+        """Check the license, sync, the model providers and the agents' files."""
+        from ..doctor import LicenseCheck, SyncCheck, report
 
         check = LicenseCheck(self._orchestrator.environment, self._orchestrator.seat)
-        for line in report(self._orchestrator.environment, self._orchestrator.library, check):
+        sync = SyncCheck(self._orchestrator.environment, self._orchestrator.project)
+        for line in report(self._orchestrator.environment, self._orchestrator.library, check, sync):
             self._say(wrapped(line))
 
     def retry(self, rest: str) -> None:  # noqa: ARG002
-        """Ask again, after an answer was cut off or stopped."""
-        if self._has_conversation():
+        """Ask again, after an answer was cut off or stopped, or a question was not sent."""
+        if self.unsent is not None:
+            self.unsent()
+        elif self._has_conversation():
             if is_answered(self._orchestrator.journal.session):
                 self._say("The last answer is complete. Say what should be different.")
             else:
@@ -221,6 +227,7 @@ class Builtins:
     def clear(self, rest: str) -> None:  # noqa: ARG002
         """Start a new conversation."""
         self._orchestrator.journal.forget()
+        self.unsent = None
         self._say("A new conversation.")
 
     def _has_conversation(self) -> bool:

@@ -28,6 +28,7 @@ from ..loop import OverBudget
 from ..places import private_folder, state_home
 from ..seat_keeper import NoSeat
 from ..state_manager import read
+from ..sync.versions import OPEN_HERE
 from .builtins import ENDS, Builtins
 from .completion import Completions
 from .ink import Ink, wrapped
@@ -38,6 +39,7 @@ if TYPE_CHECKING:
     from ..orchestrator import ProjectOrchestrator
 
 _WAY_ON = "You can still read, search, export and change settings. /license requests a new one."
+_NOT_SENT = "Your question was not sent. /retry sends it."
 
 
 class _Interrupted(Exception):
@@ -51,6 +53,7 @@ class TerminalSession:
         self._orchestrator = orchestrator
         self._ink = Ink()
         self._news: deque[str] = deque()
+        self._seat_news: deque[str] = deque()
         self._model = "looking for a model…"
         self._painter = Painter(_one_key)
         orchestrator.surface = self._painter
@@ -76,6 +79,7 @@ class TerminalSession:
         self._orchestrator.sync.begin()
         threading.Thread(target=self._prepare, name="prepare", daemon=True).start()
         while True:
+            self._news.extend(self._seat_news.popleft() for _ in range(len(self._seat_news)))
             self._news.extend(self._orchestrator.sync.news())
             while self._news:
                 self._say(self._ink(wrapped(self._news.popleft()), "yellow"))
@@ -123,7 +127,9 @@ class TerminalSession:
         try:
             if line.startswith("/"):
                 name, _, rest = line[1:].partition(" ")
-                if not self._builtins.run(name, rest):
+                if name in ("retry", "compact") and self._show_sync_news():
+                    self._painter.notice(f"Nothing was sent. Type /{name} again to continue here.")
+                elif not self._builtins.run(name, rest):
                     self._ask(lambda: self._orchestrator.command(line))
             elif line.startswith("!"):
                 if command := line[1:].strip():
@@ -132,15 +138,38 @@ class TerminalSession:
                 self._ask(lambda: self._spoken(line))
         except KeyboardInterrupt:
             self._painter.notice("Stopped.")
-        except (NoSeat, ProviderError, UnknownCommand, OverBudget) as error:
+        except NoSeat as error:
+            self._seat_news.clear()  # The error describes the present state.
+            self._painter.notice(str(error))
+        except (ProviderError, UnknownCommand, OverBudget) as error:
             self._painter.notice(str(error))
         except OSError as error:  # Such as a full disk. What is on the screen can still be copied.
             self._painter.notice(f"{error.filename or 'The session'} cannot be written: {error.strerror}.")
         self._painter.finish(self._orchestrator.journal.session.dollars)
 
     def _ask(self, request: Callable[[], str]) -> None:
+        """Send a question, or keep it for /retry."""
+        self._builtins.unsent = lambda: self._ask(request)
+        if self._show_sync_news():
+            self._painter.notice(_NOT_SENT)
+            return
+        again, self._builtins.unsent = self._builtins.unsent, None
+        turns = len(self._orchestrator.journal.session.turns)
         self._painter.wait()
-        request()
+        try:
+            request()
+        except NoSeat as error:
+            if len(self._orchestrator.journal.session.turns) > turns:
+                raise
+            self._builtins.unsent = again
+            raise NoSeat(f"{error} {_NOT_SENT}") from None
+
+    def _show_sync_news(self) -> bool:
+        """Show what sync has reported since the prompt; whether another computer has continued an open session."""
+        news = self._orchestrator.sync.news()
+        for line in news:
+            self._painter.notice(line)
+        return any(OPEN_HERE in line for line in news)
 
     def _spoken(self, line: str) -> str:
         """`@agent text` asks that agent."""
@@ -153,7 +182,7 @@ class TerminalSession:
     def _changed(self, sentence: str) -> None:
         """On a thread of the SDK: keep the line for the next prompt, and redraw the one below it."""
         if sentence:
-            self._news.append(sentence)
+            self._seat_news.append(sentence)
         self._redraw()
 
     def _redraw(self) -> None:
