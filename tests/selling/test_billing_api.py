@@ -34,7 +34,11 @@ def test_a_downgrade_names_its_losses_and_ends_no_session(vendor: Vendor, stripe
     sale = vendor.buy(price=vendor.yearly)
     assert [acquire(vendor.usher, sale.key, host) for host in ("ada", "bob")] == ["granted"] * 2
     losses = sale.post("billing/preview", {"seats": 1, "price": basic}).body["losses"]
-    assert (losses["seats_over"], losses["holders"], losses["entitlements"]) == (1, ["ada", "bob"], ["gpu", "projects"])
+    assert (losses["seats_over"], losses["holders"], losses["entitlements"]) == (
+        1,
+        ["ada", "bob"],
+        ["gpu", "projects", "rest_api"],
+    )
     sale.change(seats=1, price=basic)
     assert (sale.terms()["plan"]["code"], sale.terms()["seats"]["in_use"]) == ("free", 2)
     assert sale.outcome() == ("active", "SEAT_LIMIT_REACHED")

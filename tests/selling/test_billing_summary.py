@@ -133,6 +133,7 @@ def test_one_public_address_serves_mail_and_stripe(usher: OneNode, relay: Relay)
 
 
 def test_the_flags_of_earlier_releases_still_work(usher: OneNode) -> None:
+    usher.must("PATCH", "/plans/coditect:pro", {"offline_start": False})
     for flag, count in ("--ghosts-max", 3), ("--offline-apps-max", 4):
         assert re.search(f"offline apps +{count}", run(usher, "plan", "update", "coditect:pro", flag, count).stdout)
     for flag in "--feature", "--highlight":

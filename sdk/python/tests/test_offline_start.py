@@ -47,8 +47,8 @@ class Story:
             return Denied(SeatLimitReached("full"))
         self.seq, self.granted_at, self.used, self.last = self.seq + 1, self.machine.true, 0.0, "granted"
         iat = int(self.machine.true)
-        ends = {"exp": iat + 350, "gex": iat + (350 if self.off == "strict" else GRACE)}
-        return Granted(allowance(seq=self.seq, iat=iat, off=self.off, ost=self.starts_offline, **ends))
+        end = iat + (350 if self.off == "strict" else GRACE)
+        return Granted(allowance(seq=self.seq, iat=iat, off=self.off, ost=self.starts_offline, exp=iat + 350, gex=end))
 
     def run(self, amount: int) -> None:
         """Starts the program if none runs. The time is counted in small steps, because a grant can come in any."""
