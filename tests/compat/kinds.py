@@ -5,11 +5,11 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-import usher_client
 from selling.servers import Usher
 from selling.vendor import Vendor
-from usher_client.testing import hardware
 from usher_kit import Json
+
+from .computers import seat_of
 
 FAR = "2095-01-01T00:00:00Z"
 # Nothing in a sample may end while it is in use.
@@ -28,13 +28,6 @@ RULES = {
         {"effect": "reserve", "count": 2, "unit": "cores", "match": {"projects": ["release"]}},
     ],
 }
-
-
-def seat_of(computer: str, key: str, folder: Path, **options: object) -> usher_client.Seat:
-    """The seat of a computer of the sample, with its hardware and its state files."""
-    settings: Json = {"root": folder / "data/vendor-root.json", "state_dir": folder / computer, **options}
-    with hardware(f"system of {computer}", f"board of {computer}", f"adapter of {computer}"):
-        return usher_client.seat(key, hardware_id=f"the-{computer}", **settings)
 
 
 def add_plan(node: Usher, code: str, **terms: object) -> None:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from usher_kit import Addresses, Json, Node, until
 
-from .kinds import seat_of
+from .computers import seat_of
 from .releases import commits
 from .store import NO_STRIPE
 from .test_files import Then
