@@ -43,7 +43,7 @@ def application(dist: Path, tmp_path_factory: pytest.TempPathFactory) -> Applica
 def usher(dist: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The binary of the tarball."""
     folder = tmp_path_factory.mktemp("tarball")
-    sh(f"tar -xf *-linux-*.tar.gz --strip-components 1 -C '{folder}'", dist)
+    sh(f"tar -xf usher-[0-9]*-linux-*.tar.gz --strip-components 1 -C '{folder}'", dist)
     return folder / "bin/usher"
 
 

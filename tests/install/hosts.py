@@ -14,7 +14,7 @@ from shell import BASH, eventually, sh
 from usher_kit import podman
 
 HOME = "/home/alex"
-PACKAGES = "*.deb *-linux-*.tar.gz"
+PACKAGES = "*.deb usher-[0-9]*-linux-*.tar.gz"
 
 
 def debian_image(cache: Path) -> str:

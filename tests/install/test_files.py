@@ -35,7 +35,7 @@ def test_every_documented_file_is_signed(dist: Path, usher: Path, figures: dict[
     ids=["file", "checksum", "signer"],
 )
 def test_a_change_fails_the_verification(dist: Path, tmp_path: Path, change: str, message: str) -> None:
-    shutil.copytree(dist, tmp_path, dirs_exist_ok=True)
+    shutil.copytree(dist, tmp_path, ignore=shutil.ignore_patterns("usher-c-*", "bundle", "sdks"), dirs_exist_ok=True)
     sh(change, tmp_path)
     with pytest.raises(RuntimeError, match=message):
         sh(block("ssh-keygen"), tmp_path)
