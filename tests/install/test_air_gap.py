@@ -50,8 +50,10 @@ def fetch_grant(host: Host, usher: Path, vendor: Path) -> None:
 
 
 def refuses_a_changed_bundle(host: Host) -> None:
+    # The archive stays valid: the change is in the text of a license.
+    change = "sed -i 's/WITHOUT WARRANT/without warrant/' *.tar"
     with pytest.raises(RuntimeError, match="Nothing was installed"):
-        host.root(f"cp -r /dist /changed; cd /changed; sed -i 's/no telemetry/NO telemetry/' *.tar; {INSTALL}")
+        host.root(f"cp -r /dist /changed; cd /changed; {change}; {INSTALL}")
     host.root('test ! -e /usr/bin/usher; test -z "$(ls /opt)"')
 
 
