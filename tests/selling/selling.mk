@@ -17,7 +17,7 @@ postfix:
 	fi
 
 selling-check: selling-tools
-	$(VENV)/bin/mypy tests/selling tests/compat/record.py
+	$(VENV)/bin/mypy tests/selling tests/compat/kinds.py tests/compat/record.py
 
 selling-tools: $(VENV)/.selling
 $(VENV)/.selling: tests/selling/requirements.txt tests/selling/package-lock.json $(KIT) | node
