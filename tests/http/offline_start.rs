@@ -71,6 +71,7 @@ async fn it_is_refused_with_every_term_that_counts_running_copies() {
         (json!({"offline": "strict"}), "strict"),
         (json!({"offline": "reserved"}), "reserved"),
         (json!({"ghosts_max": 5}), "offline apps"),
+        (json!({"grace_seconds": 0}), "grace of 0"),
         (json!({"units": {"cores": {"amount": 8}}}), "units"),
         (json!({"seat": "activation"}), "activations"),
     ];

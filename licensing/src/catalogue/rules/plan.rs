@@ -27,6 +27,7 @@ impl PlanSettings {
             OfflineMode::Strict => "the offline mode strict",
             OfflineMode::Reserved => "the offline mode reserved",
             OfflineMode::Lenient if terms.ghosts_max.is_some() => "a limit of offline apps",
+            OfflineMode::Lenient if terms.grace.ms() == 0 => "a grace of 0",
             OfflineMode::Lenient => return Ok(()),
         };
         Err(invalid(

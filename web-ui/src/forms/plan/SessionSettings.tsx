@@ -93,7 +93,7 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
           description={
             canStartOffline(form.values)
               ? 'Also after it was closed online, for the time above. Its seat is free for others meanwhile.'
-              : 'Not with units or a limit of offline apps, because the server cannot count such a start.'
+              : 'Needs a time above. Not with units or a limit of offline apps: the server cannot count such a start.'
           }
           {...form.getInputProps('offline_start', { type: 'checkbox' })}
           {...(!canStartOffline(form.values) && { checked: false, disabled: true })}

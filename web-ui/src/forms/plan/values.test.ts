@@ -32,6 +32,7 @@ test('a new plan starts offline unless it counts every running copy, and an exis
   for (const counted of [{ offline: 'strict' }, { offline: 'reserved' }, { ghosts_max: 0 }, { units }] as const) {
     expect(sent(counted).offline_start).toBe(false);
   }
+  expect(sent({ grace_hours: 0 }).offline_start).toBe(false);
   const plan = { name: 'Pro', offline: 'lenient', offline_start: false, entitlements: {} } as Plan;
   expect(changeOf(plan, toValues(plan))).toEqual({});
   const starting = { ...plan, offline_start: true };

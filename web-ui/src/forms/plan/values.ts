@@ -56,8 +56,8 @@ export type Values = ReturnType<typeof toValues>;
 export const hasActivations = ({ kind }: Pick<Values, 'kind'>) => kind === 'computer' || kind === 'trial';
 
 /** The server never learns of an offline start, so a plan that counts every running copy cannot have it. */
-export const canStartOffline = ({ offline, ghosts_max, units }: Values) =>
-  offline === 'lenient' && ghosts_max === '' && units.length === 0;
+export const canStartOffline = ({ offline, grace_hours, ghosts_max, units }: Values) =>
+  offline === 'lenient' && grace_hours > 0 && ghosts_max === '' && units.length === 0;
 
 const sessionTerms = (values: Values) => ({
   holder: values.holder,
