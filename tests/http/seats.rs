@@ -455,3 +455,22 @@ async fn a_follower_names_the_leader_unless_they_share_a_url() {
         assert_eq!(header.map(|url| url.to_str().unwrap()), named.then_some(api_url));
     }
 }
+
+#[tokio::test]
+async fn a_key_that_can_be_renewed_is_shown_the_portal_before_it_expires() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({})).await;
+    let no_page = json!({"renewal_url": null});
+    server.patch("/products/coditect", no_page).await.expect(200);
+    let (key, license) = (json!({"license_key": sold.key}), format!("/licenses/{}", sold.license));
+    let link = async || server.public("POST", "/licenses/check", &key).await.expect(200)["renewal_url"].clone();
+    assert!(link().await.is_null(), "a license without an end needs no renewal");
+
+    let end = json!({"expires_at": "2090-01-01T00:00:00Z"});
+    server.post(&format!("{license}/extend"), end).await.expect(200);
+    assert!(text(&link().await).ends_with(&format!("/portal{license}")));
+
+    let reason = json!({"reason": "refunded"});
+    server.post(&format!("{license}/revoke"), reason).await.expect(200);
+    assert!(link().await.is_null());
+}

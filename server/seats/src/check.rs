@@ -59,7 +59,8 @@ pub(crate) async fn check_license_key(
         let license = ledger.license(id)?;
         let product = ledger.product(ledger.plan(license.plan)?.product)?;
         let status = Status::of(ledger, license);
-        let portal = || portal_url(ledger, id).filter(|_| matches!(status, Status::Expired));
+        let can_be_renewed = license.expires_at.is_some() && matches!(status, Status::Active | Status::Expired);
+        let portal = || portal_url(ledger, id).filter(|_| can_be_renewed);
         Some(KeyStatus {
             status,
             reason: reason(&license.status),
