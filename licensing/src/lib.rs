@@ -45,5 +45,5 @@ pub mod site;
 pub use base::{actor, consistency, digest, id, merkle, time, version, write};
 pub use schema::{answer, audit, command, meta, outcome, row};
 
-use base::{bulk, by_hash, encoding};
+use base::{bulk, by_hash, encoding, footprint};
 use schema::{reject, validate};

@@ -128,7 +128,7 @@ fn ended(leaf: &[u8]) -> SessionNo {
 }
 
 #[test]
-fn a_command_settles_its_own_license_completely() {
+fn before_version_4_a_command_settles_its_own_license_completely() {
     let mut world = World::new(OfflineMode::Strict);
     let (one, other) = (license_id(0), license_id(1));
     for number in 0..1_500 {

@@ -27,6 +27,20 @@ fn results(ledger: &mut Ledger, at: At, proposal: Proposal) -> (Outcome, Vec<Aud
     (outcome, events.filter(is_compared).collect())
 }
 
+/// Whether version 4 is meant to decide differently: a site's new key spends moves, and a lost endless permit is a ghost.
+fn has_new_rule(ledger: &Ledger, command: &Command) -> bool {
+    match command {
+        Command::ReplaceKey(replace) => ledger.site().is_some() && ledger.running_permits(replace.license) > 0,
+        Command::CheckPermit(check) => {
+            let is_full = ledger
+                .seats(check.license)
+                .is_some_and(|seats| seats.in_use >= seats.limit);
+            is_full && check.presented.until.is_none() && ledger.could_recreate(check)
+        }
+        _ => false,
+    }
+}
+
 proptest! {
     #![proptest_config(config(48))]
 
@@ -44,6 +58,9 @@ proptest! {
         results(&mut new, START, proposal(Actor::System, cluster::raise(4)));
         for event in run.events {
             for (at, asked) in caller.proposals(event, &old).into_iter().take(30) {
+                if has_new_rule(&old, &asked.command) {
+                    return Ok(());
+                }
                 let mut newest = asked.clone();
                 // A site refuses every plan with a list, and senders use a list only for settings.
                 if !matches!(asked.command, Command::UpdatePlan(_)) {

@@ -327,7 +327,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} refuses new sessions and licenses because its memory is nearly full."
-          runbook: docs/operate/sizing.md#when-memory-runs-short
+          runbook: docs/operate/runbook.md#memory-full
 
       - alert: UsherTrialsFull
         expr: max by (job, product) (usher_trials_full) > 0

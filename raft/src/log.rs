@@ -14,9 +14,10 @@ use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
 use openraft::{OptionalSend, RaftLogReader};
 use storage::disk::Disk;
 use storage::log::{LogStats, RaftLog};
-use tokio::sync::oneshot;
+use tokio::sync::{oneshot, watch};
 
 use crate::entry_cache::EntryCache;
+use crate::log_sizes::LogSizes;
 use crate::stored::{damaged, decode, encode};
 use crate::types::{LogEntry, LogId, TypeConfig, Vote};
 
@@ -40,6 +41,9 @@ struct Memory {
     /// The highest index of an entry since the log was opened.
     highest: u64,
     cache: EntryCache,
+    sizes: LogSizes,
+    /// Changes each time the log has grown noticeably.
+    grown: watch::Sender<()>,
 }
 
 impl Debug for Log {
@@ -74,7 +78,12 @@ impl Log {
             }
             None => purged,
         };
+        let stored = state.first.zip(state.last);
         let memory = Memory {
+            sizes: stored.map_or_else(LogSizes::default, |(first, last)| {
+                LogSizes::spread(first, last, disk.stats().file_bytes)
+            }),
+            grown: watch::Sender::new(()),
             vote: state
                 .vote
                 .map(|bytes| decode("the vote", &bytes))
@@ -102,6 +111,14 @@ impl Log {
     /// The log's counters: sizes, syncs and their duration.
     pub(crate) fn stats(&self) -> LogStats {
         self.disk.stats()
+    }
+
+    pub(crate) fn sizes<T>(&self, read: impl FnOnce(&LogSizes) -> T) -> T {
+        read(&self.memory().sizes)
+    }
+
+    pub(crate) fn watch_growth(&self) -> watch::Receiver<()> {
+        self.memory().grown.subscribe()
     }
 
     /// Prepares the files for the end of the process. After a failure, the next start recovers them.
@@ -155,6 +172,9 @@ impl Memory {
         }
         self.last = Some(entry.log_id());
         self.highest = self.highest.max(entry.index());
+        if self.sizes.add(entry.index(), size as u64) {
+            self.grown.send_replace(());
+        }
         self.cache.push(entry, size);
     }
 }
@@ -268,6 +288,7 @@ impl RaftLogStorage<TypeConfig> for Log {
         {
             let mut memory = self.memory();
             memory.cache.drop_before(upto.index() + 1);
+            memory.sizes.purge(upto.index());
             memory.purged = Some(upto);
             memory.first = upto.index() + 1;
             // By index: a snapshot of an older term may cover more than entries of a newer one.

@@ -26,6 +26,7 @@ use tokio::sync::{broadcast, watch};
 
 use crate::digests::Digests;
 use crate::feed::{Feed, SessionUpdate};
+use crate::snapshot_room::SnapshotRoom;
 use crate::stored::{damaged, decode, encode};
 use crate::turns::Turns;
 use crate::types::{Answers, LogId, Membership, Payload, SnapshotMeta, TypeConfig};
@@ -63,6 +64,7 @@ struct Shared {
     failed: watch::Sender<Option<String>>,
     /// When the last snapshot was built, and how long that took.
     built: watch::Sender<Option<(At, Duration)>>,
+    room: SnapshotRoom,
 }
 
 #[derive(Default)]
@@ -164,6 +166,7 @@ impl Machine {
                 turns: Turns::default(),
                 failed: watch::Sender::new(None),
                 built: watch::Sender::new(None),
+                room: SnapshotRoom::default(),
             }),
         })
     }
@@ -213,6 +216,16 @@ impl Machine {
             .snapshots
             .current()
             .map_or(0, |snapshot| snapshot.applied_index())
+    }
+
+    /// The size of the current snapshot; 0 if there is none.
+    pub(crate) fn snapshot_bytes(&self) -> u64 {
+        let current = self.shared.snapshots.current();
+        current.and_then(|snapshot| snapshot.bytes().ok()).unwrap_or(0)
+    }
+
+    pub(crate) fn room(&self) -> &SnapshotRoom {
+        &self.shared.room
     }
 
     /// Opens a file for a snapshot that a leader sends.
@@ -434,7 +447,17 @@ impl RaftStateMachine<TypeConfig> for Machine {
     }
 
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, snapshot: SnapshotFile) -> Result<(), io::Error> {
+        let makes_room = self.shared.room.is_needed() && self.applied() > 0;
+        if makes_room {
+            // After this, no checkpoint writes anything until an entry is applied, so none stores the emptied ledger.
+            self.checkpoint().await.map_err(io::Error::other)?;
+        }
         let _writing = self.shared.writing.lock().await;
+        if makes_room {
+            self.shared.room.note_change();
+            let old = self.state().ledger.take_all_but_the_cluster();
+            drop(old);
+        }
         let loaded = self
             .shared
             .snapshots
@@ -449,7 +472,11 @@ impl RaftStateMachine<TypeConfig> for Machine {
             )));
         }
         let index = state.index();
-        *self.state() = state;
+        let old = std::mem::replace(&mut *self.state(), state);
+        drop(old);
+        if makes_room {
+            self.shared.room.note_change();
+        }
         self.shared.applied.send_replace(index);
         self.shared.feed.send_reload();
         self.ledger(|ledger| self.shared.turns.call(ledger));

@@ -1,18 +1,22 @@
-//! Removes the entries that a snapshot covers from the log, a few at a time.
+//! Keeps the log short: asks for a snapshot when it has grown large, and removes the entries that a snapshot covers, a few at a
+//! time.
 //!
-//! openraft would remove them all in one write, and commits nothing meanwhile. All nodes build their snapshots at the same
-//! entry, so the whole cluster would stand still.
+//! openraft counts only entries. It would also remove them all in one write, and commits nothing meanwhile. All nodes build
+//! their snapshots at about the same entry, so the whole cluster would stand still.
 
 use std::time::Duration;
 
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, sleep};
 
+use crate::log::Log;
 use crate::machine::{Machine, Raft};
+use crate::node::Tuning;
 use crate::types::LogId;
 
-/// The entries that one write removes. That takes about as long as a sync.
+/// The entries and the bytes that one write removes at most. That takes about as long as a sync.
 const STEP_ENTRIES: u64 = 128;
+const STEP_BYTES: u64 = 4 << 20;
 
 /// A pause lasts this many times as long as the step before it. Far fewer entries than a step removes are written in it.
 const PAUSE_TIMES: u32 = 9;
@@ -20,26 +24,44 @@ const PAUSE_TIMES: u32 = 9;
 /// The longest pause, and the longest wait for a step: a leader postpones it while it sends those entries to a follower.
 const WAIT_MAX: Duration = Duration::from_millis(500);
 
-/// Purges the log after each snapshot, except for the last `kept` entries of it. Ends when openraft stops.
-pub(crate) async fn after_snapshots(raft: Raft, machine: Machine, kept: u64) {
-    let mut built = machine.watch_snapshots();
-    while catch_up(&raft, machine.snapshot_index(), kept).await.is_some() && built.changed().await.is_ok() {}
+/// Ends when openraft stops.
+pub(crate) async fn keep_log_short(raft: Raft, machine: Machine, log: Log, tuning: Tuning) -> Option<()> {
+    let (mut built, mut grown) = (machine.watch_snapshots(), log.watch_growth());
+    loop {
+        let snapshot = machine.snapshot_index();
+        let by_bytes = log.sizes(|sizes| sizes.keeping(tuning.snapshot_bytes / 4, snapshot));
+        let last = snapshot.saturating_sub(tuning.log_entries_kept).max(by_bytes);
+        purge(&raft, &log, snapshot, last).await?;
+        // A large ledger waits for more, so that its snapshots write less than its log.
+        let due = tuning.snapshot_bytes.max(2 * machine.snapshot_bytes());
+        while machine.snapshot_index() == snapshot {
+            if machine.applied() > snapshot && log.sizes(|sizes| sizes.after(snapshot)) >= due {
+                raft.trigger().snapshot().await.ok()?;
+            }
+            tokio::select! {
+                biased;
+                changed = built.changed() => changed.ok()?,
+                changed = grown.changed() => changed.ok()?,
+            }
+        }
+    }
 }
 
-async fn catch_up(raft: &Raft, snapshot: u64, kept: u64) -> Option<()> {
+async fn purge(raft: &Raft, log: &Log, snapshot: u64, last: u64) -> Option<()> {
     let index = |id: &Option<LogId>| id.as_ref().map_or(0, LogId::index);
     let (known, stepped) = (raft.wait(None), raft.wait(Some(WAIT_MAX)));
     known
         .metrics(|now| index(&now.snapshot) >= snapshot, "the snapshot is known")
         .await
         .ok()?;
-    let (mut asked, last) = (0, snapshot.saturating_sub(kept));
+    let mut asked = 0;
     loop {
         asked = index(&raft.metrics().borrow_watched().purged).max(asked);
         if asked >= last {
             return Some(());
         }
-        asked = last.min(asked + STEP_ENTRIES);
+        let by_bytes = log.sizes(|sizes| sizes.reaching(STEP_BYTES, asked));
+        asked = last.min(asked + STEP_ENTRIES).min(by_bytes.unwrap_or(last));
         let begun = Instant::now();
         raft.trigger().purge_log(asked).await.ok()?;
         // The next step includes one that was postponed.

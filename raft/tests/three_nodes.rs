@@ -475,3 +475,57 @@ async fn the_log_is_purged_in_steps_up_to_the_entries_that_are_kept() {
     let status = cluster.status();
     assert!(status.purged + 50 <= status.snapshot);
 }
+
+#[tokio::test]
+async fn a_few_large_entries_cause_a_snapshot_and_are_purged() {
+    let all = Cluster3::start_tuned(Tuning {
+        snapshot_bytes: 2 << 20,
+        ..Tuning::default()
+    })
+    .await;
+    let cluster = all.cluster(0);
+    let first = cluster.status().last_log;
+    for _ in 0..24 {
+        let (license, reason) = (LicenseId::from_bytes([9; 16]), "x".repeat(128 << 10).into());
+        ask(&cluster, Command::SuspendLicense { license, reason }).await;
+    }
+    for node in 0..3 {
+        wait_for("the purge", async || all.cluster(node).status().purged > first + 8).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_without_room_for_two_ledgers_drops_its_own_for_a_snapshot() {
+    let mut all = Cluster3::start().await;
+    let cluster = all.cluster(0);
+    sell(&cluster, 100).await;
+    all.cluster(2).barrier().await.unwrap();
+    let behind = all.cluster(2).status().last_log;
+    all.kill(2);
+    for holder in 1..=80 {
+        assert!(matches!(acquire(&cluster, holder).await, Outcome::Granted(_)));
+    }
+    wait_for("the purge", async || cluster.status().purged > behind + 10).await;
+    // Without a leader, no snapshot arrives before the node knows that it has no room.
+    all.kill(0);
+    all.kill(1);
+    drop(cluster);
+    all.restart(2).await;
+    all.cluster(2).snapshot_room().set_needed(true);
+    all.restart(0).await;
+    all.restart(1).await;
+    let has_all = async |all: &Cluster3| {
+        wait_for("the sessions", async || {
+            all.cluster(2).ledger(Ledger::session_count) == 80
+        })
+        .await;
+    };
+    has_all(&all).await;
+    wait_for("the second ledger", async || {
+        all.cluster(2).snapshot_room().ledger_no() >= Some(2)
+    })
+    .await;
+    all.kill(2);
+    all.restart(2).await;
+    has_all(&all).await;
+}

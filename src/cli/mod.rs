@@ -218,7 +218,7 @@ fn run(command: Command, output: Output) -> Answered {
             Command::Setup(command) => command.run(output).await,
             Command::Health(command) => command.run(output).await,
             Command::Init(command) => command.run(output).await,
-            Command::Join(command) => command.run(output).await,
+            Command::Join(command) => Box::pin(command.run(output)).await,
             Command::Demo(command) => command.run(output).await,
             Command::Status(command) => command.run(output).await,
             Command::Doctor(command) => command.run(output).await,

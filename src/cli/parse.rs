@@ -30,7 +30,7 @@ pub(super) fn duration(text: &str) -> Result<Duration, String> {
         let ms = match unit {
             "ms" => 1,
             "s" => 1_000,
-            "m" => 60_000,
+            "m" | "min" => 60_000,
             "h" => 3_600_000,
             "d" => 86_400_000,
             _ => return Err(expected()),
@@ -338,6 +338,7 @@ mod tests {
         for (text, ms) in [
             ("500ms", 500),
             ("90s", 90_000),
+            ("30min", 1_800_000),
             ("1h30m", 5_400_000),
             ("30d", 2_592_000_000),
         ] {

@@ -1,6 +1,8 @@
 //! The limits for customers: their settings, and how the command line shows who has reached them.
 
-use crate::usher::Dev;
+use serde_json::{Value, json};
+
+use crate::usher::{Dev, post};
 
 #[test]
 fn a_limited_customer_is_named_and_its_counted_refusals_are_shown() {
@@ -13,11 +15,46 @@ fn a_limited_customer_is_named_and_its_counted_refusals_are_shown() {
     let license = licenses["items"][0]["id"].as_str().unwrap();
     let flood = "bench --mix refused --clients 11 --duration 60s --warmup 0s --count 200 -o json";
     let report = dev.usher(flood).expect_code(0).json();
-    assert_eq!(report["runs"][0]["errors"], serde_json::json!({}));
+    assert_eq!(report["runs"][0]["errors"], json!({}));
     let limits = dev.usher("cluster limits").expect_code(0).out;
     assert!(limits.contains(&format!("{license}  refusals")), "{limits}");
+    assert!(limits.contains(&format!("warning: License {license} of ")), "{limits}");
     let status = dev.usher("status").expect_code(2).out;
     assert!(status.contains(&format!("warning: License {license} of ")), "{status}");
     let usage = dev.usher(&format!("license usage {license}")).expect_code(0).out;
     assert!(usage.contains("more attempts, beyond the license's budget"), "{usage}");
+}
+
+#[test]
+fn the_trials_of_a_flood_are_deleted_and_earlier_ones_and_paid_computers_stay() {
+    let dev = Dev::start();
+    dev.usher("product create sketch --name Sketch").expect_code(0);
+    for (plan, kind, left) in [("trial", "--trial 14d", 1), ("home", "--seat activation --seats 9", 4)] {
+        dev.usher(&format!("plan create sketch {plan} {kind}")).expect_code(0);
+        let create = format!("license create --plan sketch:{plan} --new-customer {plan} -o json");
+        let license = dev.usher(&create).expect_code(0).json();
+        let id = license["id"].as_str().unwrap();
+        let computers = || -> Vec<Value> {
+            let list = dev.usher(&format!("license activations {id} -o json"));
+            list.expect_code(0).json()["items"].as_array().unwrap().clone()
+        };
+        let start = |machine: &str| {
+            let body = json!({"license_key": license["key"], "hardware_id": machine});
+            post(dev.fact("url"), "/api/v1/licenses/acquire", &body);
+        };
+        start("an-honest-machine");
+        let honest = computers().remove(0);
+        for machine in ["flooding-one", "flooding-two", "flooding-three"] {
+            start(machine);
+        }
+        let of_flood = computers().into_iter().filter(|it| it["id"] != honest["id"]);
+        let began = of_flood.map(|it| it["activated_at"].as_str().unwrap().to_owned());
+        let delete = format!(
+            "license deactivate {id} --trials-since {} -o json",
+            began.min().unwrap()
+        );
+        assert_eq!(dev.usher(&delete).expect_code(0).json()["deleted"], 4 - left);
+        assert_eq!(computers().len(), left);
+        assert!(computers().iter().any(|it| it["id"] == honest["id"]));
+    }
 }

@@ -52,6 +52,19 @@ impl Machine {
             .await
     }
 
+    /// The body for an activation by files.
+    pub(crate) fn request_file(self, code: &str) -> Value {
+        self.request_with(Some(&self.hardware()), code)
+    }
+
+    fn request_with(self, hardware: Option<&str>, code: &str) -> Value {
+        let return_hash = URL_SAFE_NO_PAD.encode(Sha256::digest(code));
+        let said =
+            json!({"hardware_id": self.hardware_id(), "return_hash": return_hash, "hardware": hardware}).to_string();
+        let bytes = [said.as_bytes(), &Sha256::digest(&said)[..4]].concat();
+        json!({"request": format!("borrow_{}", URL_SAFE_NO_PAD.encode(bytes))})
+    }
+
     pub(crate) async fn check(self, server: &TestServer, permit: &Value) -> Answer {
         self.post(server, "/activations/check", &[], json!({"permit": permit["permit"]}))
             .await
@@ -362,13 +375,7 @@ async fn a_machine_without_a_network_is_activated_by_files() {
     let server = TestServer::start().await;
     let sold = server.sell(json!({"seat": "activation"})).await;
     let (machine, code) = (Machine::number(1), format!("return_{:032x}", 7));
-    let request = |hardware: Option<String>| {
-        let return_hash = URL_SAFE_NO_PAD.encode(Sha256::digest(&code));
-        let said =
-            json!({"hardware_id": machine.hardware_id(), "return_hash": return_hash, "hardware": hardware}).to_string();
-        let bytes = [said.as_bytes(), &Sha256::digest(&said)[..4]].concat();
-        json!({"request": format!("borrow_{}", URL_SAFE_NO_PAD.encode(bytes))})
-    };
+    let request = |hardware: Option<String>| machine.request_with(hardware.as_deref(), &code);
     let activate = path(&sold, "activate");
     server
         .post(&activate, request(None))

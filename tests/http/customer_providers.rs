@@ -173,3 +173,15 @@ async fn both_wait_for_the_upgrade() {
         .await
         .expect(200);
 }
+
+#[tokio::test]
+async fn a_customers_provider_cannot_lead_into_the_vendors_network() {
+    let world = World::new("user", json!({"customer": "crm-1"})).await;
+    // Another loopback address than the issuer's, on which nothing listens.
+    world
+        .provider
+        .describes_itself(json!({"jwks_uri": "https://127.0.0.9:9/keys"}));
+    let id = text(&world.server.get("/identity-providers").await.expect(200)["items"][0]["id"]);
+    let checked = world.server.get(&format!("/identity-providers/{id}/check")).await.body;
+    assert!(checked.to_string().contains("is not a public address"), "{checked}");
+}

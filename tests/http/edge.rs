@@ -105,6 +105,7 @@ async fn a_panic_is_answered_and_the_server_keeps_running() {
         metrics: Metrics::new(),
         stopping: tokio::sync::watch::channel(false).1,
         proxies: TrustedProxies::default(),
+        allowed_networks: usher_node::networks::Networks::default(),
         long_polls: usher_node::limits::long_polls::LongPolls::default(),
         tls: false,
         limits: ApiLimits::default(),

@@ -24,7 +24,7 @@ fn small() -> CustomerLimits {
     }
 }
 
-fn with(customers: CustomerLimits) -> Options {
+pub(crate) fn with(customers: CustomerLimits) -> Options {
     Options {
         api_limits: ApiLimits {
             customers,
@@ -203,7 +203,7 @@ async fn a_license_cannot_fill_the_nodes_room_and_long_texts_count_more() {
     let client = json!({"hostname": long, "app": long, "version": long, "os": long});
     let body = json!({"license_key": sold.key, "hardware_id": "talkative", "client": client});
     server.public("POST", "/licenses/acquire", &body).await.expect(200);
-    assert_eq!(server.metric("usher_sessions_stored").await, Some(5.0));
+    assert_eq!(server.metric("usher_sessions_stored").await, Some(4.0));
     let sessions = server.churn(&sold.key, 0..).await;
     assert!((140..=155).contains(&sessions), "{sessions}");
     let warnings = server.get("/cluster/limits").await.expect(200)["warnings"].to_string();

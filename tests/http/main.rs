@@ -22,6 +22,7 @@ mod dates;
 mod edge;
 mod fairness;
 mod gate;
+mod heavy;
 mod holders;
 mod idempotency;
 mod identity;

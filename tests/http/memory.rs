@@ -2,9 +2,12 @@
 
 use std::sync::Arc;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use raft::seams::Tcp;
 use serde_json::json;
 use usher_node::limits::ApiLimits;
+use usher_node::limits::memory::Others;
 
 use crate::support::{Answer, Options, TestServer, free_address, text, until};
 
@@ -107,4 +110,35 @@ async fn a_node_with_enough_memory_refuses_while_another_is_full() {
     .await;
     small.server.shutdown().await;
     until("the large node accepts again", || answers(201)).await;
+}
+
+#[tokio::test]
+async fn an_import_is_refused_before_it_starts_if_a_smaller_node_cannot_store_it() {
+    let large = TestServer::with(Options {
+        api_limits: with_memory(1 << 40),
+        ..Options::default()
+    })
+    .await;
+    large.sell(json!({})).await;
+    let rows: Vec<String> = (0..2_000).map(|at| format!("R{at}")).collect();
+    let import = json!({"file": STANDARD.encode(format!("Reference\n{}\n", rows.join("\n"))), "plan": "pro"});
+    let memory = large.server.memory();
+    until("the node has measured its memory", async || memory.latest()).await;
+    let refused = tokio::select! {
+        refused = large.post("/imports", import) => refused,
+        never = async {
+            loop {
+                memory.set_others(Others { spare_at: Some((1 << 20, 0)), ..Others::default() });
+                tokio::task::yield_now().await;
+            }
+        } => never,
+    };
+    assert!(text(&refused.problem(503, "MEMORY_FULL")["detail"]).contains("the fullest node can spare"));
+    assert_eq!(
+        large.get("/licenses").await.expect(200)["items"]
+            .as_array()
+            .unwrap()
+            .len(),
+        1
+    );
 }

@@ -72,47 +72,21 @@ fn every_operation_has_a_unique_name_and_a_description() {
 }
 
 #[test]
-fn every_admin_operation_needs_a_token_and_the_seat_calls_do_not() {
-    for (place, operation) in operations(&parsed()) {
-        let public = [
-            "/offers",
-            "/billing/webhook",
-            "/acquire",
-            "/heartbeat",
-            "/release",
-            "/openapi.json",
-            "/setup",
-            "/sites/renewals",
-            "/setup/preview",
-            "/licenses/check",
-            "/licenses/free",
-            "/licenses/wait",
-            "/licenses/return",
-            "/refusals/explain",
-            "POST /api/v1/logins",
-            "GET /api/v1/branding",
-            "GET /api/v1/branding/logo",
-            "/activations/check",
-            "/activations/deactivate",
-            "/activations/list",
-            "/password-reset",
-            "/password-reset/preview",
-            "/password-reset/finish",
-            "/sign-up",
-            "/sign-up/preview",
-            "/sign-up/finish",
-            "/sign-in/link",
-            "/sign-in/link/preview",
-            "/sign-in/link/finish",
-            "/sign-in/providers",
-            "/sign-in/start",
-            "/sign-in/callback",
-            "POST /api/v1/user-tokens",
-        ]
-        .iter()
-        .any(|end| place.ends_with(end));
-        assert_eq!(operation["security"].is_null(), public, "{place}");
-    }
+fn every_operation_needs_a_token_or_declares_its_cost() {
+    let document = parsed();
+    let public = operations(&document)
+        .into_iter()
+        .filter(|(_, operation)| operation["security"].is_null());
+    let public: BTreeSet<String> = public.map(|(place, _)| place).collect();
+    let declared = usher_api::auth::cost::PUBLIC_CALLS.iter();
+    let declared = declared
+        .map(|(method, path, _)| format!("{method} /api/v1{path}"))
+        .collect();
+    let different: Vec<_> = public.symmetric_difference(&declared).collect();
+    assert!(
+        different.is_empty(),
+        "not both public and in PUBLIC_CALLS: {different:?}"
+    );
 }
 
 #[test]

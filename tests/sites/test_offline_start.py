@@ -46,6 +46,6 @@ def test_a_released_site_gets_its_grant_without_it_and_the_vendor_is_told(world:
     world.offline.refuses(by_hand, "must first finish its upgrade")
 
     said = vendor.run(f"usher grant issue 1.request --license {sold} --out 1.grant 2>&1")
-    assert "The grant lacks the offline start of cad:pro" in " ".join(said.split())
+    assert "The grant lacks the offline start of the plan" in " ".join(said.split())
     site.usher("grant install 1.grant")
     assert not starts_offline(site, site.usher("grant pool All --plan cad:pro")["license_key"])

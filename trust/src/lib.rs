@@ -68,4 +68,6 @@ pub use site::{
 pub use time::{CLOCK_TOLERANCE, PathLength, Seconds, Seq, UnixSeconds};
 pub use user::{UserClaims, UserTokenError, sign_user, verify_user};
 pub use verify_error::{Artefact, Part, VerifyError};
-pub use verify_permit::{PermitExpectations, read_permit_unverified, verify_endless_certificate, verify_permit};
+pub use verify_permit::{
+    PermitExpectations, is_permit_signed_by, read_permit_unverified, verify_endless_certificate, verify_permit,
+};

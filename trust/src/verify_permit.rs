@@ -103,6 +103,11 @@ pub fn read_permit_unverified(permit: &str) -> Result<PermitClaims, VerifyError>
     read(Unverified::parse(permit, Artefact::Permit)?.unverified_claims()?)
 }
 
+/// Whether this key has signed a permit, under whatever certificate and at whatever time.
+pub fn is_permit_signed_by(permit: &str, key: &PublicKey) -> bool {
+    read_signed(permit, key).is_ok()
+}
+
 fn read_signed(permit: &str, certified: &PublicKey) -> Result<PermitClaims, VerifyError> {
     let permit = Unverified::parse(permit, Artefact::Permit)?;
     let signer = signed_by(&permit, Artefact::Permit, certified)?;

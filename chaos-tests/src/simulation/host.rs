@@ -196,7 +196,7 @@ pub(super) async fn power_on(name: String, machines: Machines, setting: Setting)
         ..setting.tuning
     };
     let setting = Setting { tuning, ..setting };
-    let ended = serve(&name, &machines, keys, seams, &setting, &stop).await;
+    let ended = Box::pin(serve(&name, &machines, keys, seams, &setting, &stop)).await;
     // A disk without power fails every call; this is not an error of the server.
     if !disk.lost_power() {
         let ended = match ended {

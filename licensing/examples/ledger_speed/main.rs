@@ -2,6 +2,7 @@
 //! `cargo run --release -p licensing --example ledger_speed [SESSIONS]`.
 //! With `activations` in place of the number: the memory of a million activations, and what they cost other calls.
 //! With `queue`: what 1,000 tickets and 1,000 rules cost the calls of their own license and of others.
+//! With `holds`: the longest commands that one customer can cause.
 //!
 //! One thread, no disk and no network: what is measured is `apply` alone.
 
@@ -12,6 +13,7 @@
     reason = "a measurement may print and panic"
 )]
 
+mod holds;
 mod queue;
 
 use std::sync::Arc;
@@ -43,6 +45,9 @@ fn main() {
     }
     if std::env::args().nth(1).as_deref() == Some("queue") {
         return queue::measure();
+    }
+    if std::env::args().nth(1).as_deref() == Some("holds") {
+        return holds::measure();
     }
     let sessions: u64 = std::env::args().nth(1).map_or(1_000_000, |text| text.parse().unwrap());
     println!("{sessions} sessions, {SEATS} of each license");
@@ -127,6 +132,10 @@ struct World {
 
 impl World {
     fn new(licenses: u64) -> Self {
+        Self::at(ClusterVersion::NEWEST, licenses)
+    }
+
+    fn at(version: ClusterVersion, licenses: u64) -> Self {
         let client = ClientInfo {
             instance: None,
             hostname: Some("build-7.example.com".into()),
@@ -180,7 +189,6 @@ impl World {
             email: None,
             reference: None,
         }));
-        let version = ClusterVersion::NEWEST;
         world.apply(Command::RaiseClusterVersion { version });
         world.sell(plan, 0..licenses);
         world

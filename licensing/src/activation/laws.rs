@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::activation::{Activation, Mover, Part, Turnover};
+use crate::activation::{Activation, Mover, Part, ReturnedPermits, Turnover};
 use crate::catalogue::OldKey;
 use crate::command::Command;
 use crate::id::{ActivationNo, LicenseId};
@@ -13,6 +13,7 @@ use crate::outcome::Outcome;
 use crate::seat::SeatRequest;
 use crate::seat::laws::seats::seats_now;
 use crate::time::{At, SessionTime, Span};
+use crate::version::Feature;
 
 /// OneActivationPerMachine: no two activations of a license have the same hardware, or without hardware the same
 /// fingerprint. Exactly the sessions of such a license are on top of an activation, and none is borrowed.
@@ -82,6 +83,7 @@ pub(crate) fn permit_keeps_its_seat(step: Step<'_>) -> Verdict {
 fn may_end(step: Step<'_>, row: &Activation) -> bool {
     let (after, license) = (step.after, row.license);
     match (&step.proposal.command, &step.applied.outcome) {
+        _ if was_closed(step, row) => true,
         (_, Outcome::Rejected(_)) => false,
         (Command::Tick, _) => row.frees_at <= after.session_time() && row.permit_until <= after.at(),
         (Command::EndActivation(end), _) => {
@@ -111,11 +113,20 @@ fn may_end(step: Step<'_>, row: &Activation) -> bool {
     }
 }
 
+/// Whether an earlier command has ended an activation together with its key.
+fn was_closed(step: Step<'_>, row: &Activation) -> bool {
+    row.no.get() < turnover_before(step, row.license).closed_by.get()
+}
+
 /// Whether the permit of an ended activation was returned, has run out, or is counted.
 fn is_shown(step: Step<'_>, row: &Activation) -> bool {
     let after = step.after;
-    if matches!(step.proposal.command, Command::EndActivation(end) if end.is_returned) {
-        true
+    if matches!(step.proposal.command, Command::EndActivation(end) if end.is_returned) && !was_closed(step, row) {
+        let returned = after.activations.returned.get(row.license);
+        !after.supports(Feature::CountedPermits)
+            || row.permit_until <= after.at()
+            || returned
+                .is_some_and(|it| it.ends.contains(&row.permit_until) || it.ends.len() == ReturnedPermits::COUNTED_MAX)
     } else if row.permit_until == At::MAX {
         after.turnover(row.license).endless_ghosts > turnover_before(step, row.license).endless_ghosts
     } else {
@@ -129,24 +140,36 @@ fn is_shown(step: Step<'_>, row: &Activation) -> bool {
 }
 
 /// MovesAreBounded: each activation that an application or the portal ends costs it one move, unless the license is
-/// over its seats. Nothing else changes the moves, and nobody owes more than a period refills.
+/// over its seats. A new key costs one for each permit that it leaves running. Nothing else changes the moves, and nobody
+/// owes more than a period refills.
 pub(crate) fn moves_are_bounded(step: Step<'_>) -> Verdict {
     let (after, now) = (step.after, step.after.session_time());
     let mover = match &step.proposal.command {
         Command::EndActivation(end) => Some(end.by),
+        Command::ReplaceKey(_) if after.supports(Feature::CountedPermits) => Some(after.mover(step.proposal.actor)),
         command => command.acquire().map(|_| Mover::Application),
     };
     for license in after.licenses(None).map(|license| license.id) {
-        let has_moved = !after.is_trial(license)
-            && ended(step).any(|row| row.license == license)
-            && step.before.seats[&license].in_use <= limit_now(after, license);
         let (was, is) = (turnover_before(step, license), after.turnover(license));
+        let is_own = |row: &&Activation| row.license == license && !was_closed(step, row);
+        let spent = if is.closed_by == was.closed_by {
+            let has_moved = !after.is_trial(license)
+                && ended(step).any(|row| is_own(&row))
+                && step.before.seats[&license].in_use <= limit_now(after, license);
+            u64::from(has_moved)
+        } else {
+            let rows = step.before.activations.values().filter(is_own);
+            rows.filter(|row| row.permit_until > after.at()).count() as u64
+        };
         for (by, was, is) in [
             (Mover::Application, was.key_moves_full_at, is.key_moves_full_at),
             (Mover::Portal, was.portal_moves_full_at, is.portal_moves_full_at),
         ] {
-            let holds = match allowance_of_moves(after, license).filter(|_| has_moved && mover == Some(by)) {
-                Some((limit, cost)) => is == was.max(now).after(cost) && is.since(now).ms() <= limit * cost.ms(),
+            let holds = match allowance_of_moves(after, license).filter(|_| spent > 0 && mover == Some(by)) {
+                Some((limit, cost)) => {
+                    is == was.max(now).after(Span::from_ms(spent * cost.ms()))
+                        && is.since(now).ms() <= limit * cost.ms()
+                }
                 None => is == was,
             };
             require("MovesAreBounded", holds, || {

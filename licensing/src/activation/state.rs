@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
-use crate::activation::{Activation, Hardware, Part, Recreated, Turnover};
+use crate::activation::{Activation, Hardware, Part, Recreated, ReturnedPermits, Turnover};
+use crate::footprint::Footprint;
 use crate::id::{ActivationNo, HolderKey, LicenseId};
 use crate::row::rows::Rows;
 use crate::time::{At, SessionTime};
@@ -17,6 +18,7 @@ pub(crate) struct Activations {
     pub(crate) rows: Rows<Activation>,
     pub(crate) turnover: Rows<Turnover>,
     pub(crate) recreated: Rows<Recreated>,
+    pub(crate) returned: Rows<ReturnedPermits>,
     index: Index,
 }
 
@@ -28,6 +30,7 @@ struct Index {
     /// Those that free themselves.
     by_end: BTreeSet<(SessionTime, LicenseId, ActivationNo)>,
     trials: BTreeSet<(LicenseId, At, ActivationNo)>,
+    footprint: Footprint,
 }
 
 impl Activations {
@@ -83,6 +86,19 @@ impl Activations {
         self.index.trials.range(ended).next().map(|(.., no)| *no)
     }
 
+    pub(crate) const fn footprint(&self) -> &Footprint {
+        &self.index.footprint
+    }
+
+    pub(crate) fn trial_licenses(&self) -> impl Iterator<Item = LicenseId> {
+        let trials = &self.index.trials;
+        let next = |(license, ..): &&(LicenseId, At, ActivationNo)| {
+            let last = Bound::Excluded((*license, At::MAX, LAST));
+            trials.range((last, Bound::Unbounded)).next()
+        };
+        std::iter::successors(trials.first(), next).map(|(license, ..)| *license)
+    }
+
     pub(crate) fn turnover(&self, license: LicenseId) -> Turnover {
         self.turnover.get(license).copied().unwrap_or(Turnover::new(license))
     }
@@ -115,6 +131,7 @@ impl Activations {
         }
         Index {
             counts,
+            footprint: self.rows.iter().map(|row| (row.license, row.bytes())).collect(),
             by_key: self.rows.iter().flat_map(keys).collect(),
             by_end: self.rows.iter().filter_map(end).collect(),
             trials: self.rows.iter().filter_map(trial).collect(),
@@ -125,6 +142,7 @@ impl Activations {
 impl Index {
     fn add(&mut self, row: &Activation) {
         *self.counts.entry(row.license).or_default() += 1;
+        self.footprint.add(row.license, row.bytes());
         self.by_key.extend(keys(row));
         self.by_end.extend(end(row));
         self.trials.extend(trial(row));
@@ -135,6 +153,7 @@ impl Index {
             Some(count) if *count > 1 => *count -= 1,
             _ => drop(self.counts.remove(&row.license)),
         }
+        self.footprint.remove(row.license, row.bytes());
         for key in keys(row) {
             self.by_key.remove(&key);
         }

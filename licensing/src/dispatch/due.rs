@@ -1,15 +1,17 @@
 //! Everything that ends at a time.
 //!
 //! A command first *settles* its license: it ends what has expired there, so that this is not counted. Ticks end the rest,
-//! a limited number at a time, so that no entry takes long when many expire together.
+//! a limited number at a time, so that no entry takes long when many expire together. If a license has such a *backlog*, a
+//! command ends only a few, and the one that it is about.
 
 use crate::activation::Deactivation;
 use crate::actor::Actor;
 use crate::id::{ActivationNo, HolderKey, LicenseId, SessionNo, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::Outcome;
-use crate::seat::EndCause;
+use crate::seat::{ENDED_AT_ONCE_MAX, EndCause};
 use crate::time::Hour;
+use crate::version::Feature;
 
 /// What can become due.
 #[derive(Debug, Clone, Copy)]
@@ -27,7 +29,7 @@ enum Kind {
     UsageHour,
 }
 
-/// The order of a tick. It ends up to [`ENDED_PER_TICK_MAX`] of each group. Both orders decide the order of the audit log,
+/// The order of a tick. It ends up to [`ENDED_AT_ONCE_MAX`] of each group. Both orders decide the order of the audit log,
 /// so they never change.
 const TICK: [&[Kind]; 5] = [
     &[
@@ -80,19 +82,22 @@ enum Due {
     UsageHour,
 }
 
-/// The maximum number of a group that one tick ends. Each takes about 10 µs, during which all other commands wait.
-/// [`Ledger::is_behind`] asks for another tick.
-const ENDED_PER_TICK_MAX: usize = 200;
+/// What a command other than a heartbeat ends of a backlog. That usually frees a seat for it.
+const ENDED_OF_BACKLOG: usize = 2;
 
 /// The maximum number of ended sessions, and of stored results, that one entry deletes. It is higher than what a tick
 /// ends, so that memory does not grow; each proposal adds a few.
 const FORGOTTEN_PER_ENTRY_MAX: usize = 400;
 
 impl Ledger {
-    /// Ends what has expired, the oldest deadline first.
+    /// Ends what has expired, the oldest deadline first. [`Self::is_behind`] asks for another tick.
     pub(crate) fn tick(&mut self) -> Outcome {
+        let closing = self.sessions.closings.iter().next().map(|closing| closing.license);
+        if let Some(license) = closing {
+            self.continue_closing(license, ENDED_AT_ONCE_MAX);
+        }
         for group in TICK {
-            at_most(ENDED_PER_TICK_MAX, || {
+            at_most(ENDED_AT_ONCE_MAX, || {
                 let due = group.iter().find_map(|kind| self.due(*kind));
                 due.map(|due| self.end(due)).is_some()
             });
@@ -103,23 +108,85 @@ impl Ledger {
 
     /// Whether the next tick would end something.
     pub fn is_behind(&self) -> bool {
-        TICK.into_iter().flatten().any(|kind| self.due(*kind).is_some())
+        self.sessions.closings.len() > 0 || TICK.into_iter().flatten().any(|kind| self.due(*kind).is_some())
     }
 
     /// Ends everything of a license that has expired, serves its queue, and returns its seats in use.
     pub(crate) fn settle(&mut self, license: LicenseId) -> u32 {
-        for kind in SETTLE {
-            while let Some(due) = self.due_of(kind, license) {
-                self.end(due);
-            }
-        }
+        self.end_due(license, ENDED_OF_BACKLOG);
         self.serve_queues();
         self.sessions.seats(license)
     }
 
+    /// The same for one of the thousands of sessions in a heartbeat. It leaves a backlog alone, and then the queue until the end of
+    /// its command.
+    pub(crate) fn settle_for_heartbeat(&mut self, license: LicenseId) -> u32 {
+        if !self.end_due(license, 0) {
+            self.serve_queues();
+        }
+        self.sessions.seats(license)
+    }
+
+    /// Ends what is due, but only so many of each backlog. Returns whether there was one.
+    fn end_due(&mut self, license: LicenseId, of_backlog: usize) -> bool {
+        let mut has_backlog = self.is_closing(license);
+        if has_backlog && of_backlog > 0 {
+            self.continue_closing(license, of_backlog);
+        }
+        for kind in SETTLE {
+            if self.due_of(kind, license).is_some() {
+                let is_backlog = self.is_too_many(kind, license);
+                has_backlog |= is_backlog;
+                at_most(if is_backlog { of_backlog } else { usize::MAX }, || {
+                    self.due_of(kind, license).map(|due| self.end(due)).is_some()
+                });
+            }
+        }
+        has_backlog
+    }
+
+    /// Whether a settled license still has sessions or activations that have ended.
+    pub(crate) fn has_unsettled(&self, license: LicenseId) -> bool {
+        self.is_closing(license) || self.due_of(Kind::Session, license).is_some()
+    }
+
+    /// Whether settling a license would leave something to the ticks.
+    pub(crate) fn has_backlog(&self, license: LicenseId) -> bool {
+        let is_backlog = |kind| self.due_of(kind, license).is_some() && self.is_too_many(kind, license);
+        self.is_closing(license)
+            || [Kind::Session, Kind::Ghost, Kind::GhostUnits]
+                .into_iter()
+                .any(is_backlog)
+    }
+
+    /// Ends one session of a backlog.
+    pub(crate) fn settle_session(&mut self, no: SessionNo) {
+        self.remove_if_closed(no);
+        if self
+            .session(no)
+            .is_some_and(|session| session.deadline <= self.meta.session_time)
+        {
+            self.end(Due::Session(no));
+        }
+    }
+
+    /// Whether more of a kind are due than one command may end.
+    fn is_too_many(&self, kind: Kind, license: LicenseId) -> bool {
+        let (at, now) = (self.meta.at, self.meta.session_time);
+        match kind {
+            _ if !self.supports(Feature::EndsInSteps) => false,
+            Kind::Session => (self.sessions.deadlines(license).nth(ENDED_AT_ONCE_MAX)).is_some_and(|end| end <= now),
+            Kind::Ghost => (self.ghosts.ends_of(license).nth(ENDED_AT_ONCE_MAX)).is_some_and(|(end, _)| end <= at),
+            Kind::GhostUnits => {
+                (self.sharing.holdings.ghost_ends(license).nth(ENDED_AT_ONCE_MAX)).is_some_and(|end| end <= at)
+            }
+            _ => false,
+        }
+    }
+
     /// Whether [`Self::settle`] would end something.
     pub(crate) fn has_overdue(&self, license: LicenseId) -> bool {
-        SETTLE.into_iter().any(|kind| self.due_of(kind, license).is_some())
+        self.is_closing(license) || SETTLE.into_iter().any(|kind| self.due_of(kind, license).is_some())
     }
 
     /// The first of a kind that is due, in all licenses.

@@ -1,5 +1,6 @@
 //! From a proposal to its result: repetitions, the rule of its command, and its audit record.
 
+mod cost;
 mod due;
 mod rules;
 

@@ -145,6 +145,7 @@ impl Ledger {
             } => self.set_rules(*license, *if_version, rules),
             Command::KeepTicket { ticket } => self.keep_ticket(*ticket),
             Command::LeaveQueue { ticket } => Ok(self.leave_queue(actor, *ticket)),
+            Command::EndSessions { license } => self.end_sessions(actor, *license),
             Command::RestartTurns => Ok(self.restart_turns()),
             Command::SetProvider(set) => self.set_provider(set),
             Command::EndLoan { session, written_off } => self.end_loan(actor, *session, written_off.as_ref()),

@@ -11,7 +11,7 @@ use crate::id::{ActivationNo, HolderKey, LicenseId, RequestId, Seq, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::Applied;
 use crate::people::Person;
-use crate::seat::{Seats, Session, SessionMachine};
+use crate::seat::{Closing, Seats, Session, SessionMachine};
 use crate::sharing::Tenure;
 use crate::sharing::laws::count::Shares;
 use crate::site::laws::{catalogue_changes, used_at_sites};
@@ -30,6 +30,7 @@ pub struct Before {
     pub(crate) turnover: Vec<Turnover>,
     pub(crate) sessions: BTreeMap<SessionNo, Session>,
     pub(crate) loans: Vec<SessionNo>,
+    pub(crate) closings: Vec<Closing>,
     pub(crate) machines: Vec<SessionMachine>,
     pub(crate) ended: BTreeSet<SessionNo>,
     pub(crate) answers: BTreeMap<RequestId, Answer>,
@@ -83,6 +84,7 @@ impl Before {
                 .map(|session| (session.no, session.clone()))
                 .collect(),
             loans: ledger.sessions.loans.rows.iter().map(|loan| loan.session).collect(),
+            closings: ledger.sessions.closings.iter().cloned().collect(),
             machines: ledger.machines.rows.iter().copied().collect(),
             ended: ledger.sessions.ended.iter().map(|ended| ended.no).collect(),
             answers: ledger
@@ -161,7 +163,13 @@ pub struct Step<'a> {
     pub after: &'a Ledger,
 }
 
-impl Step<'_> {
+impl<'a> Step<'a> {
+    /// The closing that had ended a session before this step.
+    pub(crate) fn closing_of(self, session: &Session) -> Option<&'a Closing> {
+        let mut closings = self.before.closings.iter();
+        closings.find(|closing| closing.covers(session) && !self.before.loans.contains(&session.no))
+    }
+
     /// The time to which this step set the clock back, if it began an epoch for that.
     pub(crate) fn set_back_to(self) -> Option<At> {
         let begun = self

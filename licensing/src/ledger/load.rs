@@ -40,6 +40,19 @@ impl Ledger {
         Ok(ledger)
     }
 
+    /// Returns all rows except those about the cluster itself, to make room for a snapshot that will replace the ledger. Nothing may
+    /// be applied afterwards. Until then, readers find no license, as on a node that has not heard of it yet.
+    #[must_use]
+    pub fn take_all_but_the_cluster(&mut self) -> Self {
+        let mut rest = std::mem::take(self);
+        self.meta = rest.meta.clone();
+        self.members = std::mem::take(&mut rest.members);
+        self.epochs = std::mem::take(&mut rest.epochs);
+        self.site = std::mem::take(&mut rest.site);
+        self.retention = std::mem::take(&mut rest.retention);
+        rest
+    }
+
     fn build_indexes(&mut self) -> Result<(), LoadError> {
         self.catalogue.build_index()?;
         let catalogue = &self.catalogue;
@@ -51,7 +64,8 @@ impl Ledger {
         self.answers.build_index();
         self.hours.build_index()?;
         self.members.build_index()?;
-        self.identities.build_index();
+        self.identities
+            .build_index(|no| Some(self.sessions.live.get(no)?.license));
         self.assignments.build_index();
         self.people.build_index()
     }
@@ -70,7 +84,7 @@ impl Ledger {
             && self.hours.index_follows_rows()
             && self.members.index_follows_rows()
             && self.people.index_follows_rows()
-            && self.identities.index_follows_rows()
+            && self.identities.index_follows_rows(|no| Some(self.session(no)?.license))
             && self.assignments.index_follows_rows()
     }
 
@@ -117,6 +131,12 @@ impl Ledger {
         }
         for ghost in self.ghosts.rows.iter() {
             self.check_license(RowKey::Ghost(ghost.license, ghost.holder), ghost.license)?;
+        }
+        for closing in self.sessions.closings.iter() {
+            self.check_license(RowKey::Closing(closing.license, closing.by), closing.license)?;
+        }
+        for row in self.activations.returned.iter() {
+            self.check_license(RowKey::ReturnedPermits(row.license), row.license)?;
         }
         for assignment in self.assignments.rows.iter() {
             let row = RowKey::Assignment(assignment.license, assignment.holder);

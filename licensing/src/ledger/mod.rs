@@ -5,11 +5,13 @@
 //! Audit leaves and closed usage hours are only written, not loaded.
 
 mod answers;
+mod footprint;
 mod load;
 mod read;
 mod recent;
 mod records;
 
+pub use footprint::RESULT_BYTES;
 pub use recent::{Change, ChangePosition, RecentChanges};
 
 use crate::activation::state::Activations;

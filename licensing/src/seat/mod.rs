@@ -3,6 +3,7 @@
 
 mod types {
     pub(super) mod assignment;
+    pub(super) mod closing;
     pub(super) mod commands;
     pub(super) mod deadlines;
     pub(super) mod machine;
@@ -12,7 +13,6 @@ mod types {
 
 pub(crate) mod state {
     pub(crate) mod assignments;
-    pub(crate) mod footprint;
     pub(crate) mod ghosts;
     pub(crate) mod holder;
     pub(crate) mod machines;
@@ -25,8 +25,8 @@ pub(crate) mod rules {
     pub(crate) mod acquire;
     pub(crate) mod assignment;
     pub(crate) mod budget;
+    pub(crate) mod closing;
     pub(crate) mod end;
-    pub(crate) mod footprint;
     pub(crate) mod heartbeat;
     pub(crate) mod machine;
     pub(crate) mod preview;
@@ -45,6 +45,7 @@ pub(crate) mod laws {
 
 pub use rules::preview::Preview;
 pub use types::assignment::{Assignment, UNASSIGNED};
+pub use types::closing::{Closing, ENDED_AT_ONCE_MAX};
 pub use types::commands::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, Detail};
 pub use types::machine::{Mark, SessionMachine};
 pub use types::session::{ClientInfo, EndCause, EndedSession, Ghost, Seats, Session, SessionState};

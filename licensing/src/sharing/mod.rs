@@ -48,7 +48,7 @@ pub use types::commands::{ChangeUnits, UnitChange};
 pub use types::demand::{Charge, Counter, Counts, Demand, Holding, Level, Requester, Tenure, UnitUse};
 pub use types::facts::{Facts, Match, Network, Subject};
 pub use types::queue::{
-    Departure, Obstacle, QueuePosition, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN, Ticket, Turn,
+    Departure, Obstacle, QUEUE_SUMS_MAX, QueuePosition, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN, Ticket, Turn,
 };
 pub use types::rules::{
     Effect, GROUPS_MAX, Group, LicenseRules, Met, PRIORITY_MAX, Per, RULES_MAX, Rule, RuleKey, Rules, Ruling,

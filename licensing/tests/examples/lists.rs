@@ -1,13 +1,16 @@
 //! Examples of the commands and rows with lists of settings.
 
+use licensing::activation::ReturnedPermits;
+use licensing::actor::Actor;
 use licensing::catalogue::{
     LicenseSetting, LicenseSettings, PlanSetting, PlanSettings, PutLicense, PutPlan, SettingsOfLicense, SettingsOfPlan,
     UpdatePlan,
 };
 use licensing::command::Command;
+use licensing::id::{HolderKey, Seq};
 use licensing::loan::PutLoan;
 use licensing::row::Row;
-use licensing::seat::Detail;
+use licensing::seat::{Closing, Detail, EndCause};
 use licensing::site::PutGrant;
 use licensing::write::Write;
 
@@ -55,10 +58,11 @@ pub(super) fn commands() -> Vec<Command> {
             borrow: *borrow,
             details: vec![Detail::Released(LATER)],
         })),
+        Command::EndSessions { license: LICENSE },
     ]
 }
 
-pub(crate) fn rows() -> [Row; 2] {
+pub(crate) fn rows() -> [Row; 4] {
     [
         Row::SettingsOfPlan(SettingsOfPlan {
             plan: PLAN,
@@ -67,6 +71,17 @@ pub(crate) fn rows() -> [Row; 2] {
         Row::SettingsOfLicense(SettingsOfLicense {
             license: LICENSE,
             settings: LicenseSettings::default().with(&license_settings()[..1]),
+        }),
+        Row::Closing(Closing {
+            license: LICENSE,
+            by: Seq::new(3),
+            holder: Some(HolderKey::from_bytes([7; 16])),
+            actor: Actor::System,
+            cause: EndCause::Replaced,
+        }),
+        Row::ReturnedPermits(ReturnedPermits {
+            license: LICENSE,
+            ends: vec![LATER],
         }),
     ]
 }

@@ -62,7 +62,7 @@ const EXTRA_SEATS: ExtraSeats = ExtraSeats {
     seats: 10,
     until: LATER,
 };
-const REQUEST: Request = Request {
+pub(crate) const REQUEST: Request = Request {
     id: RequestId::from_bytes([0x1d; 16]),
     content: [0x1e; 8],
 };

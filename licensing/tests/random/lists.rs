@@ -55,6 +55,10 @@ const OFFLINE_START: Maker = Maker(1, |dice| {
     PutPlan { plan, settings }.into()
 });
 
+const END_SESSIONS: Maker = Maker(1, |dice| Command::EndSessions {
+    license: dice.license(),
+});
+
 /// Upgrades some runs to version 4 during their first half. Most later commands then have the newest shape.
 pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value = Run> {
     let choices = prop::collection::vec((0_u8..40, any::<Rolls>()), 23);
@@ -63,7 +67,9 @@ pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
         let later = run.events.split_off(run.events.len() * percent / 100);
         run.events.push(Event::Other(UPGRADE, Rolls::default()));
         for (event, (choice, rolls)) in later.into_iter().zip(choices.into_iter().cycle()) {
-            let maker = [BOTH_SETTINGS, OFFLINE_START].into_iter().nth(choice.into());
+            let maker = [BOTH_SETTINGS, OFFLINE_START, END_SESSIONS]
+                .into_iter()
+                .nth(choice.into());
             run.events.extend(maker.map(|maker| Event::Other(maker, rolls)));
             run.events.push(match choice % 4 {
                 0 => event,

@@ -337,7 +337,7 @@ pub(crate) fn proposal(actor: Actor, command: Command) -> Proposal {
     }
 }
 
-pub(crate) fn license_id(number: u8) -> LicenseId {
+pub(crate) const fn license_id(number: u8) -> LicenseId {
     LicenseId::from_bytes([number; 16])
 }
 

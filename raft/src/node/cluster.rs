@@ -72,24 +72,29 @@ impl Cluster {
     /// Proposes a command and waits for its outcome. Works on any node.
     pub async fn propose(&self, proposal: Proposal) -> Result<Applied, ProposeError> {
         self.require(proposal.command.needs()).await?;
-        if self.is_memory_full() && proposal.command.adds_rows() {
-            // A repeated request gets the result of its first attempt.
+        let would_grow = || self.ledger(|ledger| ledger.would_grow(&proposal));
+        if self.is_memory_full() && would_grow() {
+            // A repeated request gets the result of its first attempt, which this node may not have applied yet.
             self.barrier().await?;
-            let is_repeated = |ledger: &Ledger| proposal.request.is_some_and(|request| ledger.has_answered(request.id));
-            if !self.ledger(is_repeated) {
+            if would_grow() {
                 return Err(ProposeError::MemoryFull);
             }
         }
         self.proposer.propose(proposal).await
     }
 
-    /// Whether this node refuses to propose commands that [add rows](licensing::command::Command::adds_rows).
+    /// Whether this node refuses to propose commands that [would grow](Ledger::would_grow) the ledger.
     pub fn is_memory_full(&self) -> bool {
         self.is_memory_full.load(Relaxed)
     }
 
     pub fn set_memory_full(&self, is_full: bool) {
         self.is_memory_full.store(is_full, Relaxed);
+    }
+
+    /// Whether this node drops its ledger to make room for a snapshot.
+    pub fn snapshot_room(&self) -> &crate::SnapshotRoom {
+        self.machine.room()
     }
 
     /// Fails with [`ProposeError::NotUpgraded`] unless the cluster supports a feature.

@@ -20,6 +20,8 @@ pub struct Tuning {
     pub election_max: Duration,
     /// A snapshot is created after this many entries.
     pub snapshot_entries: u64,
+    /// A snapshot is also created after this many bytes of entries, and at most a quarter of that stays before it.
+    pub snapshot_bytes: u64,
     /// This many entries before a snapshot stay in the log, for followers that are slightly behind.
     pub log_entries_kept: u64,
 }
@@ -35,6 +37,7 @@ impl Default for Tuning {
             election_min: Duration::from_millis(160),
             election_max: Duration::from_millis(240),
             snapshot_entries: 200_000,
+            snapshot_bytes: 128 << 20,
             log_entries_kept: 50_000,
         }
     }

@@ -193,8 +193,8 @@ impl Node {
         tasks.spawn(ends_never(rounds.run(waiters)));
         tasks.spawn(ends_never(Arc::clone(&leadership).tick()));
         tasks.spawn(ends_never(machine.clone().write_checkpoints()));
-        let kept = config.tuning.log_entries_kept;
-        tasks.spawn(ends_never(purge::after_snapshots(raft.clone(), machine.clone(), kept)));
+        let short_log = purge::keep_log_short(raft.clone(), machine.clone(), log.clone(), config.tuning);
+        tasks.spawn(ends_never(async { _ = short_log.await }));
         tasks.spawn(ends_never(members::follow_ledger(
             raft.clone(),
             machine.clone(),

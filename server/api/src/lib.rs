@@ -34,9 +34,12 @@ use usher_node::backups::Backups;
 use usher_node::endless::{Endless, Installed};
 use usher_node::keyed_hash::LookupKey;
 use usher_node::limits::ApiLimits;
+use usher_node::limits::buffers::Buffers;
 use usher_node::limits::long_polls::LongPolls;
+use usher_node::limits::work::Work;
 use usher_node::listener::TrustedProxies;
 use usher_node::metrics::Metrics;
+use usher_node::networks::Networks;
 use usher_node::outbox::Worker;
 use usher_node::sealing::SealProblem;
 use usher_node::signer::Signer;
@@ -95,6 +98,8 @@ pub struct ApiConfig {
     pub stopping: watch::Receiver<bool>,
     /// The reverse proxies whose headers show the clients' addresses.
     pub proxies: TrustedProxies,
+    /// The internal networks that addresses from customers and from the API may lead to.
+    pub allowed_networks: Networks,
     /// Whether the API uses TLS. The login cookie then has the `__Host-` prefix, so browsers send it to this host only.
     pub tls: bool,
 }
@@ -110,6 +115,8 @@ struct Inner {
     explained: Failures<IpAddr>,
     new_trials: Failures<IpAddr>,
     shares: Shares,
+    /// For calls without a login or an API token, and for those of customers.
+    buffers: [Buffers; 2],
     uses: Uses,
     indexes: Indexes,
     billing: BillingLookup,
@@ -142,6 +149,7 @@ impl Api {
             explained: auth::lookup_limit::explained(),
             new_trials: auth::lookup_limit::new_trials(),
             shares: Shares::default(),
+            buffers: [(); 2].map(|()| Buffers::new(config.limits.memory_bytes)),
             uses: Uses::default(),
             indexes: Indexes::default(),
             billing,
@@ -162,18 +170,29 @@ impl Api {
     /// Proposes a command, whose id becomes that of the current call. Not for sign-ins: their refusals must all look the
     /// same, and the id would show that a password was right.
     pub async fn propose(&self, proposal: Proposal) -> Result<Applied, ProposeError> {
+        let work = self.begin_work(&proposal.command).await;
+        self.propose_begun(proposal, work).await
+    }
+
+    /// The same for a command whose [work has begun](Self::begin_work).
+    pub async fn propose_begun(&self, proposal: Proposal, work: Option<Work>) -> Result<Applied, ProposeError> {
         let request = proposal.request.map(|request| request.id);
-        let applied = self.cluster().propose(proposal).await;
-        let seq = applied.as_ref().ok().map(|applied| applied.seq);
-        Trace { request, seq }.note();
+        let applied = if let Some(work) = work {
+            // The command goes on when its caller disconnects, so its work must stay counted.
+            let cluster = self.cluster().clone();
+            let counted = tokio::spawn(async move { (cluster.propose(proposal).await, work).0 });
+            counted.await.unwrap_or(Err(ProposeError::OutcomeUnknown))
+        } else {
+            self.cluster().propose(proposal).await
+        };
+        Trace::note(request, applied.as_ref().ok().map(|applied| applied.seq));
         applied
     }
 
     /// Renews sessions for the current call.
     pub async fn heartbeat(&self, sessions: Vec<SessionNo>) -> Result<Beats, ProposeError> {
         let beats = self.cluster().heartbeat(sessions).await?;
-        let seq = Some(beats.seq);
-        Trace { request: None, seq }.note();
+        Trace::note(None, Some(beats.seq));
         Ok(beats)
     }
 

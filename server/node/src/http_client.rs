@@ -2,14 +2,19 @@
 //! without redirects; limited in time and size.
 
 use std::fmt;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use reqwest::header::{ACCEPT, CONTENT_TYPE, USER_AGENT};
 use reqwest::redirect::Policy;
-use reqwest::{Client, RequestBuilder, Response, Url};
+use reqwest::{Client, ClientBuilder, RequestBuilder, Response, Url};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use tokio::net::lookup_host;
+use tokio::time::timeout;
+
+use crate::networks::{Networks, is_public, unwrapped};
 
 /// The time limits for connecting and for a whole call.
 const CONNECT_WITHIN: Duration = Duration::from_secs(3);
@@ -28,6 +33,8 @@ const AGENT: &str = concat!("usher/", env!("CARGO_PKG_VERSION"));
 pub enum CallFailed {
     #[error("{0} is neither an https:// address nor an http:// address on loopback")]
     Address(String),
+    #[error("{url} is not a public address; to allow it, add it to webhooks.allowed_networks on every node")]
+    NotPublic { url: String },
     #[error("{url} did not respond: {why}")]
     NoAnswer { url: String, why: String },
     #[error("{url} returned status {status}{explanation}")]
@@ -103,12 +110,16 @@ impl Address {
 
     /// Whether the address is on loopback.
     pub fn is_here(&self) -> bool {
-        let host = self.0.host_str().unwrap_or_default();
-        let bare = host.trim_start_matches('[').trim_end_matches(']');
-        bare == "localhost"
-            || bare
-                .parse::<std::net::IpAddr>()
-                .is_ok_and(|address| address.is_loopback())
+        self.host() == "localhost" || self.host().parse().is_ok_and(|address: IpAddr| address.is_loopback())
+    }
+
+    /// Whether both name the same host, and no name server can lead it elsewhere.
+    pub fn has_fixed_host_of(&self, other: &Self) -> bool {
+        self.host() == other.host() && (self.is_here() || self.host().parse::<IpAddr>().is_ok())
+    }
+
+    fn host(&self) -> &str {
+        self.0.host_str().unwrap_or_default().trim_matches(['[', ']'])
     }
 
     pub fn as_str(&self) -> &str {
@@ -154,6 +165,22 @@ impl Outgoing {
         read(address, &self.get(address, shown).await?)
     }
 
+    /// Like [`Self::get`], for an address that a customer controls: it must be public, or in one of these networks.
+    pub async fn get_outside(&self, address: &Address, allowed: &Networks) -> Result<Vec<u8>, CallFailed> {
+        let host = address.host();
+        // A name that only a proxy can resolve is left to the proxy's rules.
+        let found = timeout(CONNECT_WITHIN, lookup_host((host, 0))).await;
+        let found: Vec<SocketAddr> = found.into_iter().flatten().flatten().collect();
+        let is_allowed = |it: &SocketAddr| is_public(it.ip()) || allowed.contains(unwrapped(it.ip()));
+        if !found.iter().all(is_allowed) {
+            return Err(CallFailed::NotPublic { url: url(address) });
+        }
+        // The connection uses the checked addresses, so the name cannot change its address in between.
+        let client = builder(address).resolve_to_addrs(host, &found).build();
+        let client = client.map_err(|error| no_answer(address, &error))?;
+        send(address, client.get(address.0.clone())).await
+    }
+
     /// Sends a form and parses the response as JSON.
     pub async fn post_form<T: DeserializeOwned>(
         &self,
@@ -172,24 +199,21 @@ impl Outgoing {
     }
 
     pub fn client(&self, address: &Address) -> Result<&Client, CallFailed> {
-        let (kept, is_here) = if address.is_here() {
-            (&self.here, true)
-        } else {
-            (&self.far, false)
-        };
+        let kept = if address.is_here() { &self.here } else { &self.far };
         if let Some(client) = kept.get() {
             return Ok(client);
         }
-        let mut builder = Client::builder()
-            .redirect(Policy::none())
-            .connect_timeout(CONNECT_WITHIN)
-            .timeout(WITHIN);
-        if is_here {
-            builder = builder.no_proxy();
-        }
-        let client = builder.build().map_err(|error| no_answer(address, &error))?;
+        let client = builder(address).build().map_err(|error| no_answer(address, &error))?;
         Ok(kept.get_or_init(|| client))
     }
+}
+
+fn builder(address: &Address) -> ClientBuilder {
+    let builder = Client::builder()
+        .redirect(Policy::none())
+        .connect_timeout(CONNECT_WITHIN)
+        .timeout(WITHIN);
+    if address.is_here() { builder.no_proxy() } else { builder }
 }
 
 fn show(request: RequestBuilder, shown: &Credentials<'_>) -> RequestBuilder {
@@ -236,7 +260,7 @@ pub async fn read_limited(
     Ok(Some(bytes))
 }
 
-fn read<T: DeserializeOwned>(address: &Address, bytes: &[u8]) -> Result<T, CallFailed> {
+pub fn read<T: DeserializeOwned>(address: &Address, bytes: &[u8]) -> Result<T, CallFailed> {
     serde_json::from_slice(bytes).map_err(|error| CallFailed::Unreadable {
         url: url(address),
         why: error.to_string(),

@@ -1,6 +1,6 @@
 //! The state of the handlers for accounts, sign-in and sign-up.
 
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::IpAddr;
 use std::ops::Deref;
 use std::sync::Arc;
 
@@ -36,13 +36,13 @@ impl PeopleApi {
             api.limits().failed_sign_ins_per_minute,
         );
         let failed = FailedSignIns {
-            by_source: Failures::new(burst, per_minute, Ipv4Addr::UNSPECIFIED.into()),
+            by_source: Failures::by_address(burst, per_minute),
             by_account: Failures::new(burst.saturating_mul(3), per_minute, [0; 32]),
-            codes: Failures::new(burst, per_minute, Ipv4Addr::UNSPECIFIED.into()),
+            codes: Failures::by_address(burst, per_minute),
         };
         Self {
             api: api.clone(),
-            providers: Arc::new(Providers::new(Arc::clone(&api.config().seams.clock))),
+            providers: Arc::new(Providers::new(api)),
             passwords: Arc::new(Passwords::new(api.lookup())),
             failed: Arc::new(failed),
             mail_limits: Arc::default(),

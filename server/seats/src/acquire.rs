@@ -182,11 +182,12 @@ async fn acquire(
             return permit(api, &permitted, parts, seq, at).map(Answered::from);
         }
     }
+    let work = api.begin_work(&proposal.command).await;
     if let Admission::Heartbeat(session) = admit(api, source, license, &proposal).await? {
         return renew(api, protocol, &call.session, session).await.map(Answered::from);
     }
     let command = proposal.command.clone();
-    let applied = api.propose(proposal).await?;
+    let applied = api.propose_begun(proposal, work).await?;
     if matches!(applied.outcome, Outcome::Granted(_) | Outcome::Permitted(_)) {
         // A follower can get the outcome before it has applied the command, and the answer is made from its ledger too.
         api.cluster().wait_for_command(applied.seq).await?;

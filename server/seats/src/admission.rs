@@ -1,23 +1,35 @@
 //! Decides whether an acquire is proposed. Each proposed acquire is charged to one of its license's two budgets first, so
 //! a client that disconnects pays too.
 
+use std::time::Duration;
+
 use licensing::command::{Command, Proposal};
 use licensing::history::Refusal;
 use licensing::id::{HolderKey, LicenseId, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use licensing::seat::{Detail, Preview};
-use licensing::time::Span;
 use raft::ProposeError;
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
+use usher_api::auth::shares::ROOM_FREE_IN;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
-use usher_node::limits::budget::Exceeded;
-use usher_node::limits::room::Room;
+use usher_node::limits::budget::{Exceeded, units};
+use usher_node::limits::room::{Room, seats_of};
 use usher_node::limits::tally::{Limit, Subject};
 
 use crate::refusal::refused;
+
+/// Clients that know no permits get sessions on top of their activation. Deactivating ends them all in one command.
+const SESSIONS_ON_ACTIVATION_MAX: usize = 1_000;
+
+/// Anybody can start a trial.
+const SESSIONS_ON_TRIAL_MAX: usize = 32;
+
+/// An acquire waits for a seat that thousands of ended sessions still take, this long and this often.
+const TICK_WAIT: Duration = Duration::from_millis(50);
+const TICK_WAITS_MAX: u32 = 60;
 
 /// How to continue with an acquire.
 pub(crate) enum Admission {
@@ -33,8 +45,15 @@ pub(crate) async fn admit(
     license: LicenseId,
     proposal: &Proposal,
 ) -> Result<Admission, ApiError> {
-    let case = Case::of(api, license, proposal)?;
-    if case.is_new_trial() && !case.is_memory_full {
+    let mut case = Case::of(api, source, license, proposal)?;
+    for _ in 0..TICK_WAITS_MAX {
+        if !case.waits_for_ticks {
+            break;
+        }
+        tokio::time::sleep(TICK_WAIT).await;
+        case = Case::of(api, source, license, proposal)?;
+    }
+    if case.is_new_trial() && (case.reuses_row || !case.is_memory_full) {
         source.new_trial(api)?;
     }
     if case.charge(api).is_ok() {
@@ -42,10 +61,11 @@ pub(crate) async fn admit(
     }
     // An answer from a read must include everything that was acknowledged on any node.
     api.cluster().barrier().await?;
-    let case = Case::of(api, license, proposal)?;
+    let case = Case::of(api, source, license, proposal)?;
     let Err(exceeded) = case.charge(api) else {
         return Ok(Admission::Propose);
     };
+    let limited = |limit, problem, wait| Err(api.limited(Subject::License(license), limit, problem, wait));
     match case.preview {
         Preview::Heartbeat(session) => Ok(Admission::Heartbeat(session)),
         Preview::Refusal(rejection) => {
@@ -57,13 +77,24 @@ pub(crate) async fn admit(
             Err(refused(api, rejection, |_| Some(license)))
         }
         Preview::Undecided if case.is_memory_full => Err(ProposeError::MemoryFull.into()),
-        Preview::Undecided => {
-            let problem = if exceeded.by_user {
-                "This machine or user has started too many sessions."
+        Preview::Undecided if case.is_machine_full => {
+            limited(Limit::Sessions, "This machine has too many sessions.", ROOM_FREE_IN)
+        }
+        Preview::Undecided if exceeded.by_room => {
+            let problem = if case.is_trial {
+                "The server has no room for more trials."
             } else {
-                "Too many sessions were started with this license."
+                "This license has its share of the server's memory."
             };
-            Err(api.limited(Subject::License(license), Limit::Sessions, problem, exceeded.wait))
+            limited(Limit::Memory, problem, ROOM_FREE_IN)
+        }
+        Preview::Undecided => {
+            let problem = match (exceeded.by_user, case.is_trial) {
+                (true, false) => "This machine or user has started too many sessions.",
+                (true, true) => "Too many sessions were started from this network.",
+                (false, _) => "Too many sessions were started with this license.",
+            };
+            limited(Limit::Sessions, problem, exceeded.wait)
         }
     }
 }
@@ -72,33 +103,56 @@ pub(crate) async fn admit(
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about one request")]
 struct Case {
     license: LicenseId,
-    holder: HolderKey,
+    /// Who is limited first if the license's budget runs short: the holder, or for a trial the address.
+    user: HolderKey,
     seats: u64,
+    weight: u64,
     preview: Preview,
     room: Room,
     is_trial: bool,
     is_activated: bool,
     takes_permit: bool,
-    /// Whether a share is set aside for it.
-    has_turn: bool,
+    reuses_row: bool,
+    waits_for_ticks: bool,
+    /// Whether its activation has as many sessions as it may.
+    is_machine_full: bool,
     is_memory_full: bool,
 }
 
 impl Case {
-    fn of(api: &Api, license: LicenseId, proposal: &Proposal) -> Result<Self, ApiError> {
-        let max = api.limits().customers.sessions_stored_max;
+    fn of(api: &Api, source: Source, license: LicenseId, proposal: &Proposal) -> Result<Self, ApiError> {
+        let command = &proposal.command;
+        let is_permit = |detail: &Detail| matches!(detail, Detail::Permit(_));
+        let takes_permit = matches!(command, Command::AcquireWith(with) if with.details.iter().any(is_permit));
         let look = |ledger: &Ledger| {
+            let (seats, space) = (seats_of(ledger, license)?, api.space(ledger));
+            let terms = ledger.activation_terms_of(license);
+            let is_trial = terms.is_some_and(|terms| terms.trial.is_some());
+            let is_activated = terms.is_some() && ledger.is_activated(command);
+            let (user, room, sessions_max) = if is_trial {
+                let adds_row = !is_activated && !ledger.drops_trial(license);
+                let room = Room::of_trials(ledger, adds_row, !takes_permit, space);
+                (key_of(source), room, SESSIONS_ON_TRIAL_MAX)
+            } else {
+                let room = Room::of_license(ledger, license, seats, space);
+                (ledger.asker(command)?, room, SESSIONS_ON_ACTIVATION_MAX)
+            };
             Some(Self {
                 license,
-                holder: ledger.asker(&proposal.command)?,
-                seats: ledger.seats(license)?.limit.into(),
+                user,
+                seats,
+                weight: ledger.weigh(command),
                 preview: ledger.preview(proposal),
-                room: Room::of_license(ledger, license, max),
-                is_trial: ledger.is_trial(license),
-                is_activated: ledger.activation_terms_of(license).is_some() && ledger.is_activated(&proposal.command),
+                room,
+                is_trial,
+                is_activated,
+                takes_permit,
+                waits_for_ticks: ledger.waits_for_ticks(command),
+                reuses_row: ledger.reuses_row(command),
+                is_machine_full: terms.is_some()
+                    && !takes_permit
+                    && ledger.sessions_on_activation(command) >= sessions_max,
                 is_memory_full: api.cluster().is_memory_full(),
-                has_turn: ledger.has_turn(&proposal.command),
-                takes_permit: matches!(&proposal.command, Command::AcquireWith(with) if with.details.iter().any(|detail| matches!(detail, Detail::Permit(_)))),
             })
         };
         api.cluster().ledger(look).ok_or_else(|| not_found(Kind::License))
@@ -110,21 +164,33 @@ impl Case {
 
     fn charge(&self, api: &Api) -> Result<(), Exceeded> {
         let (limits, shares) = (&api.limits().customers, &api.shares());
-        let not_stored = Err(Exceeded {
-            by_user: false,
-            wait: Span::default(),
-        });
+        let not_stored = Err(Exceeded::default());
         let (budgets, per_hour, room) = match self.preview {
             // Anybody has the key of a trial, so its refusals are only counted.
             Preview::Refusal(_) if self.is_trial => return not_stored,
             // An activation's row is renewed about once a day, and a ticket was charged when it was given out.
-            Preview::Undecided if (self.takes_permit && self.is_activated) || self.has_turn => return Ok(()),
+            Preview::Undecided if self.reuses_row => return Ok(()),
             _ if self.is_memory_full => return not_stored,
+            Preview::Undecided if self.is_machine_full => return not_stored,
             // A new trial was charged to its address.
-            Preview::Undecided if self.takes_permit && self.is_trial => return Ok(()),
+            Preview::Undecided if self.takes_permit && self.is_trial => {
+                let by_room = Exceeded {
+                    by_room: true,
+                    ..Exceeded::default()
+                };
+                return if self.room.left > 0 { Ok(()) } else { Err(by_room) };
+            }
             Preview::Refusal(_) => (&shares.refusals, limits.refusals(self.seats), self.room.for_refusals()),
             Preview::Heartbeat(_) | Preview::Undecided => (&shares.sessions, limits.sessions(self.seats), self.room),
         };
-        budgets.take(self.license, self.holder, per_hour, room, api.boot_ms())
+        let charge = api.charge(units(self.weight), per_hour, room);
+        budgets.take(self.license, self.user, charge, api.boot_ms())
     }
+}
+
+fn key_of(source: Source) -> HolderKey {
+    HolderKey::from_bytes(match source.widest() {
+        std::net::IpAddr::V4(address) => address.to_ipv6_mapped().octets(),
+        std::net::IpAddr::V6(address) => address.octets(),
+    })
 }

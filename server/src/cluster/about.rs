@@ -14,7 +14,7 @@ use usher_node::workers::WorkerReport;
 
 /// The data that the API adds to a node's status report.
 #[derive(Serialize, Deserialize)]
-pub(super) struct About {
+pub(crate) struct About {
     /// The usher version of the node.
     pub(super) version: String,
     pub(super) certified_until_ms: u64,
@@ -42,7 +42,7 @@ pub(super) struct About {
     #[serde(deserialize_with = "if_sent")]
     pub(super) failing_workers: Option<Vec<WorkerReport>>,
     #[serde(deserialize_with = "if_sent")]
-    pub(super) memory: Option<MemoryUse>,
+    pub(crate) memory: Option<MemoryUse>,
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "serde calls it")]
@@ -111,21 +111,24 @@ pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl F
 }
 
 /// A node, and its data if it responded.
-pub(super) struct Asked {
-    pub(super) id: u64,
+pub(crate) struct Asked {
+    pub(crate) id: u64,
     pub(super) name: String,
-    pub(super) about: Option<About>,
+    pub(crate) about: Option<About>,
+    pub(crate) disk_free_bytes: Option<u64>,
 }
 
 /// Asks every node that was not removed.
-pub(super) async fn ask_all(cluster: &Cluster) -> Vec<Asked> {
+pub(crate) async fn ask_all(cluster: &Cluster) -> Vec<Asked> {
     let is_present = |node: &&Node| node.removed_at.is_none();
     let nodes: Vec<Node> = cluster.ledger(|ledger| ledger.nodes().filter(is_present).cloned().collect());
     join_all(nodes.into_iter().map(|node| async move {
+        let facts = cluster.facts_of(node.id).await;
         Asked {
             id: node.id.get(),
             name: node.name.to_string(),
-            about: cluster.facts_of(node.id).await.as_ref().and_then(About::of),
+            about: facts.as_ref().and_then(About::of),
+            disk_free_bytes: facts.and_then(|facts| facts.disk_free_bytes),
         }
     }))
     .await
@@ -146,15 +149,6 @@ pub(crate) async fn unsealed(cluster: &Cluster) -> Vec<NodeId> {
     nodes
         .filter_map(|node| node.about?.sealed.is_none().then_some(NodeId::new(node.id)))
         .collect()
-}
-
-/// Whether another node responds that its memory is full.
-pub(crate) async fn is_any_peer_full(cluster: &Cluster) -> bool {
-    let peers = ask_all(cluster)
-        .await
-        .into_iter()
-        .filter(|node| node.id != cluster.me().get());
-    peers.filter_map(|node| node.about?.memory).any(|memory| memory.is_full)
 }
 
 #[cfg(test)]

@@ -13,8 +13,12 @@ use usher_api::auth::caller::Caller;
 use usher_api::http::extract::NoQuery;
 use usher_api::http::id::{self, Id};
 use usher_api::http::time::Timestamp;
+use usher_node::limits::disk::SHORT_COST_TIMES;
+use usher_node::limits::room::SESSION_BYTES;
 use usher_node::limits::tally::{Limit, Subject};
 use utoipa::ToSchema;
+
+use super::room_warnings;
 
 /// The maximum length of the list.
 const LISTED_MAX: usize = 100;
@@ -29,7 +33,7 @@ const WARNED_MAX: usize = 5;
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct LimitsView {
     settings: LimitSettings,
-    /// The live and ended sessions in memory.
+    /// The memory of all sessions, tickets, activations and rules, in usual sessions of 768 bytes.
     sessions_stored: u64,
     /// The memory that the responding node uses, if it is known.
     memory_used_bytes: Option<u64>,
@@ -91,13 +95,15 @@ impl Limited {
             None => format!("Customer {name}"),
         };
         let what = match self.limit {
-            Limit::Refusals => "is refused so often that its refusals are only counted",
-            Limit::Sessions => "starts too many sessions, so acquires get 429",
-            Limit::Changes => "makes too many changes or sign-ins, so they get 429",
-            Limit::Streams => "opens too many streams, so they get 429",
-            Limit::Reads => "requests too many figures or lists, so they get 429",
+            Limit::Refusals => "was refused so often that its refusals were only counted",
+            Limit::Sessions => "started too many sessions, so some acquires got 429",
+            Limit::Changes => "made too many changes or sign-ins, so some got 429",
+            Limit::Streams => "opened too many streams, so some got 429",
+            Limit::Reads => "requested too many figures or lists, so some got 429",
+            Limit::Memory => "had its share of the memory, so acquires that needed more got 429",
+            Limit::Checks => "had a computer that checked its permit too often, so those checks got 429",
         };
-        format!("{who} {what}.")
+        format!("{who} {what}, last at {}.", self.last_at)
     }
 }
 
@@ -107,16 +113,15 @@ impl Limited {
     responses((status = 200, description = "The limits, and who has reached them.", body = LimitsView)),
 )]
 pub(crate) async fn get_limits(State(api): State<Api>, _: Caller, _: NoQuery) -> Answer<LimitsView> {
-    let (now, sessions_stored) = api.cluster().ledger(|ledger| (ledger.at(), ledger.sessions_stored()));
+    let (now, space) = api.cluster().ledger(|ledger| (ledger.at(), api.space(ledger)));
     let limited = limited_since(&api, Hour::new(Hour::of(now).get().saturating_sub(23))).await;
     let current = limited.iter().filter(|item| now.since(item.last_at.0) < CURRENT_FOR);
     let mut warnings: Vec<String> = current.take(WARNED_MAX).map(Limited::warning).collect();
     let limits = api.limits().customers;
-    if sessions_stored > limits.sessions_stored_max / 4 * 3 {
+    warnings.extend(api.cluster().ledger(|ledger| room_warnings::all(ledger, space)));
+    if api.metrics().memory().others().is_disk_short {
         warnings.push(format!(
-            "This node stores {sessions_stored} sessions and has room for {}. The licenses with the most sessions are \
-             limited first. Give the nodes more memory.",
-            limits.sessions_stored_max
+            "A node's disk is nearly full, so each customer's budgets last for only 1/{SHORT_COST_TIMES} of the usual calls."
         ));
     }
     let memory = api.metrics().memory().latest();
@@ -129,7 +134,7 @@ pub(crate) async fn get_limits(State(api): State<Api>, _: Caller, _: NoQuery) ->
             changes_per_hour: limits.changes_per_hour,
             streams_per_customer: limits.streams_per_customer,
         },
-        sessions_stored,
+        sessions_stored: space.stored.div_ceil(SESSION_BYTES),
         memory_used_bytes: memory.map(|memory| memory.used_bytes),
         memory_limit_bytes: memory.map(|memory| memory.limit_bytes),
         memory_full: api.cluster().is_memory_full(),

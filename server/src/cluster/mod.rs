@@ -11,6 +11,7 @@ pub(crate) mod limits;
 mod logo;
 pub(crate) mod nodes;
 mod notices;
+mod room_warnings;
 pub(crate) mod root_keys;
 pub(crate) mod service_levels;
 pub(crate) mod upgrade;

@@ -65,7 +65,7 @@ pub(crate) struct NodeUpgrade {
 }
 
 impl NodeUpgrade {
-    fn of(Asked { id, name, about }: Asked) -> Self {
+    fn of(Asked { id, name, about, .. }: Asked) -> Self {
         Self {
             id,
             name,

@@ -46,7 +46,9 @@ pub(super) async fn text(
         seats: count_seats(cluster).await,
         status: cluster.status(),
         audit: cluster.ledger(Ledger::audit_size),
-        sessions_stored: cluster.ledger(Ledger::sessions_stored),
+        sessions_stored: cluster
+            .ledger(Ledger::stored_bytes)
+            .div_ceil(usher_node::limits::room::SESSION_BYTES),
     };
     let mut registry = Registry::with_prefix(PREFIX);
     registry.register_collector(Box::new(facts));
@@ -338,7 +340,8 @@ impl Facts {
         let help = "The size of the log's files";
         let mut size = encoder.encode_descriptor("storage_log_size", help, Some(&Unit::Bytes), MetricType::Gauge)?;
         size.encode_gauge(&whole(log.file_bytes))?;
-        let help = "Live and ended sessions in memory";
+        let help =
+            "Memory of the sessions, tickets, activations and rules of all licenses, in usual sessions of 768 bytes";
         gauge(encoder, "sessions_stored", help, whole(self.sessions_stored))?;
         counter(encoder, "audit_records", "Records in the audit log", self.audit)
     }

@@ -28,6 +28,7 @@ use usher_api::ApiConfig;
 use usher_api::http::time::Timestamp;
 use usher_node::backups::Backups;
 use usher_node::keys::{Keys, Secrets};
+use usher_node::limits::memory::Memory;
 use usher_node::limits::tally::Limit;
 use usher_node::metrics::Metrics;
 use usher_node::signer::{Signer, is_of_site};
@@ -59,6 +60,7 @@ pub struct Server {
     stop: watch::Sender<bool>,
     listeners: Listeners,
     background: Background,
+    memory: Memory,
 }
 
 impl Server {
@@ -100,6 +102,7 @@ impl Server {
             node,
             api_address,
             ops_address,
+            memory: parts.metrics.memory().clone(),
             api_tls: parts.api_tls,
             signer: parts.signer,
             secrets: keys.secrets.clone(),
@@ -109,6 +112,11 @@ impl Server {
             listeners,
             background,
         })
+    }
+
+    /// What this node knows about the memory of all nodes.
+    pub const fn memory(&self) -> &Memory {
+        &self.memory
     }
 
     pub fn node(&self) -> &Node {
@@ -225,6 +233,7 @@ impl Parts<'_> {
             limits: config.api_limits,
             long_polls: usher_node::limits::long_polls::LongPolls::new(&config.serve_limits),
             proxies: config.proxies.clone(),
+            allowed_networks: config.webhook_networks.clone(),
             stopping: self.stopped.clone(),
             tls: self.api_tls.is_some(),
             seal_problem: config.seal_problem.clone(),

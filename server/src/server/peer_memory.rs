@@ -1,24 +1,43 @@
-//! Asks the other nodes whether their memory is full.
+//! Asks the nodes how much memory and disk space they have left.
 
 use std::time::Duration;
 
 use licensing::ledger::Ledger;
 use raft::Cluster;
-use usher_node::limits::memory::Memory;
+use usher_node::limits::disk::SHORT_BYTES;
+use usher_node::limits::memory::{Memory, Others, stored_bytes};
 
-use crate::cluster::about::is_any_peer_full;
+use crate::cluster::about::ask_all;
 
 const ASK_EVERY: Duration = Duration::from_secs(1);
 
-/// Runs as long as the server. Each question opens connections, so none is asked while the ledger does not grow.
+/// Each question opens connections, so while the ledger does not grow, only every so many are asked.
+const QUIET_TIMES: u32 = 15;
+
+/// Runs as long as the server.
 pub(super) async fn run((cluster, memory): (Cluster, Memory)) {
-    let (mut size, mut is_full) = (0, false);
+    let size_of = |ledger: &Ledger| ledger.row_bytes() as u64 + stored_bytes(ledger);
+    let (mut size, mut quiet) = (0, 0);
     loop {
         tokio::time::sleep(ASK_EVERY).await;
-        let before = std::mem::replace(&mut size, cluster.ledger(Ledger::row_bytes));
-        if is_full || size > before {
-            is_full = is_any_peer_full(&cluster).await;
-            memory.set_peer_full(is_full);
+        let before = std::mem::replace(&mut size, cluster.ledger(size_of));
+        quiet = (quiet + 1) % QUIET_TIMES;
+        if memory.others().is_full || size > before || quiet == 0 {
+            memory.set_others(ask(&cluster).await);
         }
+    }
+}
+
+async fn ask(cluster: &Cluster) -> Others {
+    let stored = cluster.ledger(stored_bytes);
+    let nodes = ask_all(cluster).await;
+    let peers = nodes.iter().filter(|node| node.id != cluster.me().get());
+    let memories: Vec<_> = peers.filter_map(|node| node.about.as_ref()?.memory).collect();
+    Others {
+        is_full: memories.iter().any(|memory| memory.is_full),
+        spare_at: memories.iter().map(|memory| (memory.spare_bytes(), stored)).min(),
+        is_disk_short: nodes
+            .iter()
+            .any(|node| node.disk_free_bytes.is_some_and(|free| free < SHORT_BYTES)),
     }
 }

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::cli::Answered;
 use crate::cli::output::{Cell, Output, Page};
-use crate::cli::resource::{cell, minute, number};
+use crate::cli::resource::{cell, minute, number, text};
 use crate::client::{Call, Client};
 
 pub(super) const HELP: &str = "\
@@ -19,8 +19,16 @@ container or service, `ulimit -d` minus 96 MiB, and `limits.memory_mib`.";
 pub(super) async fn run(client: &Client, output: Output) -> Answered {
     let limits = client.call(Call::get("/cluster/limits")).await?;
     Ok(output.answer(&limits, |page| {
-        format!("{}\n{}", settings(*page, &limits), limited(*page, &limits))
+        let (settings, limited) = (settings(*page, &limits), limited(*page, &limits));
+        format!("{settings}\n{limited}{}", warnings(&limits))
     })?)
+}
+
+/// What needs attention, as `usher status` prints it too.
+pub(in crate::cli) fn warnings(limits: &Value) -> String {
+    let warnings = limits["warnings"].as_array().into_iter().flatten();
+    let line = |warning| format!("\nwarning: {}\n", text(warning, ""));
+    warnings.map(line).collect()
 }
 
 fn settings(page: Page, limits: &Value) -> String {

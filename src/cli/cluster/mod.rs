@@ -1,7 +1,7 @@
 //! `usher cluster`: manages the nodes of a cluster.
 
 mod clock;
-mod limits;
+pub(super) mod limits;
 mod node_name;
 mod recover;
 mod upgrade;

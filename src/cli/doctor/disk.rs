@@ -7,13 +7,14 @@ use std::time::Duration;
 
 use raft::seams::{Entropy, SystemEntropy};
 use tokio::time::Instant;
+use usher_node::limits::disk::{LOW_BYTES, SHORT_BYTES};
 
 use super::finding::Finding;
 use super::machine::{Machine, nearest_existing};
 use super::permissions::writable;
 
-const FREE_MIB_MIN: u64 = 256;
-const FREE_MIB_ADVISED: u64 = 1_024;
+const FREE_MIB_MIN: u64 = SHORT_BYTES >> 20;
+const FREE_MIB_ADVISED: u64 = LOW_BYTES >> 20;
 
 /// Every seat call waits for a sync.
 const SYNC_ADVISED: Duration = Duration::from_millis(25);

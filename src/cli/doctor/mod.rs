@@ -9,6 +9,7 @@ mod clock;
 mod disk;
 mod finding;
 mod machine;
+mod memory;
 mod network;
 mod permissions;
 mod process;
@@ -75,6 +76,7 @@ pub(super) async fn examine(machine: &Machine, peers: &[Address]) -> Report {
     report.add("configuration", [Finding::ok("valid")]);
     report.add("server", [process::server(machine)]);
     report.add("permissions", permissions::check(machine));
+    report.add("memory", memory::check(machine));
     report.add("disk-space", [disk::space(machine)]);
     report.add("disk-sync", disk::sync(machine));
     report.add("limits", [process::limits(machine)]);

@@ -4,13 +4,14 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::{Args, Subcommand};
+use jiff::Timestamp;
 use serde_json::{Value, json};
 use usher_node::private_files::Reserved;
 
 use super::extend::report_end;
 use super::loans::return_codes;
 use super::{Which, time_zone};
-use crate::cli::output::{Cell, Output, Style};
+use crate::cli::output::{Cell, Output, Style, remark};
 use crate::cli::resource::{Kind, Listing, Paging, cell, end, minute, text};
 use crate::cli::{Answered, parse};
 use crate::client::{Call, Client};
@@ -76,14 +77,19 @@ Example:
     #[command(after_help = "\
 Examples:
   usher license deactivate lic_… act_…
-  usher license deactivate lic_… return_…")]
+  usher license deactivate lic_… return_…
+  usher license deactivate lic_… --trials-since 2027-03-01T14:00:00Z")]
     Deactivate {
         #[command(flatten)]
         which: Which,
 
         /// The activation, as `usher license activations` lists it; or the computer's return code, or a file with it
-        #[arg(value_name = "ACTIVATION|CODE", required = true)]
+        #[arg(value_name = "ACTIVATION|CODE", required_unless_present = "trials_since")]
         computer: Vec<String>,
+
+        /// Instead, delete all trials that began since this time, such as those of a flood; their computers can start new ones
+        #[arg(long, value_name = "TIME", value_parser = parse::past_begin, conflicts_with = "computer")]
+        trials_since: Option<Timestamp>,
     },
     /// Change when one computer's trial ends
     #[command(after_help = "\
@@ -136,7 +142,12 @@ impl Verb {
                     &Listing::fetch(client, &paging, ("cursor", "next_cursor"), call).await?,
                 )
             }
-            Self::Deactivate { which, computer } => {
+            Self::Deactivate {
+                which,
+                trials_since: Some(since),
+                ..
+            } => delete_trials(client, output, &which, since).await,
+            Self::Deactivate { which, computer, .. } => {
                 let body = match &computer[..] {
                     [id] if pasted::name(id).starts_with("act_") => json!({"activation": id}),
                     _ => {
@@ -166,6 +177,27 @@ impl Verb {
             }
         }
     }
+}
+
+async fn delete_trials(client: &Client, output: Output, which: &Which, since: Timestamp) -> Answered {
+    let (list, deactivate) = (which.path(KIND.path), which.path("deactivate"));
+    let listed = Listing::fetch(client, &Paging::all(), ("cursor", "next_cursor"), || Call::get(&list)).await?;
+    let is_recent = |item: &Value| {
+        text(item, "/activated_at")
+            .parse()
+            .is_ok_and(|at: Timestamp| at >= since)
+    };
+    let is_meant = |item: &&Value| item["trial_ends_at"].is_string() && is_recent(item);
+    let trials: Vec<_> = listed.items.iter().filter(is_meant).collect();
+    let count = trials.len();
+    for (done, trial) in (1..).zip(trials) {
+        let body = json!({"activation": trial["id"]});
+        client.call(Call::post(&deactivate, &body)).await?;
+        if done % 1_000 == 0 {
+            remark(&format!("Deleted {done} of {count} trials."));
+        }
+    }
+    Ok(output.answer(&json!({"deleted": count}), |_| format!("Trials deleted: {count}.\n"))?)
 }
 
 impl Activate {

@@ -111,8 +111,8 @@ If the license follows a subscription, Stripe sets its end again at the next pay
 Example:
   usher license move lic_… --customer EXAMPLE-2
 
-The key, the seats in use, the named seats and the history go with it. To lock the former
-customer out, run `usher license rotate-key --end-sessions` afterwards.")]
+The key, the seats in use, the named seats, the rules and the history go with it. To lock the
+former customer out, run `usher license rotate-key --end-sessions` afterwards.")]
     Move {
         #[command(flatten)]
         which: Which,
@@ -152,6 +152,15 @@ Examples:
 Example:
   usher license end-previous-key lic_…")]
     EndPreviousKey(Which),
+    /// End all sessions of a license to free their memory, and keep its key
+    #[command(after_help = "\
+Example:
+  usher license end-sessions lic_…
+
+Use it against a flood. Running applications must acquire again, and compete with waiting jobs
+and new starts: one that finds no seat or no memory goes into its grace, or on a strict plan stops.
+Loans and activations stay. To lock the holders of the key out, use `usher license rotate-key --end-sessions`.")]
+    EndSessions(Which),
     /// List the seats that are assigned to people, and who is using theirs
     #[command(after_help = "\
 Example:
@@ -313,6 +322,7 @@ impl Verb {
             | Self::Reinstate(which)
             | Self::EndExtraSeats(which)
             | Self::EndPreviousKey(which)
+            | Self::EndSessions(which)
             | Self::Move { which, .. } => which,
             Self::Extend(extend) => &mut extend.which,
             Self::ExtraSeats(extra) => &mut extra.which,
@@ -378,6 +388,7 @@ impl Noun {
             Verb::ExtraSeats(extra) => act(&extra.which, "extra-seats", extra.body(&client).await?).await?,
             Verb::EndExtraSeats(which) => act(&which, "end-extra-seats", json!({})).await?,
             Verb::EndPreviousKey(which) => act(&which, "end-previous-key", json!({})).await?,
+            Verb::EndSessions(which) => act(&which, "end-sessions", json!({})).await?,
             Verb::Reinstate(which) => act(&which, "reinstate", json!({})).await?,
             Verb::Extend(extend) => extend.send(&client).await?,
             Verb::Move { which, customer } => {
@@ -385,6 +396,9 @@ impl Noun {
                 let moved = act(&which, "move", json!({"customer": customer})).await?;
                 let [name, id] = ["/customer/name", "/customer/id"].map(|member| text(&before, member));
                 remark(&format!("The license belonged to {name} ({id}). {KEY_STAYS}"));
+                if moved["rules"].as_u64().is_some_and(|rules| rules > 0) {
+                    remark(RULES_STAY);
+                }
                 moved
             }
             Verb::TimeZone { zone } => return time_zone::run(&client, output, zone).await,
@@ -416,3 +430,4 @@ const KEY_ONCE: &str = "\nSave the license key now: it is not stored and cannot 
 
 /// Printed after a move.
 const KEY_STAYS: &str = "Its key still works; `usher license rotate-key --end-sessions` replaces it.";
+const RULES_STAY: &str = "Warning: the rules of the former customer still apply, and may refuse the new one. See `usher license rules list`.";

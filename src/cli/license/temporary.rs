@@ -38,7 +38,7 @@ pub(super) struct RotateKey {
     #[arg(long, value_name = "TIME", value_parser = parse::license_until)]
     old_key_until: Option<parse::LicenseDate>,
 
-    /// Also end all live sessions, because the key has leaked
+    /// Also end all live sessions and activations except trials, because the key has leaked
     #[arg(long, conflicts_with = "old_key_until")]
     end_sessions: bool,
 

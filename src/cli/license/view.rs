@@ -42,7 +42,10 @@ pub(super) const KIND: Kind = Kind {
         ("waiting", |item| cell(item, "/waiting")),
         ("rules", |item| cell(item, "/rules")),
         ("sessions", |item| cell(item, "/seats/sessions")),
-        ("offline apps", |item| cell(item, "/seats/ghosts")),
+        ("offline apps", |item| match item["seats"].get("ended_permits") {
+            Some(_) => cell(item, "/seats/ended_permits"),
+            None => cell(item, "/seats/ghosts"),
+        }),
         ("starts", |item| minute(item, "/starts_at")),
         ("expires", expiry),
         ("late period", |item| span(item, "/late_seconds")),

@@ -2,18 +2,10 @@
 
 use serde_json::Value;
 
-use crate::cli::resource::text;
 use crate::client::{Call, Client};
 
 /// The limits for customers; `null` if the node does not report them, as earlier releases do not.
 pub(super) async fn look(client: &Client, within: std::time::Duration) -> Value {
     let call = Call::get("/cluster/limits").once().within(within);
     client.call(call).await.unwrap_or_default()
-}
-
-/// The lines below the table of nodes.
-pub(super) fn in_words(limits: &Value) -> String {
-    let warnings = limits["warnings"].as_array().into_iter().flatten();
-    let line = |warning| format!("\nwarning: {} See `usher cluster limits`.\n", text(warning, ""));
-    warnings.map(line).collect()
 }

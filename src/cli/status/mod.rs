@@ -157,7 +157,7 @@ pub(super) async fn print(client: &Client, output: Output) -> Answered {
     output.answer(&answer, |page| {
         table(*page, &cluster, state)
             + &silent::warnings(&cluster)
-            + &limits::in_words(&limits)
+            + &super::cluster::limits::warnings(&limits)
             + &backups::in_words(&backups)
             + unfinished
     })?;

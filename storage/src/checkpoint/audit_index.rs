@@ -395,6 +395,23 @@ impl View {
         Ok(found)
     }
 
+    /// The number of records about each of these topics in a range of indexes, together. Stops at `limit`.
+    pub(super) fn count_about(&self, topics: &[Topic], range: &Range<u64>, limit: usize) -> Result<usize, Error> {
+        if range.is_empty() {
+            return Ok(0);
+        }
+        let entries = self.tx.open_table(ENTRIES).context(FILE, "read")?;
+        let ends = self.tx.open_table(ENDS).context(FILE, "read")?;
+        let mut count = 0;
+        for topic in topics {
+            let mut walk = Walk::new(&entries, &ends, *topic, range, Order::OldestFirst)?;
+            while count < limit && walk.step()?.is_some() {
+                count += 1;
+            }
+        }
+        Ok(count)
+    }
+
     /// The index of the first record from this time on, or the one that the next record will get.
     pub(super) fn first_at(&self, at: At) -> Result<u64, Error> {
         let corrections = self.clock_corrections()?;

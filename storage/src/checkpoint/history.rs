@@ -63,6 +63,15 @@ impl StateFile {
         self.read(move |view| view.about(&topics, &range, order, limit)).await
     }
 
+    /// The number of those records, up to about `limit`. It reads only the index. A record counts once for each topic.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Corrupt`] if the index is damaged.
+    pub async fn audit_count(&self, topics: Vec<Topic>, range: Range<u64>, limit: usize) -> Result<usize, Error> {
+        self.read(move |view| view.count_about(&topics, &range, limit)).await
+    }
+
     /// The index of the first audit record from this time on, or of a deleted one directly before it. If there is none,
     /// the index that the next record will get.
     ///

@@ -199,6 +199,37 @@ impl Business {
         self.apply(vec![(None, Acquirer::Machine(ask).with(vec![mark]))]);
     }
 
+    /// Returns a permit of an activated license, and ends more sessions of another than one command removes.
+    pub(crate) fn end_much(&mut self, activated: u8) {
+        let row = self.ledger.activations_of(license(activated), None).next().unwrap();
+        let end = EndActivation {
+            license: row.license,
+            activation: row.no,
+            by: Mover::Portal,
+            is_returned: true,
+        };
+        let more_seats = licensing::catalogue::UpdateLicense {
+            id: license(200),
+            if_version: None,
+            plan: None,
+            seats: Some(Some(1_000)),
+            entitlements: None,
+            key: None,
+        };
+        let acquire = |_| {
+            Command::Acquire(Acquire {
+                license: license(200),
+                by_fingerprint: HolderKey::from_bytes(self.id()),
+                ..self.ask()
+            })
+        };
+        let commands = [Command::EndActivation(end), Command::UpdateLicense(more_seats)]
+            .into_iter()
+            .chain((0..=licensing::seat::ENDED_AT_ONCE_MAX).map(acquire))
+            .chain([Command::EndSessions { license: license(200) }]);
+        self.apply(commands.map(|command| (None, command)).collect());
+    }
+
     /// Makes a license with an ended activation, one that has a session, and one that its permit recreated.
     pub(crate) fn activate(&mut self, nth: u8) {
         let (like, plan) = (self.ledger.license(license(0)).unwrap(), PlanId::from_bytes([nth; 16]));

@@ -1491,6 +1491,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/end-sessions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** End all sessions and tickets of a license, except loans, to free their memory. Its applications acquire again. */
+        post: operations["end_license_sessions"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/extend": {
         parameters: {
             query?: never;
@@ -1602,7 +1619,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Move a license to another customer, with its key, its seats in use, its named seats and its history. */
+        /** Move a license to another customer, with its key, its seats in use, its named seats, its rules and its history. */
         post: operations["move_license"];
         delete?: never;
         options?: never;
@@ -1707,7 +1724,7 @@ export interface paths {
         };
         /** Get the rules of a license. */
         get: operations["get_rules"];
-        /** Replace the rules of a license. They apply to new requests, and end no session. */
+        /** Replace the rules of a license. They apply to new requests, and end no session. Equal rules keep their version. */
         put: operations["set_rules"];
         post?: never;
         delete?: never;
@@ -4785,7 +4802,10 @@ export interface components {
         KeyPrefix: string;
         /** @description What happens to the old key and to live sessions. */
         KeyRotation: {
-            /** @description Also ends all live sessions of the license, for a key that has leaked. Not together with `old_key_until`. */
+            /**
+             * @description Also ends all live sessions and activations of the license, for a key that has leaked. Not together with
+             *     `old_key_until`. It costs a customer one move for each activation whose permit still runs.
+             */
             end_sessions?: boolean;
             old_key_until?: components["schemas"]["Timestamp"] | null;
         };
@@ -5024,7 +5044,7 @@ export interface components {
          * @description A limit for customers.
          * @enum {string}
          */
-        LimitName: "refusals" | "sessions" | "changes" | "streams" | "reads";
+        LimitName: "refusals" | "sessions" | "changes" | "streams" | "reads" | "memory" | "checks";
         /** @description The responding node's settings, from the section `limits` of its configuration. */
         LimitSettings: {
             /** Format: int64 */
@@ -5072,7 +5092,7 @@ export interface components {
             memory_used_bytes?: number | null;
             /**
              * Format: int64
-             * @description The live and ended sessions in memory.
+             * @description The memory of all sessions, tickets, activations and rules, in usual sessions of 768 bytes.
              */
             sessions_stored: number;
             settings: components["schemas"]["LimitSettings"];
@@ -8035,6 +8055,12 @@ export interface components {
              * @description The number of assigned seats. They have an effect if the plan's `holder` is `named_user`.
              */
             assigned: number;
+            /**
+             * Format: int32
+             * @description The ended activations whose permit may still run: those among the ghosts, and the endless and the returned ones.
+             *     Missing if the seats are no activations.
+             */
+            ended_permits?: number | null;
             extra?: components["schemas"]["ExtraSeats"] | null;
             /**
              * Format: int32
@@ -8927,7 +8953,7 @@ export interface components {
         Versions: {
             /** @description The time on the cluster clock. */
             at: components["schemas"]["Timestamp"];
-            /** @description The versions, most used first. */
+            /** @description The versions, most used first. Beyond 200 different ones, the rest count as one without a name. */
             items: components["schemas"]["VersionInUse"][];
             license: components["schemas"]["LicenseId"];
         };
@@ -9210,6 +9236,15 @@ export interface components {
         };
         /** @description `FORBIDDEN`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED`, `FINGERPRINT_NOT_ALLOWED` */
         "FORBIDDEN-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-FINGERPRINT_NOT_ALLOWED": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `FORBIDDEN`, `LICENSE_REVOKED` */
+        "FORBIDDEN-LICENSE_REVOKED": {
             headers: {
                 [name: string]: unknown;
             };
@@ -9577,6 +9612,7 @@ export interface operations {
             410: components["responses"]["ACTIVATION_ENDED"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-CERTIFICATE_EXPIRED-RECENTLY_RESTORED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
@@ -9642,7 +9678,7 @@ export interface operations {
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];
-            403: components["responses"]["FORBIDDEN"];
+            403: components["responses"]["FORBIDDEN-LICENSE_REVOKED"];
             404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             413: components["responses"]["INVALID_REQUEST"];
@@ -13296,6 +13332,44 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    end_license_sessions: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The license. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["License"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     extend_license: {
         parameters: {
             query?: never;
@@ -13749,7 +13823,7 @@ export interface operations {
             403: components["responses"]["FORBIDDEN"];
             404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            409: components["responses"]["MOVES_USED_UP-CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];

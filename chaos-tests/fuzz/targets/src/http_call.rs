@@ -282,6 +282,7 @@ async fn start() -> (Server, Router, String) {
         seams,
         metrics: Metrics::new(),
         proxies: TrustedProxies::default(),
+        allowed_networks: usher_node::networks::Networks::default(),
         long_polls: usher_node::limits::long_polls::LongPolls::default(),
         tls: false,
         // Raises the limit on failed look-ups, which a fuzzer would exceed.

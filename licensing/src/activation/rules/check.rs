@@ -17,6 +17,9 @@ use crate::time::Span;
 use crate::validate;
 use crate::version::Feature;
 
+/// How long a machine with an endless permit is a ghost after a check that found no seat for it.
+const ENDLESS_LISTED_FOR: Span = Span::from_secs(30 * 86_400);
+
 impl<'a> From<&'a CheckPermit> for Contact<'a> {
     fn from(check: &'a CheckPermit) -> Self {
         Self {
@@ -33,6 +36,10 @@ impl Ledger {
         let license = check.license;
         self.check_presented(check)?;
         self.settle(license);
+        self.remove_closed_activations(license, |ledger| {
+            let own = ledger.activation_for(license, check.presented.activation, check.hardware);
+            own.map(|row| row.no)
+        });
         let found = self.seat_of_permit(check, self.meta.seq);
         if let Some(ghost) = self.ghost_of_permit(check, &found) {
             self.ghosts.add(ghost);
@@ -96,6 +103,11 @@ impl Ledger {
         is_current.then(|| self.permit(terms, row))
     }
 
+    /// Whether the next command would take a check for that of a lost activation, if it found none for the machine.
+    pub fn could_recreate(&self, check: &CheckPermit) -> bool {
+        self.is_lost(check.presented, self.meta.seq.next())
+    }
+
     /// A restore can take the cluster back to a version without permits.
     fn check_version_of(&self, check: &CheckPermit) -> Result<(), Rejection> {
         if self.supports(Feature::Activations) {
@@ -152,12 +164,16 @@ impl Ledger {
             && self.activation_for(license, no, check.hardware).is_none()
             && self.activation(license, no).is_none()
             && self.ghosts.get(license, no.holder()).is_none();
+        let listed_until = self
+            .supports(Feature::CountedPermits)
+            .then(|| self.meta.at.after(ENDLESS_LISTED_FOR));
+        let until = check.presented.until.or(listed_until);
         Some(Ghost {
             license,
             holder: no.holder(),
             // After two restores of one backup, the permit's number may be that of another license's session.
             session: SessionNo::new(self.meta.seq.get()),
-            grace_until: check.presented.until.filter(|until| is_new && *until > self.meta.at)?,
+            grace_until: until.filter(|until| is_new && *until > self.meta.at)?,
         })
     }
 }

@@ -1,6 +1,6 @@
 //! Ending activations, the moves that this costs, and the end of a trial.
 
-use crate::activation::{Activation, DEACTIVATED, Deactivation, EndActivation, Mover, Moves};
+use crate::activation::{Activation, DEACTIVATED, Deactivation, EndActivation, Mover, Moves, ReturnedPermits};
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
 use crate::catalogue::Terms;
@@ -9,21 +9,23 @@ use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{not_allowed, not_found};
 use crate::seat::{EndCause, Ghost};
-use crate::time::At;
+use crate::time::{At, Span};
 use crate::validate;
+use crate::version::Feature;
 
 impl Ledger {
     /// Ending it again changes nothing and is not an error.
     pub(crate) fn end_activation(&mut self, actor: Actor, end: EndActivation) -> Result<Outcome, Rejection> {
         let (license, no) = (end.license, end.activation);
         self.license(license).ok_or(not_found(Kind::License))?;
+        self.remove_closed_activations(license, |ledger| Some(ledger.activation(license, no)?.no));
         if self.activation(license, no).is_none() {
             return Ok(Outcome::Released { by_this: false });
         }
         self.settle(license);
         self.check_end(end)?;
         if self.over_seats_for(license).is_none() {
-            self.spend_move(license, end.by);
+            self.spend_moves(license, end.by, 1);
         }
         let cause = if end.is_returned {
             Deactivation::Returned
@@ -42,32 +44,48 @@ impl Ledger {
         }
         match self.over_seats_until(terms) {
             Some(_) => Ok(()),
-            None => self.check_move(terms, end.by),
+            None => self.check_moves(terms, end.by, 1),
         }
     }
 
-    pub(crate) fn check_move(&self, terms: Terms<'_>, by: Mover) -> Result<(), Rejection> {
-        match self.moves(terms.license.id, by).filter(|moves| moves.left == 0) {
-            Some(Moves {
-                limit, period, next_in, ..
-            }) => Err(Rejection::MovesUsedUp {
-                limit,
-                period,
-                retry_after: (limit > 0).then_some(next_in),
-            }),
-            None => Ok(()),
-        }
+    /// Rejects one who has fewer than `count` moves left.
+    pub(crate) fn check_moves(&self, terms: Terms<'_>, by: Mover, count: u32) -> Result<(), Rejection> {
+        let Some(moves) = self.moves(terms.license.id, by).filter(|moves| moves.left < count) else {
+            return Ok(());
+        };
+        let Moves { limit, period, .. } = moves;
+        let later = Moves::cost(limit, period).ms() * u64::from(count - moves.left - 1);
+        Err(Rejection::MovesUsedUp {
+            limit,
+            period,
+            retry_after: (count <= limit).then(|| Span::from_ms(moves.next_in.ms() + later)),
+        })
     }
 
-    pub(crate) fn spend_move(&mut self, license: LicenseId, by: Mover) {
-        let Some(moves) = self.moves(license, by) else { return };
+    pub(crate) fn spend_moves(&mut self, license: LicenseId, by: Mover, count: u32) {
+        let Some(moves) = self.moves(license, by).filter(|_| count > 0) else {
+            return;
+        };
         let (mut turnover, now) = (self.turnover(license), self.meta.session_time);
         let full_at = match by {
             Mover::Application => &mut turnover.key_moves_full_at,
             Mover::Portal | Mover::Staff => &mut turnover.portal_moves_full_at,
         };
-        *full_at = now.max(*full_at).after(Moves::cost(moves.limit, moves.period));
+        let cost = Moves::cost(moves.limit, moves.period).ms() * u64::from(count);
+        *full_at = now.max(*full_at).after(Span::from_ms(cost));
         self.activations.turnover.put(turnover);
+    }
+
+    /// The moves that a new key costs if it ends all activations: one for each permit that may still run. Rejects one who
+    /// has too few.
+    pub(crate) fn moves_for_new_key(&self, actor: Actor, license: LicenseId) -> Result<u32, Rejection> {
+        let by = self.mover(actor);
+        if by == Mover::Staff || !self.supports(Feature::CountedPermits) {
+            return Ok(0);
+        }
+        let count = self.running_permits(license);
+        self.check_moves(self.catalogue.known_terms(license), by, count)
+            .map(|()| count)
     }
 
     /// Ends an activation with its sessions. Every end of an activation goes through this function.
@@ -85,7 +103,9 @@ impl Ledger {
         let Some(row) = self.activations.remove(license, no) else {
             return;
         };
-        if cause != Deactivation::Returned {
+        if cause == Deactivation::Returned {
+            self.note_return(&row);
+        } else {
             self.leave_ghost(&row);
         }
         self.settle_over_seats(license);
@@ -105,17 +125,38 @@ impl Ledger {
         }
     }
 
-    /// Ends the activations that a leaked key may have made, including those that a restore has lost. Trials stay,
-    /// because their machines would get new ones.
-    pub(crate) fn close_activations(&mut self, actor: Actor, license: LicenseId) {
+    /// Marks the activations that a leaked key may have made as ended, including those that a restore has lost. Trials
+    /// stay, because their machines would get new ones.
+    pub(crate) fn close_activations(&mut self, license: LicenseId, moves: u32) {
         if self
             .activation_terms_of(license)
             .is_some_and(|terms| terms.trial.is_none())
         {
-            self.deactivate_all(actor, license, Deactivation::KeyReplaced);
+            self.spend_moves(license, Mover::Portal, moves);
             let mut turnover = self.turnover(license);
             turnover.closed_by = self.meta.seq;
             self.activations.turnover.put(turnover);
+        }
+    }
+
+    /// A copy of the state folder brings a returned permit back, so it is counted although it is no ghost.
+    fn note_return(&mut self, row: &Activation) {
+        let (license, at) = (row.license, self.meta.at);
+        if self.supports(Feature::CountedPermits) && row.permit_until > at {
+            let earlier = self
+                .activations
+                .returned
+                .get(license)
+                .into_iter()
+                .flat_map(|row| &row.ends);
+            let mut ends: Vec<At> = earlier
+                .copied()
+                .filter(|end| *end > at)
+                .chain([row.permit_until])
+                .collect();
+            ends.sort_unstable();
+            let ends = ends.split_off(ends.len().saturating_sub(ReturnedPermits::COUNTED_MAX));
+            self.activations.returned.put(ReturnedPermits { license, ends });
         }
     }
 

@@ -1,6 +1,7 @@
 //! Reading activations.
 
 use crate::activation::{Activation, ActivationTerms, Hardware, Mover, Moves, Turnover};
+use crate::actor::Actor;
 use crate::catalogue::License;
 use crate::id::{ActivationNo, LicenseId, PlanId};
 use crate::ledger::Ledger;
@@ -72,6 +73,44 @@ impl Ledger {
             rows.nth_back(beyond)
         };
         first.map(|row| row.no)
+    }
+
+    /// The activations of a license whose permit may still run, without trials.
+    pub fn running_permits(&self, license: LicenseId) -> u32 {
+        if self.is_trial(license) {
+            return 0;
+        }
+        let closed = ActivationNo::new(self.turnover(license).closed_by.get());
+        let rows = self.activations.of(license, Some(closed));
+        u32::try_from(rows.filter(|row| row.permit_until > self.meta.at).count()).unwrap_or(u32::MAX)
+    }
+
+    /// The ended activations of a license whose permit may still run: ghosts, endless permits and returned ones.
+    pub fn ended_permits(&self, license: LicenseId) -> u32 {
+        let ends = self
+            .activations
+            .returned
+            .get(license)
+            .into_iter()
+            .flat_map(|row| &row.ends);
+        let returned = u32::try_from(ends.filter(|end| **end > self.meta.at).count()).unwrap_or(u32::MAX);
+        (self.ghosts.count(license))
+            .saturating_add(self.turnover(license).endless_ghosts)
+            .saturating_add(returned)
+    }
+
+    /// The licenses with machines whose activation a restore has lost, and that found no free seat, with their number.
+    pub fn displaced_machines(&self) -> impl Iterator<Item = (LicenseId, u64)> {
+        self.ghosts.displaced()
+    }
+
+    /// Whose moves a person or an API token spends. The staff of a site are the vendor's customer.
+    pub fn mover(&self, actor: Actor) -> Mover {
+        if self.site().is_some() || !self.is_staff(actor) {
+            Mover::Portal
+        } else {
+            Mover::Staff
+        }
     }
 
     pub fn turnover(&self, license: LicenseId) -> Turnover {

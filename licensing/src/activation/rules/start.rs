@@ -65,7 +65,7 @@ impl Ledger {
     }
 
     /// A client that measures hardware takes over an activation by its fingerprint only if that has no hardware yet.
-    fn activation_of(&self, license: LicenseId, contact: Contact<'_>) -> Option<&Activation> {
+    pub(crate) fn activation_of(&self, license: LicenseId, contact: Contact<'_>) -> Option<&Activation> {
         let by_fingerprint = self.activations.with_fingerprint(license, contact.fingerprint);
         let Some(hardware) = contact.hardware else {
             return by_fingerprint;
@@ -75,6 +75,20 @@ impl Ledger {
             .with_hardware(license, hardware)
             .min_by_key(|row| row.no);
         measured.or(by_fingerprint.filter(|row| row.hardware.is_empty()))
+    }
+
+    /// Whether a new trial would take the row of one that has ended.
+    pub fn drops_trial(&self, license: LicenseId) -> bool {
+        let terms = self.catalogue.terms(license).filter(|terms| terms.trial().is_some());
+        terms.is_some_and(|terms| matches!(self.find_free_activation(terms, None), Ok(Seat::Dropping(_))))
+    }
+
+    /// The live sessions on top of the activation of an acquire's machine.
+    pub fn sessions_on_activation(&self, command: &Command) -> usize {
+        let own = command
+            .acquire()
+            .and_then(|request| self.activation_of(request.license, (&request).into()));
+        own.map_or(0, |row| self.sessions.of_holder(row.license, row.no.holder()).len())
     }
 
     /// Finds a seat for a machine that holds none: a free one, that of an ended trial, or the one that it names.
@@ -97,7 +111,8 @@ impl Ledger {
         // Above the seats, the end of one activation frees none.
         let named = replaces.filter(|no| own.in_use <= own.limit && self.activations.get(license, *no).is_some());
         let no = named.ok_or(rejection)?;
-        self.check_move(terms, Mover::Application).map(|()| Seat::Replacing(no))
+        self.check_moves(terms, Mover::Application, 1)
+            .map(|()| Seat::Replacing(no))
     }
 
     /// Answers an acquire with a permit, or with a session on top of the machine's activation.
@@ -133,7 +148,7 @@ impl Ledger {
             Seat::Own(no) => return no,
             Seat::Free => {}
             Seat::Replacing(no) => {
-                self.spend_move(license, Mover::Application);
+                self.spend_moves(license, Mover::Application, 1);
                 self.deactivate(actor, license, no, Deactivation::Replaced);
             }
             Seat::Dropping(no) => self.deactivate(Actor::System, license, no, Deactivation::TrialDropped),

@@ -101,6 +101,28 @@ pub struct Activation {
     pub return_hash: Option<Part>,
 }
 
+impl Activation {
+    /// Its memory with its indexes, before what its machine reported.
+    pub(crate) const BYTES: u64 = 480;
+
+    pub(crate) fn bytes(&self) -> u64 {
+        Self::BYTES + self.client.as_deref().map_or(0, ClientInfo::bytes)
+    }
+}
+
+/// The permits of a license that their machines gave up before their end.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReturnedPermits {
+    pub license: LicenseId,
+    /// Their ends, in order. Those that have passed are removed with the next return.
+    pub ends: Vec<At>,
+}
+
+impl ReturnedPermits {
+    /// The row keeps the latest ends, so that a return stays cheap.
+    pub const COUNTED_MAX: usize = 1_000;
+}
+
 /// What a license remembers about activations that have ended or must end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Turnover {

@@ -62,16 +62,32 @@ pub(crate) fn ends_on_its_date(step: Step<'_>) -> Verdict {
 }
 
 /// LeakIsClosed: after a key was replaced together with its sessions, the license has only loans or trials, and
-/// no other key.
+/// no other key. What is left for ticks to remove is never renewed.
 pub(crate) fn leak_is_closed(step: Step<'_>) -> Verdict {
+    let is_closed = |no| {
+        step.before
+            .sessions
+            .get(&no)
+            .is_some_and(|it| step.closing_of(it).is_some())
+    };
+    let renews_closed = match &step.applied.outcome {
+        Outcome::Granted(allowance) => is_closed(allowance.session),
+        Outcome::Beats(beats) => beats.iter().flatten().any(|allowance| is_closed(allowance.session)),
+        Outcome::Permitted(permit) => step.after.is_closed(permit.license, permit.activation),
+        _ => false,
+    };
+    require("LeakIsClosed", !renews_closed, || {
+        format!("{:?} had ended", step.applied.outcome)
+    })?;
     let license = match accepted(step) {
         Some(Command::ReplaceKey(replace)) if replace.old == OldKey::EndsWithSessions => replace.license,
         _ => return Ok(()),
     };
     let mut sessions = step.after.sessions_of(license, None);
     let mut activations = step.after.activations_of(license, None);
-    let holds = activations.all(|row| row.trial_ends_at.is_some())
-        && sessions.all(|session| step.after.loan(session.no).is_some())
+    let is_closing = |no| step.after.is_closing(license) && step.after.is_closed(license, no);
+    let holds = activations.all(|row| row.trial_ends_at.is_some() || is_closing(row.no))
+        && sessions.all(|session| step.after.loan(session.no).is_some() || step.after.closing_of(session.no).is_some())
         && step.after.previous_key(license).is_none();
     require("LeakIsClosed", holds, || {
         format!("{license} has a session, an activation or a previous key")

@@ -38,6 +38,10 @@ impl Ledger {
         }
         let mut license = self.standing_license(replace.license)?;
         check_version(Kind::License, replace.if_version, license.version)?;
+        let moves = match replace.old {
+            OldKey::EndsWithSessions => self.moves_for_new_key(actor, license.id)?,
+            OldKey::WorksUntil(_) => 0,
+        };
         let (key, key_hint) = (license.key, Arc::clone(&license.key_hint));
         self.set_key(&mut license, replace.key, &replace.key_hint)?;
         match replace.old {
@@ -51,15 +55,10 @@ impl Ledger {
                 });
             }
             OldKey::EndsWithSessions => {
-                let reason: Arc<str> = KEY_REPLACED.into();
-                let live = self.sessions_of(license.id, None).map(|session| session.no);
-                // The key cannot be used to borrow a seat.
-                let live: Vec<_> = live.filter(|no| self.loan(*no).is_none()).collect();
-                for no in live {
-                    let reason = Arc::clone(&reason);
-                    self.end_session(actor, no, EndCause::Revoked { reason });
-                }
-                self.close_activations(actor, license.id);
+                self.close_activations(license.id, moves);
+                // Loans stay: the key cannot be used to borrow a seat.
+                let reason = KEY_REPLACED.into();
+                self.close(actor, license.id, None, EndCause::Revoked { reason });
                 self.refuse_tickets(actor, license.id, None);
             }
         }

@@ -1,5 +1,7 @@
 //! Read access to people, their logins and links, and identity providers.
 
+use crate::actor::Actor;
+use crate::cluster::Scope;
 use crate::id::{CustomerId, LoginId, PersonId, ProviderId, SecretHash, SessionNo, SubjectHash};
 use crate::ledger::Ledger;
 use crate::people::{Identity, IdentityProvider, Invitation, Login, Person, User};
@@ -112,5 +114,30 @@ impl Ledger {
     /// The user of a live session, if a token verified one.
     pub fn user_of(&self, session: SessionNo) -> Option<&User> {
         self.identities.users.get(session).map(|held| &*held.user)
+    }
+}
+
+impl Ledger {
+    /// Whether the cluster itself acts, or one of its staff. A person who was removed during their call is not.
+    pub fn is_staff(&self, actor: Actor) -> bool {
+        let exists = match actor {
+            Actor::Person(id) => self.person(id).is_some(),
+            Actor::Token(id) => self.api_token(id).is_some(),
+            Actor::System => true,
+            Actor::Client => false,
+        };
+        exists && self.customer_of(actor).is_none()
+    }
+
+    /// The customer for whom a person or an API token acts.
+    pub fn customer_of(&self, actor: Actor) -> Option<CustomerId> {
+        match actor {
+            Actor::Person(id) => self.person(id)?.role.customer(),
+            Actor::Token(id) => match self.api_token(id)?.scope {
+                Scope::As(role) => role.customer(),
+                Scope::Admin | Scope::Heartbeats => None,
+            },
+            Actor::System | Actor::Client => None,
+        }
     }
 }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::id::{CustomerId, PersonId, ProviderId, SubjectHash};
+use crate::footprint::Footprint;
+use crate::id::{CustomerId, LicenseId, PersonId, ProviderId, SessionNo, SubjectHash};
 use crate::people::{Identity, IdentityProvider, ProviderScope, SessionUser};
 use crate::row::rows::Rows;
 
@@ -12,6 +13,7 @@ pub(crate) struct Identities {
     pub(crate) providers: Rows<IdentityProvider>,
     pub(crate) links: Rows<Identity>,
     pub(crate) users: Rows<SessionUser>,
+    pub(crate) user_bytes: Footprint,
     pub(crate) scopes: Rows<ProviderScope>,
     links_of: BTreeSet<(PersonId, SubjectHash)>,
     /// All providers by their customer; `None` is everybody.
@@ -19,6 +21,17 @@ pub(crate) struct Identities {
 }
 
 impl Identities {
+    pub(crate) fn add_user(&mut self, license: LicenseId, row: SessionUser) {
+        self.user_bytes.add(license, row.user.bytes());
+        self.users.put(row);
+    }
+
+    pub(crate) fn remove_user(&mut self, license: LicenseId, session: SessionNo) {
+        if let Some(row) = self.users.remove(session) {
+            self.user_bytes.remove(license, row.user.bytes());
+        }
+    }
+
     /// The provider with this name. Only changes of providers look for one, so there is no index.
     pub(crate) fn provider_by_name(&self, name: &str) -> Option<&IdentityProvider> {
         self.providers.iter().find(|provider| &*provider.name == name)
@@ -97,13 +110,21 @@ impl Identities {
         }
     }
 
-    pub(crate) fn build_index(&mut self) {
+    pub(crate) fn build_index(&mut self, license_of: impl Fn(SessionNo) -> Option<LicenseId>) {
+        self.user_bytes = self.bytes_of_rows(license_of);
         self.links_of = self.index_of_rows();
         self.by_customer = self.customers_of_rows();
     }
 
-    pub(crate) fn index_follows_rows(&self) -> bool {
-        self.links_of == self.index_of_rows() && self.by_customer == self.customers_of_rows()
+    pub(crate) fn index_follows_rows(&self, license_of: impl Fn(SessionNo) -> Option<LicenseId>) -> bool {
+        self.links_of == self.index_of_rows()
+            && self.by_customer == self.customers_of_rows()
+            && self.user_bytes == self.bytes_of_rows(license_of)
+    }
+
+    fn bytes_of_rows(&self, license_of: impl Fn(SessionNo) -> Option<LicenseId>) -> Footprint {
+        let bytes = |row: &SessionUser| Some((license_of(row.session)?, row.user.bytes()));
+        self.users.iter().filter_map(bytes).collect()
     }
 
     fn customers_of_rows(&self) -> BTreeSet<(Option<CustomerId>, ProviderId)> {

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::footprint::text_bytes;
 use crate::id::{CustomerId, PersonId, ProviderId, SessionNo, SubjectHash};
 use crate::time::At;
 use crate::version::Feature;
@@ -126,6 +127,13 @@ pub struct User {
     pub email: Option<Arc<str>>,
     /// The linked person, if there is one.
     pub person: Option<PersonId>,
+}
+
+impl User {
+    /// Its memory as the user of a session.
+    pub(crate) fn bytes(&self) -> u64 {
+        160 + text_bytes([&self.issuer, &self.account].into_iter().chain(&self.email))
+    }
 }
 
 /// The user of a live session, if a token verified one.

@@ -9,7 +9,7 @@ mod table;
 
 pub use entry::{Entry, Proposal, Request};
 pub use table::About;
-pub(crate) use table::{AtSite, Audit};
+pub(crate) use table::{Adds, AtSite, Audit};
 
 use std::sync::Arc;
 
@@ -375,4 +375,8 @@ pub enum Command {
     PutGrant(Box<PutGrant>),
     /// Borrow a seat, with any details of the request.
     PutLoan(Box<PutLoan>),
+    /// End the sessions and tickets of a license, except loans. Its clients acquire again.
+    EndSessions {
+        license: LicenseId,
+    },
 }

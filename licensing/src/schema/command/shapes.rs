@@ -195,6 +195,16 @@ impl Acquirer {
 }
 
 impl Command {
+    /// The request, if the command is an acquire or a loan.
+    pub(crate) fn seat_request(&self) -> Option<SeatRequest<'_>> {
+        match self {
+            Self::Borrow(borrow) => Some(borrow.as_ref().into()),
+            Self::BorrowWith(with) => Some(with.as_ref().into()),
+            Self::PutLoan(put) => Some(put.as_ref().into()),
+            other => other.acquire(),
+        }
+    }
+
     /// The request, if the command is an acquire.
     pub(crate) fn acquire(&self) -> Option<SeatRequest<'_>> {
         match self {

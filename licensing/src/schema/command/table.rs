@@ -8,6 +8,7 @@ use crate::id::{
 };
 use crate::people::CreatePerson;
 use crate::seat::{AcquireWith, Acquirer, Detail};
+use crate::sharing::Rules;
 use crate::version::{ClusterVersion, Feature};
 use crate::write::Write;
 
@@ -35,6 +36,15 @@ pub enum About {
     Node(NodeId),
 }
 
+impl About {
+    pub const fn license(self) -> Option<LicenseId> {
+        match self {
+            Self::License(license) | Self::Seat(license) | Self::Activation(license) => Some(license),
+            _ => None,
+        }
+    }
+}
+
 /// Whether a site may use a command.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum AtSite {
@@ -57,9 +67,9 @@ const NO_EXTRA_SEATS: AtSite =
     AtSite::Refused("the grant of a site has no extra seats; change the seats of the pool instead");
 const NO_MOVE: AtSite = AtSite::Refused("a pool of a site cannot move to another customer; create a new pool instead");
 
-/// What a command may add to the memory of the nodes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Adds {
+/// What a command may add to the memory of the nodes. `Ledger::weigh` turns it into bytes.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Adds<'a> {
     Nothing,
     /// Rows that are accepted even when memory is full: what staff need to sign in and to repair a cluster, and what a
     /// customer has paid for.
@@ -68,6 +78,11 @@ enum Adds {
     Seat,
     /// Lasting rows of which there can be very many. A node without free memory does not propose it.
     Rows,
+    /// A borrowed session.
+    Loan,
+    /// These rules instead of the license's.
+    Rules(LicenseId, &'a Rules),
+    Documents(&'a WriteDocuments),
 }
 
 /// How the audit log shows a command. A refusal is recorded by the command's name.
@@ -84,7 +99,7 @@ pub(crate) enum Audit {
 }
 
 /// The name, the feature, what it is about, whether a site allows it, what it may add, and its audit record.
-type Line = (&'static str, Feature, About, AtSite, Adds, Audit);
+type Line<'a> = (&'static str, Feature, About, AtSite, Adds<'a>, Audit);
 
 impl Command {
     /// The command's permanent name in the audit log and in metrics.
@@ -111,9 +126,8 @@ impl Command {
         self.line().3
     }
 
-    /// Whether a node without free memory refuses to propose it.
-    pub fn adds_rows(&self) -> bool {
-        self.line().4 == Adds::Rows
+    pub(crate) fn adds(&self) -> Adds<'_> {
+        self.line().4
     }
 
     pub(crate) fn audit(&self) -> Audit {
@@ -122,7 +136,7 @@ impl Command {
 
     #[rustfmt::skip]
     #[allow(clippy::enum_glob_use, clippy::match_same_arms, reason = "it is a table")]
-    fn line(&self) -> Line {
+    fn line(&self) -> Line<'_> {
         use {About::*, AtSite::*, Audit::*, Feature::*};
         match self {
             Self::Tick => ("tick", First, Nothing, Allowed, Adds::Nothing, Effects),
@@ -182,9 +196,9 @@ impl Command {
             Self::EndExtraSeats { license } => ("end_extra_seats", ExtraSeats, License(*license), Allowed, Adds::Nothing, Whole),
             Self::ReplaceKey(it) => ("replace_key", KeyOverlap, License(it.license), Allowed, Adds::Needed, Whole),
             Self::EndPreviousKey { license } => ("end_previous_key", KeyOverlap, License(*license), Allowed, Adds::Nothing, Whole),
-            Self::WriteDocuments(it) => ("write_documents", it.needs(), Nothing, Allowed, Adds::Needed, it.audit()),
+            Self::WriteDocuments(it) => ("write_documents", it.needs(), Nothing, Allowed, Adds::Documents(it), it.audit()),
             Self::InstallGrant(it) => ("install_grant", Sites, Grant(it.serial), Allowed, Adds::Needed, Whole),
-            Self::Borrow(it) => ("borrow_seat", Borrowing, Seat(it.license), Allowed, Adds::Rows, Effects),
+            Self::Borrow(it) => ("borrow_seat", Borrowing, Seat(it.license), Allowed, Adds::Loan, Effects),
             Self::EndLoan { .. } => ("end_loan", Borrowing, Nothing, Allowed, Adds::Nothing, Effects),
 
             Self::UpdateProviderTrust { update, .. } => ("update_provider_trust", ProviderSettings, Provider(update.id), Allowed, Adds::Nothing, Parts),
@@ -199,25 +213,26 @@ impl Command {
             Self::MoveLicense { license, .. } => ("move_license", LicenseMoves, License(*license), NO_MOVE, Adds::Nothing, Whole),
             Self::SetPlanUnits(it) => ("set_plan_units", Units, Plan(it.plan.id()), SET_BY_GRANT, Adds::Needed, Parts),
             Self::ChangeUnits(it) => ("change_units", Units, License(it.license), WithinGrant, Adds::Needed, Whole),
-            Self::SetRules { license, .. } => ("set_rules", Rules, License(*license), Allowed, Adds::Needed, Parts),
+            Self::SetRules { license, rules, .. } => ("set_rules", Feature::Rules, License(*license), Allowed, Adds::Rules(*license, rules), Parts),
             Self::KeepTicket { .. } => ("keep_ticket", Queue, Nothing, Allowed, Adds::Nothing, Quiet),
             Self::LeaveQueue { .. } => ("leave_queue", Queue, Nothing, Allowed, Adds::Nothing, Effects),
             Self::RestartTurns => ("restart_turns", Queue, Nothing, Allowed, Adds::Nothing, Effects),
-            Self::BorrowWith(it) => ("borrow_seat_with", Units, Seat(it.borrow.license), Allowed, Adds::Rows, Effects),
+            Self::BorrowWith(it) => ("borrow_seat_with", Units, Seat(it.borrow.license), Allowed, Adds::Loan, Effects),
             Self::InstallGrantWithUnits(it) => ("install_grant_with_units", GrantSettings, Grant(it.grant.grant.serial), Allowed, Adds::Needed, Parts),
             Self::SetProvider(it) => ("set_provider_scope", ProviderSettings, Provider(it.id()), Allowed, Adds::Needed, Parts),
 
             Self::PutPlan(it) => ("set_plan_settings", it.needs(), Plan(it.plan.id()), SET_BY_GRANT, Adds::Needed, Parts),
             Self::PutLicense(it) => ("set_license_settings", it.needs(), License(it.license.id()), SET_BY_GRANT, it.license.adds(), Parts),
             Self::PutGrant(it) => ("install_grant_with_settings", it.needs(), Grant(it.serial), Allowed, Adds::Needed, Parts),
-            Self::PutLoan(it) => ("borrow_seat_with_details", it.needs(), Seat(it.borrow.license), Allowed, Adds::Rows, Effects),
+            Self::PutLoan(it) => ("borrow_seat_with_details", it.needs(), Seat(it.borrow.license), Allowed, Adds::Loan, Effects),
+            Self::EndSessions { license } => ("end_sessions", EndsInSteps, License(*license), Allowed, Adds::Nothing, Whole),
         }
     }
 }
 
 impl CreatePerson {
     /// Staff can always be added, unlike the people of customers.
-    const fn adds(&self) -> Adds {
+    const fn adds(&self) -> Adds<'static> {
         if self.role.customer().is_some() {
             Adds::Rows
         } else {
@@ -227,7 +242,7 @@ impl CreatePerson {
 }
 
 impl Write<CreateLicense, UpdateLicense> {
-    const fn adds(&self) -> Adds {
+    const fn adds(&self) -> Adds<'static> {
         match self {
             Self::Create(_) => Adds::Rows,
             Self::Update(_) => Adds::Needed,

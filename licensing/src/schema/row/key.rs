@@ -3,7 +3,7 @@
 use crate::document::{Collection, DocumentKey};
 use crate::id::{
     ActivationNo, ApiTokenId, CustomerId, DocumentId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId,
-    PlanId, ProductId, ProviderId, RequestId, SecretHash, SessionNo, SubjectHash, TicketNo,
+    PlanId, ProductId, ProviderId, RequestId, SecretHash, Seq, SessionNo, SubjectHash, TicketNo,
 };
 use crate::time::Hour;
 
@@ -79,7 +79,7 @@ macro_rules! key_parts {
 key_parts! {
     ids: ApiTokenId, CustomerId, DocumentId, HolderKey, JoinTokenId, LicenseId, LoginId, PersonId, PlanId, ProductId,
         ProviderId, RequestId, SecretHash, SubjectHash;
-    numbers: ActivationNo as u64, Hour as u32, NodeId as u64, SessionNo as u64, TicketNo as u64
+    numbers: ActivationNo as u64, Hour as u32, NodeId as u64, Seq as u64, SessionNo as u64, TicketNo as u64
 }
 
 impl KeyPart for u16 {

@@ -20,7 +20,7 @@ use crate::document::DocumentKey;
 use crate::encoding::{ROW_VERSION, encode};
 use crate::id::{
     ActivationNo, ApiTokenId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId, PlanId,
-    ProductId, ProviderId, RequestId, SecretHash, SessionNo, SubjectHash, TicketNo,
+    ProductId, ProviderId, RequestId, SecretHash, Seq, SessionNo, SubjectHash, TicketNo,
 };
 use crate::meta::Meta;
 use crate::row::tables::tables;

@@ -53,6 +53,8 @@ macro_rules! tables {
             40 "provider_scopes" ProviderScopes since V3: people::ProviderScope(provider: ProviderId) in identities.scopes;
             41 "plan_settings" PlanSettings since V4: catalogue::SettingsOfPlan(plan: PlanId) in catalogue.settings.plans;
             42 "license_settings" LicenseSettings since V4: catalogue::SettingsOfLicense(license: LicenseId) in catalogue.settings.licenses;
+            43 "closings" Closings since V4: seat::Closing(license: LicenseId, by: Seq) in sessions.closings;
+            44 "returned_permits" ReturnedPermits since V4: activation::ReturnedPermits(license: LicenseId) in activations.returned;
         }
     };
 }

@@ -45,8 +45,8 @@ pub(crate) fn named_seats_are_assigned(step: Step<'_>) -> Verdict {
 pub(crate) fn unassigned_at_once(step: Step<'_>) -> Verdict {
     for (license, before) in &step.before.assigned {
         for holder in before.difference(&assigned(step.after, *license)) {
-            let held = step.after.sessions_of(*license, None);
-            let is_held = held.filter(|session| session.holder == *holder).count() > 0;
+            let mut held = step.after.sessions_of(*license, None);
+            let is_held = held.any(|session| session.holder == *holder && step.after.closing_of(session.no).is_none());
             require("UnassignedAtOnce", !is_held, || {
                 format!("{holder} holds a seat of {license} that was taken away")
             })?;

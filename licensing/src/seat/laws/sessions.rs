@@ -49,6 +49,8 @@ pub(crate) fn never_expired_early(step: Step<'_>) -> Verdict {
         let is_floating = step.after.activation_terms_of(session.license).is_none();
         let was_floating = step.before.licenses[&session.license].is_floating;
         let is_lawful = match (cause, &step.proposal.command) {
+            (Some(cause), _) if step.closing_of(session).is_some_and(|closing| closing.cause == *cause) => true,
+            (Some(EndCause::Replaced), Command::EndSessions { license }) => session.license == *license,
             (Some(EndCause::Replaced), _) if is_floating != was_floating => true,
             (Some(EndCause::Revoked { .. }), _)
                 if !is_floating && activation.is_none_or(|row| is_stopped(step.after, row)) =>

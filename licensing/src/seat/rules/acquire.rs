@@ -33,7 +33,7 @@ impl Ledger {
     /// Grants or lends a seat. A repeated request gets the session that it was granted before.
     pub(crate) fn request_seat(&mut self, actor: Actor, request: &SeatRequest<'_>) -> Result<Outcome, Rejection> {
         self.check_request(request)?;
-        let in_use = self.settle(request.license);
+        let in_use = self.settle_for(request);
         if let Some(no) = self.repeated(request)? {
             let allowance = match request.loan {
                 Some(_) => self.lend_again(no, in_use),
@@ -53,6 +53,23 @@ impl Ledger {
             _ => {}
         }
         Ok(outcome)
+    }
+
+    /// Settles the license, and the request's own session and activation even if many others are waiting for that.
+    fn settle_for(&mut self, request: &SeatRequest<'_>) -> u32 {
+        let license = request.license;
+        let in_use = self.settle(license);
+        if !self.has_unsettled(license) {
+            return in_use;
+        }
+        if let Some(own) = self.sessions.by_hash(request.session, self.meta.session_time) {
+            self.settle_session(own.no());
+        }
+        self.remove_closed_activations(license, |ledger| {
+            Some(ledger.activation_of(license, request.into())?.no)
+        });
+        self.serve_queues();
+        self.sessions.seats(license)
     }
 
     /// Rejects a request with an unknown license, a replaced key or an invalid value.
@@ -185,7 +202,7 @@ impl Ledger {
     }
 
     /// Where a plan counts an acquire; `None` if it counts by something that no token verified.
-    fn place(&self, policy: HolderPolicy, request: &SeatRequest<'_>) -> Option<Placement> {
+    pub(crate) fn place(&self, policy: HolderPolicy, request: &SeatRequest<'_>) -> Option<Placement> {
         let hardware = request.holder(policy)?;
         Some(match request.mark.and_then(|mark| mark.counted(policy)) {
             Some(mark) => self.place_with_mark(request.license, hardware, mark),

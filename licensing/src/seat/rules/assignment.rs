@@ -61,10 +61,8 @@ impl Ledger {
         }
         self.refuse_tickets(actor, license, Some(holder));
         self.settle(license);
-        for session in self.sessions.of_holder(license, holder).to_vec() {
-            let reason = UNASSIGNED.into();
-            self.end_session(actor, session, EndCause::Revoked { reason });
-        }
+        let reason = UNASSIGNED.into();
+        self.close(actor, license, Some(holder), EndCause::Revoked { reason });
         Ok(Outcome::Done)
     }
 }

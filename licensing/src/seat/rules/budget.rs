@@ -1,10 +1,11 @@
 //! How many more holders a license admits. Acquires, loans, tickets and activations all ask here.
 
-use crate::catalogue::Terms;
+use crate::catalogue::{OfflineMode, Terms};
 use crate::id::HolderKey;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::time::Span;
+use crate::version::Feature;
 
 /// The seats of a license, or of all pools of an allotment, as a new holder finds them.
 ///
@@ -108,9 +109,19 @@ impl Ledger {
         })
     }
 
-    /// The ghosts of others, and their maximum. Those of activations are not limited.
+    /// How many ghosts a license may have beyond its seats. Those of activations are not limited.
+    ///
+    /// Reserved seats have ghosts only if a customer frees them. One for each seat lets it recover from a crash.
+    pub(crate) fn ghosts_max(&self, terms: Terms<'_>) -> Option<u32> {
+        let plan = &terms.plan.terms;
+        let is_reserved = plan.offline == OfflineMode::Reserved && self.supports(Feature::CountedRevocations);
+        let max = plan.ghosts_max.or_else(|| is_reserved.then(|| terms.limit()));
+        max.filter(|_| terms.activation.is_none())
+    }
+
+    /// The ghosts of others, and their maximum.
     fn limited_ghosts(&self, terms: Terms<'_>, own: Option<HolderKey>, all: impl Fn() -> u32) -> Option<(u32, u32)> {
-        let max = terms.plan.terms.ghosts_max.filter(|_| terms.activation.is_none())?;
+        let max = self.ghosts_max(terms)?;
         let has_own = own.is_some_and(|holder| self.ghosts.get(terms.license.id, holder).is_some());
         Some((all() - u32::from(has_own), max))
     }

@@ -2,11 +2,13 @@
 
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
+use crate::catalogue::OfflineMode;
 use crate::history::state::Counted;
 use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::ledger::Ledger;
 use crate::seat::{EndCause, EndedSession, Ghost, Session};
 use crate::time::REMEMBERED_FOR;
+use crate::version::Feature;
 
 impl Ledger {
     /// Ends a live session. Every end of a session goes through this function.
@@ -18,15 +20,16 @@ impl Ledger {
         let Some(session) = self.sessions.remove(no) else {
             return;
         };
-        self.identities.users.remove(no);
+        self.identities.remove_user(license, no);
         let (at, now) = (self.meta.at, self.meta.session_time);
         let mut forget_at = now.after(REMEMBERED_FOR);
-        if let Some(until) = self.end_holding(&session, &cause) {
+        let runs_on = session.grace_until > at && self.counts_on(actor, license, &cause);
+        if let Some(until) = self.end_holding(&session, runs_on) {
             forget_at = forget_at.max(now.after(until.since(at)));
         }
         let is_last = self.sessions.of_holder(license, session.holder).is_empty();
         let keeps_seat = self.activations.of_holder(license, session.holder).is_some();
-        if cause == EndCause::Expired && session.grace_until > at && is_last && !keeps_seat {
+        if runs_on && is_last && !keeps_seat {
             let grace_until = session.grace_until;
             self.ghosts.add(Ghost {
                 license,
@@ -60,6 +63,32 @@ impl Ledger {
             ended_at: at,
             forget_at,
         });
+    }
+
+    /// Whether a client that has not heard of this end is counted for the rest of its grace. A customer must not get
+    /// uncounted copies by ending sessions, but staff may write one off.
+    fn counts_on(&self, actor: Actor, license: LicenseId, cause: &EndCause) -> bool {
+        match (cause, actor) {
+            (EndCause::Expired, _) => true,
+            (EndCause::Revoked { .. }, Actor::Person(_) | Actor::Token(_)) => {
+                let terms = self.catalogue.known_terms(license);
+                let has_grace = terms.activation.is_none() && terms.plan.terms.offline != OfflineMode::Strict;
+                has_grace && self.supports(Feature::CountedRevocations) && !self.is_staff(actor)
+            }
+            _ => false,
+        }
+    }
+
+    /// Ends the grace of an ended session, whose client has stopped. A ghost from a later session of its holder stays.
+    pub(crate) fn end_grace(&mut self, license: LicenseId, holder: HolderKey, no: SessionNo) {
+        if self
+            .ghosts
+            .get(license, holder)
+            .is_some_and(|ghost| ghost.session == no)
+        {
+            self.end_ghost(license, holder);
+        }
+        self.end_ghost_holding(no);
     }
 
     /// Ends a holder's ghost before the end of its grace period. From then on, the expired session is deleted like any

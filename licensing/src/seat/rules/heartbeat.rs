@@ -8,6 +8,7 @@ use crate::ledger::Ledger;
 use crate::outcome::{Allowance, Outcome, Rejection};
 use crate::seat::rules::start::allowance;
 use crate::seat::{EndCause, EndedSession, Until};
+use crate::version::Feature;
 
 impl Ledger {
     /// Renews sessions, with one result for each.
@@ -18,15 +19,23 @@ impl Ledger {
     fn beat(&mut self, actor: Actor, no: SessionNo) -> Result<Box<Allowance>, Rejection> {
         if let Some(session) = self.sessions.live.get(no) {
             let (license, is_overdue) = (session.license, session.deadline <= self.meta.session_time);
-            let in_use = self.settle(license);
-            if !is_overdue {
+            let has_ended = is_overdue || self.closing_of(no).is_some();
+            let in_use = self.settle_for_heartbeat(license);
+            if !has_ended {
                 return self.renew(actor, no, license, in_use);
             }
+            self.settle_session(no);
         }
-        Err(match self.sessions.remembered(no, self.meta.session_time) {
-            Some(ended) => self.why_ended(ended),
-            None => Rejection::SessionNotFound,
-        })
+        let ended = self.sessions.remembered(no, self.meta.session_time);
+        let ended = ended.ok_or(Rejection::SessionNotFound)?;
+        let rejection = self.why_ended(ended);
+        // This answer stops the client. The ghost of an activation stays, because its permit may run on.
+        let is_revoked = matches!(ended.cause, EndCause::Revoked { .. });
+        if is_revoked && self.supports(Feature::CountedRevocations) && self.activation_terms_of(ended.license).is_none()
+        {
+            self.end_grace(ended.license, ended.holder, no);
+        }
+        Err(rejection)
     }
 
     /// Renews a live session with the current terms of its license, or ends it if the license is no longer usable.

@@ -1,6 +1,6 @@
 //! What an acquire would do, without applying it. It uses the same checks as the command.
 
-use crate::command::Proposal;
+use crate::command::{Command, Proposal};
 use crate::id::SessionNo;
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
@@ -29,6 +29,15 @@ impl Ledger {
             Some(Err(rejection)) => Preview::Refusal(rejection),
             None => self.preview_new(&request).unwrap_or_else(Preview::Refusal),
         }
+    }
+
+    /// Whether an acquire lacks a seat or units while ticks are still removing what has ended of its license.
+    pub fn waits_for_ticks(&self, command: &Command) -> bool {
+        let request = command.acquire().filter(|request| self.has_backlog(request.license));
+        request.is_some_and(|request| {
+            let checked = self.check_request(&request).and_then(|()| self.check_claim(&request));
+            checked.is_err_and(|rejection| depends_on_sessions(&rejection))
+        })
     }
 
     fn preview_new(&self, request: &SeatRequest<'_>) -> Result<Preview, Rejection> {

@@ -37,7 +37,12 @@ impl Ledger {
 
     /// The ghosts of a license in holder order.
     pub fn ghosts_of(&self, license: LicenseId) -> impl Iterator<Item = &Ghost> {
-        self.ghosts.of(license)
+        self.ghosts_after(license, None)
+    }
+
+    /// The same after a holder.
+    pub fn ghosts_after(&self, license: LicenseId, after: Option<HolderKey>) -> impl Iterator<Item = &Ghost> {
+        self.ghosts.of(license, after)
     }
 
     /// The number of a license's named seats that are assigned.

@@ -21,17 +21,7 @@ impl Ledger {
                 Ok(Outcome::Released { by_this: true })
             }
             SessionState::Ended(ended) => {
-                let (license, holder) = (ended.license, ended.holder);
-                // A client in offline grace reports that it has stopped, which ends its grace period. A ghost from a
-                // later session of the same holder is kept.
-                if self
-                    .ghosts
-                    .get(license, holder)
-                    .is_some_and(|ghost| ghost.session == no)
-                {
-                    self.end_ghost(license, holder);
-                }
-                self.end_ghost_holding(no);
+                self.end_grace(ended.license, ended.holder, no);
                 Ok(Outcome::Released { by_this: false })
             }
         }
@@ -66,7 +56,13 @@ impl Ledger {
     /// license cannot be used.
     pub fn final_refusal(&self, hash: &SessionHash) -> Option<Rejection> {
         let license = match self.session_by_hash(hash)? {
-            SessionState::Live(session) => session.license,
+            SessionState::Live(session) => match self.closing_of(session.no).map(|closing| &closing.cause) {
+                Some(EndCause::Revoked { reason }) => {
+                    let reason = Arc::clone(reason);
+                    return Some(Rejection::SessionRevoked { reason });
+                }
+                _ => session.license,
+            },
             SessionState::Ended(ended) if matches!(ended.cause, EndCause::Revoked { .. }) => {
                 return Some(self.why_ended(ended));
             }
@@ -79,6 +75,7 @@ impl Ledger {
     fn settle_license_of(&mut self, no: SessionNo) {
         if let Some(license) = self.sessions.live.get(no).map(|session| session.license) {
             self.settle(license);
+            self.settle_session(no);
         }
     }
 

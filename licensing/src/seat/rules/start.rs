@@ -71,10 +71,11 @@ impl Ledger {
     /// Stores the verified user of a new session.
     pub(super) fn identify(&mut self, actor: Actor, allowance: &Allowance, by_user: &AcquireByUser) {
         let user = &by_user.user;
-        self.identities.users.put(SessionUser {
+        let row = SessionUser {
             session: allowance.session,
             user: Arc::clone(user),
-        });
+        };
+        self.identities.add_user(allowance.license, row);
         self.record(
             actor,
             AuditEvent::Identified {

@@ -1,8 +1,9 @@
 //! Ghosts: holders whose session expired while the grace period of its token continues.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
 
-use crate::id::{HolderKey, LicenseId};
+use crate::id::{ActivationNo, HolderKey, LicenseId};
 use crate::row::rows::Rows;
 use crate::seat::Ghost;
 use crate::time::At;
@@ -22,6 +23,8 @@ struct Index {
     by_end: BTreeSet<(At, LicenseId, HolderKey)>,
     /// The number of ghosts of each license that has any.
     counts: BTreeMap<LicenseId, u32>,
+    /// The number of those that are machines whose activation a restore has lost.
+    displaced: BTreeMap<LicenseId, u64>,
 }
 
 impl Ghosts {
@@ -30,15 +33,20 @@ impl Ghosts {
         self.index.counts.get(&license).copied().unwrap_or(0)
     }
 
+    pub(crate) fn displaced(&self) -> impl Iterator<Item = (LicenseId, u64)> {
+        self.index.displaced.iter().map(|(license, count)| (*license, *count))
+    }
+
     pub(crate) fn get(&self, license: LicenseId, holder: HolderKey) -> Option<&Ghost> {
         self.rows.get((license, holder))
     }
 
     /// The ghosts of a license in holder order.
-    pub(crate) fn of(&self, license: LicenseId) -> impl Iterator<Item = &Ghost> {
-        let first = (license, HolderKey::from_bytes([0; 16]));
+    pub(crate) fn of(&self, license: LicenseId, after: Option<HolderKey>) -> impl Iterator<Item = &Ghost> {
+        let all = Bound::Included((license, HolderKey::from_bytes([0; 16])));
+        let first = after.map_or(all, |holder| Bound::Excluded((license, holder)));
         self.rows
-            .range(first..)
+            .range((first, Bound::Unbounded))
             .take_while(move |ghost| ghost.license == license)
     }
 
@@ -95,6 +103,11 @@ impl Ghosts {
     }
 }
 
+/// The ghost of an ended activation has the number of that activation. This one has that of the check that made it.
+fn is_displaced(ghost: &Ghost) -> bool {
+    ActivationNo::of_holder(ghost.holder).is_some_and(|no| no.get() != ghost.session.get())
+}
+
 impl Index {
     fn add(&mut self, ghost: &Ghost) {
         let Ghost {
@@ -106,6 +119,9 @@ impl Index {
         self.of_license.insert((license, grace_until, holder));
         self.by_end.insert((grace_until, license, holder));
         *self.counts.entry(license).or_insert(0) += 1;
+        if is_displaced(ghost) {
+            *self.displaced.entry(license).or_insert(0) += 1;
+        }
     }
 
     fn remove(&mut self, ghost: &Ghost) {
@@ -117,6 +133,11 @@ impl Index {
         } = *ghost;
         self.of_license.remove(&(license, grace_until, holder));
         self.by_end.remove(&(grace_until, license, holder));
+        match self.displaced.get_mut(&license).filter(|_| is_displaced(ghost)) {
+            Some(1) => drop(self.displaced.remove(&license)),
+            Some(count) => *count -= 1,
+            None => {}
+        }
         if let Some(count) = self.counts.get_mut(&license) {
             *count -= 1;
             if *count == 0 {

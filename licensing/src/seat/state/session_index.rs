@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::bulk::bulk;
 use crate::by_hash::ByHash;
+use crate::footprint::Footprint;
 use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::row::rows::Rows;
-use crate::seat::state::footprint::{Footprint, weight};
 use crate::seat::state::holder::HolderSessions;
 use crate::seat::{EndedSession, Session};
 use crate::time::{At, SessionTime};
@@ -28,7 +28,7 @@ pub(crate) struct Index {
     pub(crate) ending: BTreeSet<(At, LicenseId)>,
     /// Ended sessions, ordered by their deletion time.
     pub(crate) forget: BTreeSet<(SessionTime, SessionNo)>,
-    /// The number of live and ended sessions by license.
+    /// The memory of live and ended sessions.
     pub(crate) footprint: Footprint,
 }
 
@@ -80,10 +80,10 @@ impl Index {
             .collect();
         let mut footprint = Footprint::default();
         for session in live.iter() {
-            footprint.add(session.license, weight(session));
+            footprint.add(session.license, session.bytes());
         }
         for session in ended.iter() {
-            footprint.add(session.license, 1);
+            footprint.add(session.license, EndedSession::BYTES);
         }
         Self {
             footprint,
@@ -108,7 +108,7 @@ impl Index {
             no,
             ..
         } = *session;
-        self.footprint.add(license, weight(session));
+        self.footprint.add(license, session.bytes());
         self.by_hash.insert(session.hash.as_bytes(), no);
         self.by_deadline.insert((license, deadline, no));
         let held = self.held.entry(license).or_insert_with(|| {
@@ -143,7 +143,7 @@ impl Index {
             no,
             ..
         } = *session;
-        self.footprint.remove(license, weight(session));
+        self.footprint.remove(license, session.bytes());
         self.by_hash.remove(session.hash.as_bytes(), no);
         self.by_deadline.remove(&(license, deadline, no));
         let gone = self
@@ -188,13 +188,13 @@ impl Index {
     }
 
     pub(crate) fn add_ended(&mut self, ended: &EndedSession) {
-        self.footprint.add(ended.license, 1);
+        self.footprint.add(ended.license, EndedSession::BYTES);
         self.by_hash.insert(ended.hash.as_bytes(), ended.no);
         self.forget.insert((ended.forget_at, ended.no));
     }
 
     pub(crate) fn remove_ended(&mut self, ended: &EndedSession) {
-        self.footprint.remove(ended.license, 1);
+        self.footprint.remove(ended.license, EndedSession::BYTES);
         self.by_hash.remove(ended.hash.as_bytes(), ended.no);
         self.forget.remove(&(ended.forget_at, ended.no));
     }

@@ -2,14 +2,14 @@
 
 use crate::digest::Sum;
 use crate::encoding::encode;
+use crate::footprint::Footprint;
 use crate::id::{HolderKey, LicenseId, SessionHash, SessionName, SessionNo};
 use crate::loan::state::Loans;
 use crate::row::rows::Rows;
 use crate::row::{LoadError, Table};
-use crate::seat::state::footprint::Footprint;
 use crate::seat::state::holder::HolderSessions;
 use crate::seat::state::session_index::{Held, Index};
-use crate::seat::{EndedSession, Session, SessionState, Until};
+use crate::seat::{Closing, EndedSession, Session, SessionState, Until};
 use crate::time::{At, SessionTime};
 
 impl SessionState<'_> {
@@ -28,6 +28,7 @@ pub(crate) struct Sessions {
     pub(crate) live: Rows<Session>,
     pub(crate) ended: Rows<EndedSession>,
     pub(crate) loans: Loans,
+    pub(crate) closings: Rows<Closing>,
     /// The licenses of the sessions that the current entry has started or ended.
     pub(crate) touched: Vec<LicenseId>,
     index: Index,
@@ -39,7 +40,7 @@ impl Sessions {
         self.index.held.get(&license).copied()
     }
 
-    /// The number of live and ended sessions by license.
+    /// The memory of live and ended sessions.
     pub(crate) const fn footprint(&self) -> &Footprint {
         &self.index.footprint
     }
@@ -89,6 +90,14 @@ impl Sessions {
             .range(first..)
             .take_while(move |(of, ..)| *of == license)
             .filter_map(|(.., no)| self.live.get(*no))
+    }
+
+    /// Their deadlines.
+    pub(crate) fn deadlines(&self, license: LicenseId) -> impl Iterator<Item = SessionTime> {
+        let first = (license, SessionTime::default(), SessionNo::default());
+        let own = self.index.by_deadline.range(first..);
+        own.take_while(move |(of, ..)| *of == license)
+            .map(|(_, deadline, _)| *deadline)
     }
 
     /// The expired session of a license with the earliest deadline.

@@ -25,3 +25,8 @@ pub struct Assignment {
     /// Who assigned it.
     pub assigned_by: Actor,
 }
+
+impl Assignment {
+    /// Its memory, with a long address.
+    pub(crate) const BYTES: u64 = 400;
+}

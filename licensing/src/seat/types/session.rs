@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::footprint::text_bytes;
 use crate::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo};
 use crate::time::{At, SessionTime};
 
@@ -22,6 +23,15 @@ pub struct ClientInfo {
     pub os: Option<Arc<str>>,
     /// The SDK and its version.
     pub sdk: Option<Arc<str>>,
+}
+
+impl ClientInfo {
+    /// Its memory. Applications, versions, systems and SDKs with a name of the usual length are stored once for all.
+    pub(crate) fn bytes(&self) -> u64 {
+        let common = [&self.app, &self.version, &self.os, &self.sdk].into_iter().flatten();
+        let own = [&self.instance, &self.hostname].into_iter().flatten();
+        size_of::<Self>() as u64 + text_bytes(own.chain(common.filter(|text| text.len() > 32)))
+    }
 }
 
 /// A session: holds a seat until its deadline.
@@ -46,6 +56,17 @@ pub struct Session {
     pub deadline: SessionTime,
     /// When a client without contact to the server must stop, by its latest token; not after the license's end.
     pub grace_until: At,
+}
+
+impl Session {
+    /// The memory of a session with its indexes and its machine's mark.
+    pub(crate) fn bytes_with(client: Option<&ClientInfo>) -> u64 {
+        640 + client.map_or(0, ClientInfo::bytes)
+    }
+
+    pub(crate) fn bytes(&self) -> u64 {
+        Self::bytes_with(self.client.as_deref())
+    }
 }
 
 /// How a session ended.
@@ -85,6 +106,11 @@ pub struct EndedSession {
     pub forget_at: SessionTime,
 }
 
+impl EndedSession {
+    /// Its memory, with its indexes.
+    pub(crate) const BYTES: u64 = 240;
+}
+
 /// A holder whose last session expired while the grace period of its token continues. Each holder is counted only once:
 /// with another live session it has a seat and is not a ghost. If that session is released, there is no ghost either.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,6 +122,11 @@ pub struct Ghost {
     pub session: SessionNo,
     /// When it must have stopped.
     pub grace_until: At,
+}
+
+impl Ghost {
+    /// Its memory, with its indexes and its machine's mark.
+    pub(crate) const BYTES: u64 = 480;
 }
 
 /// The seats of a license at one moment.

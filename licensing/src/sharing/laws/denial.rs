@@ -34,7 +34,13 @@ pub(crate) fn is_true_of_shares(
             let tickets = Shares::of(ledger, license).tickets;
             let counted = tickets.iter().filter(|ticket| !is_of_holder || ticket.holder == holder);
             let of_holder = terms.plan.terms.sessions_per_holder_max.min(TICKETS_PER_HOLDER_MAX);
-            let most = if *is_of_holder { of_holder } else { TICKETS_MAX };
+            let most = match is_of_holder {
+                true => of_holder,
+                false if ledger.sharing.queues.sums(license) >= crate::sharing::QUEUE_SUMS_MAX => {
+                    ledger.waiting(license)
+                }
+                false => TICKETS_MAX,
+            };
             request.may_wait && *limit == most && counted.count() >= most as usize
         }
         Rejection::UnitLimitReached { .. } | Rejection::RuleLimitReached { .. } | Rejection::UseTooLarge { .. } => {

@@ -56,18 +56,22 @@ pub(crate) fn refusal_changes_no_count(step: Step<'_>) -> Verdict {
 }
 
 /// GhostsKeepTheirUnits: a session keeps its units while it lives, and after its expiry until its grace period ends.
-/// Only its release, a grant that replaces it, or a site's smaller grant ends that early. No other session leaves any.
+/// Only its release, a grant that replaces it, or a site's smaller grant ends that early. A revoked session may keep them
+/// too, until its next heartbeat. No other session leaves any.
 pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
     let Step { before, after, .. } = step;
     for (no, one) in before.shares.values().flat_map(|shares| &shares.uses) {
         let units: Vec<_> = one.charges.iter().filter(|it| it.counter != Counter::Seats).collect();
+        let is_revoked = matches!(cause(after, *no), Some(EndCause::Revoked { .. }));
         let until = match one.tenure {
             Tenure::Ghost { until } => Some(until),
             _ if after.session(*no).is_some() => None,
+            _ if is_revoked => after.holding(*no).map(|_| before.sessions[no].grace_until),
             _ => (cause(after, *no) == Some(&EndCause::Expired)).then(|| before.sessions[no].grace_until),
         };
         let is_ended_early = match &step.proposal.command {
             Command::Release { session } => session == no,
+            Command::Heartbeat { sessions } => is_revoked && sessions.contains(no),
             command if command.installs_grant() => true,
             _ => replaced(step) == Some(*no),
         };

@@ -31,6 +31,7 @@ pub(crate) fn tickets_keep_their_place(step: Step<'_>) -> Verdict {
             None if is_taken(step, old) || old.deadline <= after.session_time() || !is_open(after, old.license) => true,
             None => match command {
                 Command::LeaveQueue { ticket } if *ticket == old.no => true,
+                Command::EndSessions { license } if *license == old.license => true,
                 Command::UnassignSeat { license, holder, .. } if (*license, *holder) == (old.license, old.holder) => {
                     true
                 }
@@ -298,11 +299,7 @@ pub(crate) fn places_left(ledger: &Ledger, license: LicenseId, forgives: bool) -
         seats.map_or((0, 0), |seats| (i64::from(seats.in_use), i64::from(seats.ghosts)))
     };
     let beside_ghosts = |limit: u32, (in_use, ghosts): (i64, i64)| {
-        let most = terms
-            .plan
-            .terms
-            .ghosts_max
-            .map(|most| i64::from(limit) + i64::from(most));
+        let most = ledger.ghosts_max(terms).map(|most| i64::from(limit) + i64::from(most));
         most.map_or(i64::MAX, |most| {
             most - in_use - ghosts + i64::from(forgives && ghosts > 0)
         })

@@ -11,10 +11,15 @@ use crate::seat::SeatRequest;
 use crate::seat::rules::acquire::Admitted;
 use crate::seat::rules::machine::Claim;
 use crate::sharing::rules::capacity::{Candidate, Capacity};
-use crate::sharing::rules::demand::{charges, ruled, ruling, validate_use};
+use crate::sharing::rules::demand::{ruled, ruling, validate_use};
 use crate::sharing::rules::read::RuleTest;
 use crate::sharing::state::rulebooks::Rulebook;
-use crate::sharing::{Counter, Counts, Demand, Facts, Rules, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, Tenure, Ticket};
+use crate::sharing::state::tallies::Bucket;
+use crate::sharing::{
+    Charge, Counter, Counting, Counts, Demand, Facts, QUEUE_SUMS_MAX, Rules, TICKETS_MAX, TICKETS_PER_HOLDER_MAX,
+    Tenure, Ticket,
+};
+use crate::version::Feature;
 
 /// What a request on a shared license gets, or waits for.
 #[derive(Debug, Clone)]
@@ -111,11 +116,61 @@ impl Ledger {
         ticket: Option<&Ticket>,
         may_wait: bool,
     ) -> Result<(), Rejection> {
+        if ticket.is_some_and(|ticket| self.is_set_aside(ticket, candidate)) {
+            return Ok(());
+        }
         let blocking = self.sharing.queues.saving(terms.license.id);
         let blocking = blocking.filter(|blocking| self.pass(blocking, candidate, ticket, may_wait).is_none());
         let capacity = self.capacity(terms, ticket.map(|ticket| ticket.no));
         capacity.check(candidate, blocking.map(Into::into))?;
         capacity.check_seats_left(candidate.holder)
+    }
+
+    /// Whether exactly this request has its share set aside. Serving has found that it fits, and is repeated after every
+    /// reduction, so the other tickets need no look.
+    fn is_set_aside(&self, ticket: &Ticket, candidate: Candidate<'_>) -> bool {
+        self.supports(Feature::EndsInSteps)
+            && ticket.is_ready()
+            && (ticket.holder, &ticket.demand) == (candidate.holder, candidate.demand)
+            && ticket.replaces.or(candidate.replaces).is_none()
+    }
+
+    /// Whether a grant only turns what is set aside into what is held, so that it changes the turn of no other ticket.
+    ///
+    /// The first session of a holder can: its other tickets then need no seat. So can a session that raises the
+    /// holder's largest use, or brings it to its limit of sessions.
+    pub(crate) fn changes_no_turn(&self, terms: Terms<'_>, ticket: &Ticket, candidate: Candidate<'_>) -> bool {
+        let (license, holder) = (ticket.license, ticket.holder);
+        let tickets = self.sharing.queues.of_holder(license, holder).count();
+        let sessions = self.sessions.of_holder(license, holder).len();
+        let is_covered = |charge: &Charge| {
+            let held = self.sharing.holdings.tallies(license);
+            let covers = |bucket| {
+                held.share(&bucket, holder)
+                    .last()
+                    .is_some_and(|(most, _)| *most >= charge.count)
+            };
+            charge.counting == Counting::Sum || Bucket::of(charge).all(covers)
+        };
+        self.is_set_aside(ticket, candidate)
+            && (tickets == 1
+                || (sessions + tickets <= terms.plan.terms.sessions_per_holder_max as usize
+                    && ticket.demand.charges.iter().all(is_covered)))
+    }
+
+    /// The same, for a request that has not been judged.
+    pub(crate) fn only_takes_its_share(&self, request: &SeatRequest<'_>) -> bool {
+        let ticket = self.ticket_by_hash(request.session).filter(|ticket| ticket.is_ready());
+        let is_quick = |(ticket, terms): (&Ticket, Terms<'_>)| {
+            let demand = self.demand(terms, request).ok()??;
+            let candidate = Candidate {
+                holder: self.place(terms.plan.terms.holder, request)?.holder,
+                demand: &demand,
+                replaces: request.replaces,
+            };
+            Some(self.changes_no_turn(terms, ticket, candidate))
+        };
+        ticket.zip(self.catalogue.terms(request.license)).and_then(is_quick) == Some(true)
     }
 
     /// Why a request may pass the blocking ticket, if it may. `ticket` is its own.
@@ -179,9 +234,10 @@ impl Ledger {
                 is_of_holder: true,
             });
         }
-        if queues.len(license) >= TICKETS_MAX {
+        let is_heavy = self.supports(Feature::EndsInSteps) && queues.sums(license) >= QUEUE_SUMS_MAX;
+        if is_heavy || queues.len(license) >= TICKETS_MAX {
             return Err(Rejection::QueueFull {
-                limit: TICKETS_MAX,
+                limit: queues.len(license).min(TICKETS_MAX),
                 is_of_holder: false,
             });
         }
@@ -203,7 +259,7 @@ impl Ledger {
         let terms = self.catalogue.terms(license).ok_or(not_found(Kind::License))?;
         let given = Some(named).filter(|named| !named.is_empty());
         validate_use(given, Some(facts))?;
-        let charges = match charges(self.unit_terms(terms.plan.id), given) {
+        let charges = match self.charges(terms, given) {
             Err(refusal @ Rejection::UseRequired) => {
                 return Ok(RuleTest {
                     met: Vec::new(),

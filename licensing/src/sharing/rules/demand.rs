@@ -13,6 +13,7 @@ use crate::sharing::{
 };
 use crate::time::Span;
 use crate::validate::{self, invalid};
+use crate::version::Feature;
 
 /// The longest fact and subject: that of an account at an identity provider.
 pub(crate) const FACT_CHARS_MAX: usize = 255;
@@ -33,16 +34,28 @@ impl Ledger {
         }
         let unknown = Facts::default();
         let facts = request.facts.unwrap_or(&unknown);
-        let charges = charges(units, request.named)?;
+        let charges = self.charges(terms, request.named)?;
         let ruling = ruling(rules, facts, &charges);
         let named = request.named.cloned().unwrap_or_default();
         let loan = request.loan.map(|loan| loan.until.since(self.meta.at));
         ruled(named, charges, facts, &ruling, loan).map(Some)
     }
+
+    /// Costs and amounts both stop at the largest number, so a cost that has reached it would seem to fit.
+    pub(crate) fn charges(&self, terms: Terms<'_>, named: Option<&Counts>) -> Result<Vec<Charge>, Rejection> {
+        let charges = charges(terms.settings.units.as_ref(), named)?;
+        match charges.iter().find(|charge| charge.count == u32::MAX) {
+            Some(Charge { counter, .. }) if self.supports(Feature::ExactCosts) => Err(invalid(
+                "use",
+                format!("it costs more than {} {counter}; ask for less", u32::MAX - 1),
+            )),
+            _ => Ok(charges),
+        }
+    }
 }
 
 /// The charges of a request before any rule: a seat, and its units.
-pub(crate) fn charges(units: Option<&UnitTerms>, named: Option<&Counts>) -> Result<Vec<Charge>, Rejection> {
+fn charges(units: Option<&UnitTerms>, named: Option<&Counts>) -> Result<Vec<Charge>, Rejection> {
     let charge = |counter, count, counting| Charge {
         counter,
         count,

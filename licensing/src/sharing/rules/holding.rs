@@ -6,9 +6,9 @@ use crate::id::SessionNo;
 use crate::ledger::Ledger;
 use crate::outcome::Allowance;
 use crate::seat::rules::machine::Claim;
-use crate::seat::{EndCause, SeatRequest, Session};
+use crate::seat::{SeatRequest, Session};
 use crate::sharing::rules::admit::Share;
-use crate::sharing::rules::capacity::Capacity;
+use crate::sharing::rules::capacity::{Candidate, Capacity};
 use crate::sharing::{Counter, Counts, Holding, Tenure, UnitUse};
 use crate::time::{At, REMEMBERED_FOR};
 
@@ -27,7 +27,15 @@ impl Ledger {
             replaces,
             ticket,
         } = share;
-        let capacity = Capacity::now(self, self.catalogue.known_terms(license));
+        let terms = self.catalogue.known_terms(license);
+        let candidate = Candidate {
+            holder,
+            demand: &demand,
+            replaces,
+        };
+        let own = ticket.and_then(|no| self.ticket(no));
+        let changes_no_turn = own.is_some_and(|own| self.changes_no_turn(terms, own, candidate));
+        let capacity = Capacity::now(self, terms);
         demand.charges = demand
             .charges
             .iter()
@@ -39,6 +47,9 @@ impl Ledger {
         }
         // A grant can put a saving out of reach, or let its holder's other tickets fit.
         self.touch_queue(license);
+        if changes_no_turn {
+            self.sharing.unserved.remove(&license);
+        }
         let allowance = self.take_seat(actor, request, claim);
         let (no, named, requester) = (allowance.session, demand.named.clone(), demand.requester.clone());
         let charges: Vec<_> = demand.unit_charges().cloned().collect();
@@ -78,12 +89,12 @@ impl Ledger {
     }
 
     /// Ends the holding of a session that has ended. Returns until when a ghost keeps its units, if one does.
-    pub(crate) fn end_holding(&mut self, session: &Session, cause: &EndCause) -> Option<At> {
+    pub(crate) fn end_holding(&mut self, session: &Session, runs_on: bool) -> Option<At> {
         self.touch_queue(session.license);
         let mut holding = self.sharing.holdings.remove(session.no)?;
         let until = session.grace_until;
         holding.demand.charges.retain(|charge| charge.counter != Counter::Seats);
-        if *cause != EndCause::Expired || until <= self.meta.at || holding.demand.charges.is_empty() {
+        if !runs_on || holding.demand.charges.is_empty() {
             return None;
         }
         holding.tenure = Tenure::Ghost { until };

@@ -105,14 +105,7 @@ impl Ledger {
 }
 
 fn validate_size(rules: &Rules) -> Checked {
-    let members = rules.groups.iter().map(|group| &group.members);
-    let subjects = rules
-        .rules
-        .iter()
-        .map(|rule| &rule.subjects)
-        .chain(members)
-        .flatten()
-        .flatten();
+    let subjects = rules.subjects();
     let bytes = subjects.clone().filter_map(Subject::text).map(str::len).sum();
     for (field, what, count, most) in [
         ("rules", "rules", rules.rules.len(), RULES_MAX),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::footprint::Footprint;
 use crate::id::{LicenseId, SessionNo};
 use crate::row::rows::Rows;
 use crate::sharing::state::tallies::Tallies;
@@ -20,6 +21,7 @@ struct Index {
     licenses: BTreeMap<LicenseId, OfLicense>,
     /// All ghosts, ordered by their end.
     ghosts: BTreeSet<(At, SessionNo)>,
+    footprint: Footprint,
 }
 
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -43,8 +45,14 @@ impl Holdings {
         sessions.filter_map(|no| self.rows.get(*no))
     }
 
-    pub(crate) fn count(&self, license: LicenseId) -> usize {
-        self.index.licenses.get(&license).map_or(0, |of| of.sessions.len())
+    pub(crate) const fn footprint(&self) -> &Footprint {
+        &self.index.footprint
+    }
+
+    /// The ends of a license's ghosts, earliest first.
+    pub(crate) fn ghost_ends(&self, license: LicenseId) -> impl Iterator<Item = At> {
+        let ghosts = self.index.licenses.get(&license).into_iter().flat_map(|of| &of.ghosts);
+        ghosts.map(|(until, _)| *until)
     }
 
     /// The use of a license.
@@ -105,6 +113,7 @@ impl Index {
     fn add(&mut self, holding: &Holding) {
         let of = self.licenses.entry(holding.license).or_default();
         of.sessions.insert(holding.session);
+        self.footprint.add(holding.license, holding.demand.bytes());
         if let Tenure::Ghost { until } = holding.tenure {
             of.ghosts.insert((until, holding.session));
             self.ghosts.insert((until, holding.session));
@@ -122,6 +131,7 @@ impl Index {
             return;
         };
         of.sessions.remove(&holding.session);
+        self.footprint.remove(holding.license, holding.demand.bytes());
         if let Tenure::Ghost { until } = holding.tenure {
             of.ghosts.remove(&(until, holding.session));
             self.ghosts.remove(&(until, holding.session));

@@ -2,8 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::footprint::Footprint;
 use crate::id::{HolderKey, LicenseId, SessionHash, TicketNo};
 use crate::row::rows::Rows;
+use crate::sharing::state::tallies::Bucket;
 use crate::sharing::{Rank, Ticket, Turn};
 use crate::time::SessionTime;
 
@@ -22,6 +24,7 @@ struct Index {
     due: BTreeSet<(SessionTime, TicketNo)>,
     /// The licenses with tickets.
     licenses: BTreeMap<LicenseId, Queue>,
+    footprint: Footprint,
 }
 
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -32,11 +35,28 @@ struct Queue {
     due: BTreeSet<(SessionTime, TicketNo)>,
     ready: BTreeSet<Rank>,
     saving: BTreeSet<TicketNo>,
+    /// The sums that its tickets are counted in, and those of the ready ones.
+    sums: u32,
+    ready_sums: u32,
 }
 
 impl Queues {
     pub(crate) const fn calls(&self) -> u64 {
         self.calls
+    }
+
+    pub(crate) const fn footprint(&self) -> &Footprint {
+        &self.index.footprint
+    }
+
+    /// The size of a license's queue: one for each counter and each rule that a ticket is counted in.
+    pub(crate) fn sums(&self, license: LicenseId) -> u32 {
+        self.queue(license).map_or(0, |queue| queue.sums)
+    }
+
+    /// The steps of serving it. Setting a share aside takes far longer than passing a ticket that does not fit.
+    pub(crate) fn work(&self, license: LicenseId) -> u32 {
+        self.queue(license).map_or(0, |queue| queue.sums + 8 * queue.ready_sums)
     }
 
     /// The licenses with tickets.
@@ -141,6 +161,10 @@ fn first_due(due: &BTreeSet<(SessionTime, TicketNo)>, now: SessionTime) -> Optio
     due.first().filter(|(due, _)| *due <= now).map(|(_, no)| *no)
 }
 
+fn sums(ticket: &Ticket) -> u32 {
+    count(ticket.demand.charges.iter().flat_map(Bucket::of).count())
+}
+
 fn count(tickets: usize) -> u32 {
     u32::try_from(tickets).unwrap_or(u32::MAX)
 }
@@ -154,6 +178,9 @@ impl Index {
         queue
             .order
             .insert(queue.order.partition_point(|other| *other < rank), rank);
+        queue.sums += sums(ticket);
+        queue.ready_sums += sums(ticket) * u32::from(ticket.is_ready());
+        self.footprint.add(ticket.license, ticket.demand.bytes());
         queue.by_holder.insert((ticket.holder, no));
         queue.due.insert((ticket.due(), no));
         queue.ready.extend(ticket.is_ready().then_some(rank));
@@ -170,6 +197,9 @@ impl Index {
         if let Ok(place) = queue.order.binary_search(&ticket.rank()) {
             queue.order.remove(place);
         }
+        queue.sums -= sums(ticket);
+        queue.ready_sums -= sums(ticket) * u32::from(ticket.is_ready());
+        self.footprint.remove(ticket.license, ticket.demand.bytes());
         queue.by_holder.remove(&(ticket.holder, no));
         queue.due.remove(&(ticket.due(), no));
         queue.ready.remove(&ticket.rank());

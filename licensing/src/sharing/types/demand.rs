@@ -9,8 +9,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::footprint::text_bytes;
 use crate::id::{HolderKey, LicenseId, SessionNo};
-use crate::sharing::{Counting, RuleKey};
+use crate::sharing::{Counting, Facts, RuleKey};
 use crate::time::At;
 
 // The list of tables names each row by one module.
@@ -89,6 +90,33 @@ pub struct Demand {
 }
 
 impl Demand {
+    /// The memory of a holding or a ticket with its indexes, before its charges and texts.
+    const ROW_BYTES: u64 = 640;
+
+    /// A charge with its name, and its part of the tallies.
+    const CHARGE_BYTES: u64 = 256;
+
+    /// The memory of a holding or a ticket with this demand.
+    pub(crate) fn bytes(&self) -> u64 {
+        let Requester {
+            user,
+            system_user,
+            host,
+            project,
+            ..
+        } = &self.requester;
+        let texts = [user, system_user, host, project].into_iter().flatten();
+        Self::ROW_BYTES + self.charges.len() as u64 * Self::CHARGE_BYTES + text_bytes(texts)
+    }
+
+    /// The same, before the demand is known.
+    pub(crate) fn bytes_at_most(units: usize, facts: Option<&Facts>) -> u64 {
+        let texts = facts
+            .into_iter()
+            .flat_map(|it| [&it.user, &it.system_user, &it.host, &it.project]);
+        Self::ROW_BYTES + (1 + units as u64) * Self::CHARGE_BYTES + text_bytes(texts.flatten())
+    }
+
     pub fn charge(&self, counter: &Counter) -> Option<&Charge> {
         self.charges.iter().find(|charge| charge.counter == *counter)
     }

@@ -14,6 +14,10 @@ use crate::time::{At, SessionTime, Span};
 /// The maximum number of tickets of a license. Each release looks at all of them.
 pub const TICKETS_MAX: u32 = 2_000;
 
+/// A queue is also full when its tickets are counted in this many sums: one for each counter and each rule of each. So 2,000
+/// tickets fit that name up to five units, and 700 that name sixteen.
+pub const QUEUE_SUMS_MAX: u32 = 12_000;
+
 /// The maximum number of tickets of a holder, unless its plan allows it fewer sessions.
 pub const TICKETS_PER_HOLDER_MAX: u32 = 256;
 

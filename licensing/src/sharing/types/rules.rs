@@ -31,6 +31,22 @@ pub struct Rules {
     pub rules: Vec<Rule>,
 }
 
+impl Rules {
+    /// The values in all rules and groups.
+    pub(crate) fn subjects(&self) -> impl Iterator<Item = &Subject> + Clone {
+        let members = self.groups.iter().map(|group| &group.members);
+        let lists = self.rules.iter().map(|rule| &rule.subjects).chain(members);
+        lists.flatten().flatten()
+    }
+
+    /// Their memory, with their index.
+    pub(crate) fn bytes(&self) -> u64 {
+        let texts = self.subjects().filter_map(Subject::text).map(|text| text.len() as u64);
+        let (lists, subjects) = (self.rules.len() + self.groups.len(), self.subjects().count());
+        256 + 160 * lists as u64 + 64 * subjects as u64 + texts.sum::<u64>()
+    }
+}
+
 impl Default for Rules {
     fn default() -> Self {
         Self {

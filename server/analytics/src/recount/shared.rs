@@ -194,7 +194,7 @@ impl SharedLife {
         for leaf in self.life.about(&[Topic::License(LICENSE), Topic::Plan(PLAN)]) {
             changes.take(&leaf);
         }
-        let mut sharing = Sharing::new(changes.until(period.to));
+        let mut sharing = Sharing::new(changes.until(period.to), &[By::Project, By::Group, By::User]);
         for leaf in self.life.about(&[Topic::Sharing(LICENSE), Topic::RefusalsOf(LICENSE)]) {
             match leaf.at {
                 at if at < period.from => sharing.take_earlier(&leaf),

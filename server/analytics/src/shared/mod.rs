@@ -24,6 +24,11 @@ use licensing::sharing::{Counter, Counting, Counts, Departure, Requester, Ticket
 use licensing::time::{At, Span};
 
 use amounts::Amounts;
+use chargeback::By;
+
+/// The memory of a small map, and of each unit in it.
+const MAP_BYTES: usize = 512;
+const UNIT_BYTES: usize = 96;
 
 /// What a session costs, and whom it is attributed to.
 #[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,14 +42,22 @@ struct Charge {
 }
 
 impl Charge {
-    fn of(units: &[UnitUse], requester: &Requester) -> Self {
+    fn of(units: &[UnitUse], requester: &Requester, names: &[By]) -> Self {
+        let kept = |by, name: Option<&Arc<str>>| name.filter(|_| names.contains(&by)).cloned();
         let cost = |used: &UnitUse| (Arc::clone(&used.unit), (used.count, used.counting == Counting::Sum));
         Self {
             units: units.iter().map(cost).collect(),
-            user: requester.user.clone().or_else(|| requester.system_user.clone()),
-            project: requester.project.clone(),
-            group: requester.group.clone(),
+            user: kept(By::User, requester.user.as_ref().or(requester.system_user.as_ref())),
+            project: kept(By::Project, requester.project.as_ref()),
+            group: kept(By::Group, requester.group.as_ref()),
         }
+    }
+
+    /// Its memory, and that of a row with its names in the figure, in the answer and in a table.
+    fn bytes(&self) -> u64 {
+        let names = [&self.user, &self.project, &self.group].into_iter().flatten();
+        let row = |name: &Arc<str>| 1_024 + 200 * self.units.len() + 6 * name.len();
+        (MAP_BYTES + UNIT_BYTES * self.units.len() + names.map(row).sum::<usize>()) as u64
     }
 }
 
@@ -117,14 +130,31 @@ pub struct Sharing {
     shortfalls: BTreeMap<(At, HolderKey), Shortfall>,
     /// Whether a seat was refused that was free, but kept for others.
     has_kept_seats: bool,
+    /// The names that are kept. Clients choose them, so there may be one for each session.
+    names: Vec<By>,
+    bytes: u64,
 }
 
 impl Sharing {
-    pub fn new(amounts: Amounts) -> Self {
+    /// `names` are those by which a chargeback will be asked for.
+    pub fn new(amounts: Amounts, names: &[By]) -> Self {
         Self {
             amounts,
+            names: names.to_vec(),
             ..Self::default()
         }
+    }
+
+    /// About how much memory it takes, together with a figure that is made of it.
+    pub const fn bytes(&self) -> u64 {
+        self.bytes
+    }
+
+    fn add_wait(&mut self, wait: Option<Wait>) {
+        self.bytes += wait
+            .as_ref()
+            .map_or(0, |wait| MAP_BYTES + UNIT_BYTES * wait.units.len()) as u64;
+        self.waits.extend(wait);
     }
 
     /// Adds a record from before the period, of the command that granted one of the sessions at its start.
@@ -133,8 +163,10 @@ impl Sharing {
             no, units, requester, ..
         } = &leaf.event
         {
-            let charge = Charge::of(units, requester);
-            let charge = self.known.get(&charge).cloned().unwrap_or_else(|| Arc::new(charge));
+            let charge = Charge::of(units, requester, &self.names);
+            let known = self.known.get(&charge).cloned();
+            self.bytes += (UNIT_BYTES * (1 + units.len())) as u64 + known.as_ref().map_or(charge.bytes(), |_| 0);
+            let charge = known.unwrap_or_else(|| Arc::new(charge));
             self.known.insert(Arc::clone(&charge));
             self.charges.insert(*no, charge);
             for used in units {
@@ -146,7 +178,7 @@ impl Sharing {
     /// Adds the next record of the period.
     pub fn take(&mut self, leaf: &LeafV1) {
         self.take_earlier(leaf);
-        self.waits.extend(wait_of(leaf));
+        self.add_wait(wait_of(leaf));
         if let AuditEvent::Refused {
             holder: Some(holder),
             rejection,
@@ -163,7 +195,7 @@ impl Sharing {
     /// Adds a record from after a period that ends at `to`.
     pub fn take_later(&mut self, leaf: &LeafV1, to: At) {
         let wait = wait_of(leaf).filter(|wait| wait.from < to);
-        self.waits.extend(wait.map(|wait| Wait {
+        self.add_wait(wait.map(|wait| Wait {
             to,
             end: WaitEnd::Later,
             ..wait
@@ -172,7 +204,7 @@ impl Sharing {
 
     /// Adds a ticket that still waits, after a period that ends at `to`.
     pub fn take_ticket(&mut self, ticket: &Ticket, to: At) {
-        self.waits.extend((ticket.joined_at < to).then(|| Wait {
+        self.add_wait((ticket.joined_at < to).then(|| Wait {
             holder: ticket.holder,
             units: ticket.demand.units(),
             from: ticket.joined_at,

@@ -8,6 +8,8 @@
 use licensing::cluster::Scope;
 use licensing::people::Role;
 
+use super::cost::Cost;
+
 /// The lowest vendor role that may make a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Vendor {
@@ -21,12 +23,12 @@ pub enum Vendor {
     Owner,
 }
 
-/// The lowest customer role that may make a call.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+/// The lowest customer role that may make a call, and what the call costs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Team {
-    Member,
+    Member(Cost),
     /// Members who manage the customer's members and seats.
-    Admin,
+    Admin(Cost),
     /// No member.
     Nobody,
 }
@@ -63,13 +65,14 @@ const fn rule(method: &'static str, path: &'static str, vendor: Vendor, team: Te
     }
 }
 
-const fn own(method: &'static str, path: &'static str) -> Rule {
+const fn own(method: &'static str, path: &'static str, cost: Cost) -> Rule {
     Rule {
         by: By::People,
-        ..rule(method, path, Vendor::Auditor, Team::Member)
+        ..rule(method, path, Vendor::Auditor, Team::Member(cost))
     }
 }
 
+use Cost::{Change, History, List, Page, Stream, Undo};
 use Team::{Admin, Member, Nobody};
 use Vendor::{Auditor, Operator, Owner, Support};
 
@@ -87,55 +90,61 @@ pub(crate) const RULES: &[Rule] = &[
     rule("POST", "/plans", Operator, Nobody),
     rule("GET", "/plans/{id}", Auditor, Nobody),
     rule("PATCH", "/plans/{id}", Operator, Nobody),
-    rule("GET", "/customers", Auditor, Member),
+    rule("GET", "/customers", Auditor, Member(Page)),
     rule("POST", "/customers", Operator, Nobody),
-    rule("GET", "/customers/{id}", Auditor, Member),
+    rule("GET", "/customers/{id}", Auditor, Member(Page)),
     rule("PATCH", "/customers/{id}", Operator, Nobody),
-    rule("GET", "/licenses", Auditor, Member),
+    rule("GET", "/licenses", Auditor, Member(Page)),
     rule("POST", "/licenses", Operator, Nobody),
-    rule("GET", "/licenses/{id}", Auditor, Member),
+    rule("GET", "/licenses/{id}", Auditor, Member(Page)),
     rule("PATCH", "/licenses/{id}", Operator, Nobody),
     rule("POST", "/licenses/{id}/suspend", Operator, Nobody),
     rule("POST", "/licenses/{id}/reinstate", Operator, Nobody),
     rule("POST", "/licenses/{id}/revoke", Operator, Nobody),
     rule("POST", "/licenses/{id}/extend", Operator, Nobody),
     rule("POST", "/licenses/{id}/move", Operator, Nobody),
-    rule("POST", "/licenses/{id}/rotate-key", Support, Admin),
-    rule("POST", "/licenses/{id}/end-previous-key", Support, Admin),
+    rule("POST", "/licenses/{id}/rotate-key", Support, Admin(Change)),
+    rule("POST", "/licenses/{id}/end-previous-key", Support, Admin(Change)),
+    rule("POST", "/licenses/{id}/end-sessions", Support, Nobody),
     rule("POST", "/licenses/{id}/extra-seats", Operator, Nobody),
     rule("POST", "/licenses/{id}/end-extra-seats", Operator, Nobody),
-    rule("GET", "/licenses/{id}/units", Auditor, Member),
+    rule("GET", "/licenses/{id}/units", Auditor, Member(Page)),
     rule("PATCH", "/licenses/{id}/units", Operator, Nobody),
     rule("POST", "/licenses/{id}/add-units", Operator, Nobody),
     rule("POST", "/licenses/{id}/end-addition", Operator, Nobody),
-    rule("GET", "/licenses/{id}/queue", Auditor, Admin),
-    rule("GET", "/licenses/{id}/rules", Auditor, Admin),
-    rule("PUT", "/licenses/{id}/rules", Operator, Admin),
-    rule("POST", "/licenses/{id}/rules/test", Support, Admin),
-    rule("POST", "/licenses/{id}/free-token", Support, Admin),
-    rule("GET", "/licenses/{id}/assignments", Auditor, Member),
-    rule("POST", "/licenses/{id}/assign", Operator, Admin),
-    rule("POST", "/licenses/{id}/unassign", Operator, Admin),
-    rule("GET", "/licenses/{id}/loans", Auditor, Member),
-    rule("POST", "/licenses/{id}/borrow", Operator, Admin),
-    rule("GET", "/licenses/{id}/activations", Auditor, Member),
-    rule("GET", "/licenses/{id}/moves", Auditor, Member),
-    rule("POST", "/licenses/{id}/activate", Support, Admin),
-    rule("POST", "/licenses/{id}/deactivate", Support, Admin),
+    rule("GET", "/licenses/{id}/queue", Auditor, Admin(Page)),
+    rule("GET", "/licenses/{id}/rules", Auditor, Admin(Page)),
+    rule("PUT", "/licenses/{id}/rules", Operator, Admin(Change)),
+    rule("POST", "/licenses/{id}/rules/test", Support, Admin(Change)),
+    rule("POST", "/licenses/{id}/free-token", Support, Admin(Change)),
+    rule("GET", "/licenses/{id}/assignments", Auditor, Member(Page)),
+    rule("POST", "/licenses/{id}/assign", Operator, Admin(Change)),
+    rule("POST", "/licenses/{id}/unassign", Operator, Admin(Change)),
+    rule("GET", "/licenses/{id}/loans", Auditor, Member(Page)),
+    rule("POST", "/licenses/{id}/borrow", Operator, Admin(Change)),
+    rule("GET", "/licenses/{id}/activations", Auditor, Member(Page)),
+    rule("GET", "/licenses/{id}/moves", Auditor, Member(Page)),
+    rule("POST", "/licenses/{id}/activate", Support, Admin(Change)),
+    rule("POST", "/licenses/{id}/deactivate", Support, Admin(Change)),
     rule("POST", "/licenses/{id}/extend-trial", Support, Nobody),
-    rule("GET", "/licenses/{id}/ghosts", Auditor, Member),
-    rule("GET", "/licenses/{id}/usage", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/peaks", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/heat-map", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/duration-curve", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/idle", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/what-if", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/forecast", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/activations", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/versions", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/units", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/waiting", Auditor, Member),
-    rule("GET", "/licenses/{id}/analytics/chargeback", Auditor, Admin),
+    rule("GET", "/licenses/{id}/ghosts", Auditor, Member(Page)),
+    rule("GET", "/licenses/{id}/usage", Auditor, Member(Page)),
+    rule("GET", "/licenses/{id}/analytics/peaks", Auditor, Member(History)),
+    rule("GET", "/licenses/{id}/analytics/heat-map", Auditor, Member(History)),
+    rule(
+        "GET",
+        "/licenses/{id}/analytics/duration-curve",
+        Auditor,
+        Member(History),
+    ),
+    rule("GET", "/licenses/{id}/analytics/idle", Auditor, Member(History)),
+    rule("GET", "/licenses/{id}/analytics/what-if", Auditor, Member(History)),
+    rule("GET", "/licenses/{id}/analytics/forecast", Auditor, Member(History)),
+    rule("GET", "/licenses/{id}/analytics/activations", Auditor, Member(History)),
+    rule("GET", "/licenses/{id}/analytics/versions", Auditor, Member(History)),
+    rule("GET", "/licenses/{id}/analytics/units", Auditor, Member(History)),
+    rule("GET", "/licenses/{id}/analytics/waiting", Auditor, Member(History)),
+    rule("GET", "/licenses/{id}/analytics/chargeback", Auditor, Admin(History)),
     rule("POST", "/imports", Operator, Nobody),
     rule("POST", "/imports/preview", Operator, Nobody),
     rule("GET", "/billing/settings", Auditor, Nobody),
@@ -148,23 +157,23 @@ pub(crate) const RULES: &[Rule] = &[
     rule("POST", "/billing/prices", Operator, Nobody),
     rule("POST", "/billing/adoptions", Owner, Nobody),
     rule("GET", "/billing/figures", Auditor, Nobody),
-    rule("GET", "/billing/subscriptions", Auditor, Admin),
-    rule("GET", "/billing/payments", Auditor, Admin),
-    rule("POST", "/billing/purchases", Operator, Admin),
-    rule("POST", "/billing/purchases/{id}/complete", Operator, Admin),
-    rule("POST", "/billing/portal", Operator, Admin),
+    rule("GET", "/billing/subscriptions", Auditor, Admin(Page)),
+    rule("GET", "/billing/payments", Auditor, Admin(Page)),
+    rule("POST", "/billing/purchases", Operator, Admin(Change)),
+    rule("POST", "/billing/purchases/{id}/complete", Operator, Admin(Change)),
+    rule("POST", "/billing/portal", Operator, Admin(Change)),
     rule("GET", "/plans/{id}/offer", Auditor, Nobody),
     rule("PUT", "/plans/{id}/offer", Operator, Nobody),
-    rule("GET", "/licenses/{id}/activation", Auditor, Member),
-    rule("POST", "/licenses/{id}/show-key", Support, Member),
-    rule("POST", "/licenses/{id}/share-key", Support, Admin),
-    rule("GET", "/licenses/{id}/billing", Auditor, Admin),
-    rule("GET", "/licenses/{id}/billing/invoices", Auditor, Admin),
-    rule("POST", "/licenses/{id}/billing/preview", Operator, Admin),
-    rule("POST", "/licenses/{id}/billing/change", Operator, Admin),
-    rule("POST", "/licenses/{id}/billing/cancel", Operator, Admin),
-    rule("POST", "/licenses/{id}/billing/resume", Operator, Admin),
-    rule("POST", "/licenses/{id}/billing/pay", Operator, Admin),
+    rule("GET", "/licenses/{id}/activation", Auditor, Member(Page)),
+    rule("POST", "/licenses/{id}/show-key", Support, Member(Change)),
+    rule("POST", "/licenses/{id}/share-key", Support, Admin(Change)),
+    rule("GET", "/licenses/{id}/billing", Auditor, Admin(Page)),
+    rule("GET", "/licenses/{id}/billing/invoices", Auditor, Admin(Page)),
+    rule("POST", "/licenses/{id}/billing/preview", Operator, Admin(Change)),
+    rule("POST", "/licenses/{id}/billing/change", Operator, Admin(Change)),
+    rule("POST", "/licenses/{id}/billing/cancel", Operator, Admin(Change)),
+    rule("POST", "/licenses/{id}/billing/resume", Operator, Admin(Change)),
+    rule("POST", "/licenses/{id}/billing/pay", Operator, Admin(Change)),
     rule("GET", "/grant", Auditor, Nobody),
     rule("PUT", "/grant", Owner, Nobody),
     rule("POST", "/grant/requests", Owner, Nobody),
@@ -176,26 +185,26 @@ pub(crate) const RULES: &[Rule] = &[
     rule("GET", "/sites/{id}", Auditor, Nobody),
     rule("DELETE", "/sites/{id}", Operator, Nobody),
     rule("POST", "/sites/usage", Operator, Nobody),
-    rule("GET", "/refusals", Auditor, Member),
-    rule("GET", "/refusals/{id}", Auditor, Member),
+    rule("GET", "/refusals", Auditor, Member(List)),
+    rule("GET", "/refusals/{id}", Auditor, Member(History)),
     rule("GET", "/summary", Auditor, Nobody),
-    rule("GET", "/sessions", Auditor, Member),
-    rule("GET", "/sessions/stream", Auditor, Member),
-    rule("GET", "/sessions/{id}", Auditor, Member),
-    rule("POST", "/sessions/{id}/revoke", Support, Admin),
+    rule("GET", "/sessions", Auditor, Member(List)),
+    rule("GET", "/sessions/stream", Auditor, Member(Stream)),
+    rule("GET", "/sessions/{id}", Auditor, Member(Page)),
+    rule("POST", "/sessions/{id}/revoke", Support, Admin(Change)),
     rule("POST", "/sessions/{id}/write-off", Operator, Nobody),
     rule("GET", "/tokens", Auditor, Nobody),
     rule("POST", "/tokens", Owner, Nobody),
     rule("GET", "/tokens/{id}", Auditor, Nobody),
     rule("POST", "/tokens/{id}/revoke", Owner, Nobody),
-    rule("GET", "/people", Auditor, Member),
-    rule("POST", "/people", Owner, Admin),
-    rule("GET", "/people/{id}", Auditor, Member),
-    rule("PATCH", "/people/{id}", Owner, Admin),
-    rule("DELETE", "/people/{id}", Owner, Admin),
-    rule("POST", "/people/{id}/invitation", Owner, Admin),
-    rule("DELETE", "/people/{id}/logins", Owner, Admin),
-    rule("DELETE", "/people/{id}/identities", Owner, Admin),
+    rule("GET", "/people", Auditor, Member(Page)),
+    rule("POST", "/people", Owner, Admin(Change)),
+    rule("GET", "/people/{id}", Auditor, Member(Page)),
+    rule("PATCH", "/people/{id}", Owner, Admin(Change)),
+    rule("DELETE", "/people/{id}", Owner, Admin(Change)),
+    rule("POST", "/people/{id}/invitation", Owner, Admin(Change)),
+    rule("DELETE", "/people/{id}/logins", Owner, Admin(Change)),
+    rule("DELETE", "/people/{id}/identities", Owner, Admin(Change)),
     rule("GET", "/identity-providers", Auditor, Nobody),
     rule("POST", "/identity-providers", Owner, Nobody),
     rule("GET", "/identity-providers/{id}", Auditor, Nobody),
@@ -211,8 +220,8 @@ pub(crate) const RULES: &[Rule] = &[
     rule("POST", "/mail/render", Operator, Nobody),
     rule("POST", "/mail/test", Operator, Nobody),
     rule("POST", "/mail/keys", Support, Nobody),
-    rule("GET", "/mails", Auditor, Admin),
-    rule("GET", "/mails/{id}", Auditor, Admin),
+    rule("GET", "/mails", Auditor, Admin(Page)),
+    rule("GET", "/mails/{id}", Auditor, Admin(Page)),
     rule("POST", "/mails/{id}/resend", Support, Nobody),
     rule("GET", "/webhooks", Auditor, Nobody),
     rule("POST", "/webhooks", Owner, Nobody),
@@ -225,28 +234,28 @@ pub(crate) const RULES: &[Rule] = &[
     rule("GET", "/webhook-deliveries", Auditor, Nobody),
     rule("GET", "/webhook-deliveries/{id}", Auditor, Nobody),
     rule("POST", "/webhook-deliveries/{id}/resend", Operator, Nobody),
-    rule("GET", "/me", Auditor, Member),
-    own("PATCH", "/me"),
-    own("PUT", "/me/password"),
-    own("POST", "/me/email-confirmation"),
-    own("POST", "/me/confirm-email"),
-    own("POST", "/me/totp"),
-    own("DELETE", "/me/totp"),
-    own("POST", "/me/user-tokens"),
-    own("POST", "/me/login-codes"),
-    own("POST", "/me/sessions/{id}/revoke"),
-    own("GET", "/logins"),
-    own("DELETE", "/logins"),
-    own("DELETE", "/logins/current"),
-    own("DELETE", "/logins/{id}"),
+    rule("GET", "/me", Auditor, Member(Page)),
+    own("PATCH", "/me", Change),
+    own("PUT", "/me/password", Change),
+    own("POST", "/me/email-confirmation", Change),
+    own("POST", "/me/confirm-email", Change),
+    own("POST", "/me/totp", Change),
+    own("DELETE", "/me/totp", Change),
+    own("POST", "/me/user-tokens", Change),
+    own("POST", "/me/login-codes", Change),
+    own("POST", "/me/sessions/{id}/revoke", Change),
+    own("GET", "/logins", Page),
+    own("DELETE", "/logins", Change),
+    own("DELETE", "/logins/current", Undo),
+    own("DELETE", "/logins/{id}", Change),
     rule("GET", "/audit", Auditor, Nobody),
     rule("POST", "/audit/checkpoints", Auditor, Nobody),
     rule("GET", "/audit/export", Auditor, Nobody),
     rule("PUT", "/branding", Owner, Nobody),
     rule("PUT", "/branding/logo", Owner, Nobody),
     rule("DELETE", "/branding/logo", Owner, Nobody),
-    rule("GET", "/root-keys", Auditor, Member),
-    rule("GET", "/time-zone", Auditor, Member),
+    rule("GET", "/root-keys", Auditor, Member(Page)),
+    rule("GET", "/time-zone", Auditor, Member(Page)),
     rule("PUT", "/time-zone", Owner, Nobody),
     rule("GET", "/retention", Auditor, Nobody),
     rule("PUT", "/retention", Owner, Nobody),
@@ -294,9 +303,12 @@ impl Rule {
         )
     }
 
-    /// Whether the call is charged to the budget for changes. Signing out always works: the sign-in was charged.
-    pub(crate) fn is_limited_change(&self) -> bool {
-        self.method != "GET" && self.path != "/logins/current"
+    /// `None` if no customer may make the call.
+    pub(crate) const fn cost(&self) -> Option<Cost> {
+        match self.team {
+            Member(cost) | Admin(cost) => Some(cost),
+            Nobody => None,
+        }
     }
 
     /// Whether a caller with this role may make the call.
@@ -306,8 +318,8 @@ impl Rule {
             Role::Operator => matches!(self.vendor, Auditor | Support | Operator),
             Role::Support => matches!(self.vendor, Auditor | Support),
             Role::Auditor => matches!(self.vendor, Auditor),
-            Role::MemberAdmin(_) => matches!(self.team, Admin | Member),
-            Role::Member(_) => matches!(self.team, Member),
+            Role::MemberAdmin(_) => matches!(self.team, Admin(_) | Member(_)),
+            Role::Member(_) => matches!(self.team, Member(_)),
         }
     }
 
@@ -356,6 +368,16 @@ mod tests {
             for role in [Role::Auditor, Role::Member(customer)] {
                 assert!(!rule.allows(role), "{} {}: {role:?}", rule.method, rule.path);
             }
+        }
+    }
+
+    #[test]
+    fn every_call_of_a_customer_that_is_no_read_is_charged_except_signing_out() {
+        for rule in RULES
+            .iter()
+            .filter(|rule| rule.method != "GET" && rule.path != "/logins/current")
+        {
+            assert!(matches!(rule.cost(), None | Some(Change)), "{}", rule.path);
         }
     }
 

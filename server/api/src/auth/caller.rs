@@ -1,5 +1,7 @@
 //! Authenticates callers, by API token or login, and proposes changes on their behalf.
 
+use std::sync::Arc;
+
 use axum::extract::{FromRequestParts, MatchedPath};
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
@@ -15,9 +17,11 @@ use pasted::Fault;
 use raft::ProposeError;
 use usher_node::documents::Transaction;
 use usher_node::keyed_hash::TOKEN_PREFIX;
+use usher_node::limits::turns::Turn;
 use zeroize::Zeroizing;
 
 use super::access::{self, Rule};
+use super::cost::Cost;
 use super::last_used::Used;
 use super::lookup_limit::Source;
 use super::same_site;
@@ -25,6 +29,7 @@ use crate::http::code::Code;
 use crate::http::cookie::Cookie;
 use crate::http::extract::only;
 use crate::http::problem::ApiError;
+use crate::http::trace::{Sender, Trace};
 use crate::{Api, ApiState, BASE};
 
 /// The header that makes a call idempotent.
@@ -44,7 +49,7 @@ pub enum Who {
 }
 
 impl Who {
-    const fn actor(self) -> Actor {
+    pub const fn actor(self) -> Actor {
         match self {
             Self::Token(id) => Actor::Token(id),
             Self::Person(id, _) => Actor::Person(id),
@@ -80,6 +85,7 @@ pub struct Caller {
     name: String,
     /// The path. It is part of the content by which a repeated call is recognised.
     path: String,
+    turn: Option<Arc<Turn>>,
 }
 
 /// A call of a person that concerns their own account.
@@ -100,9 +106,16 @@ impl<S: ApiState> FromRequestParts<S> for Caller {
         let call = access::find(parts.method.as_str(), below)
             .ok_or_else(|| ApiError::internal(format!("no permission rule for {} {route}", parts.method)))?;
         let (who, role) = authenticated(parts, api, call).await?;
-        if let (Who::Person(person, _), true) = (who, call.is_limited_change()) {
-            api.limit_change(person)?;
+        Trace::note_sender(role.customer().map_or(Sender::Staff, |_| Sender::Customer));
+        let cost = call.cost();
+        if cost == Some(Cost::Change) {
+            api.charge_change(who.actor(), 1)?;
         }
+        let turn = match (cost, role.customer()) {
+            (Some(Cost::History), customer) => Some(Arc::new(api.read_turn(customer).await?)),
+            (Some(Cost::List), Some(customer)) => Some(Arc::new(api.list_turn(customer).await?)),
+            _ => None,
+        };
         let mut scope = who.bytes().to_vec();
         scope.extend_from_slice(parts.method.as_str().as_bytes());
         scope.extend_from_slice(route.as_bytes());
@@ -113,6 +126,7 @@ impl<S: ApiState> FromRequestParts<S> for Caller {
             scope,
             name,
             path: parts.uri.path().to_owned(),
+            turn,
         })
     }
 }
@@ -143,6 +157,14 @@ impl Caller {
     /// have no customer and see everything.
     pub const fn customer(&self) -> Option<CustomerId> {
         self.role.customer()
+    }
+
+    /// The turn of a call whose cost is [`Cost::History`]. Move it into work on another thread, which continues when the caller
+    /// disconnects.
+    pub fn turn(&self) -> Result<Arc<Turn>, ApiError> {
+        let undeclared =
+            || ApiError::internal("this call reads a history, which its line in the permission table must say");
+        self.turn.clone().ok_or_else(undeclared)
     }
 
     /// Whether the caller is still authenticated with the same role: the login or token is valid, and the person's role
@@ -251,6 +273,7 @@ impl Caller {
 
 /// Proposes a change and waits until this node has applied it.
 pub(super) async fn settle(api: &Api, proposal: Proposal) -> Result<Result<Outcome, Rejection>, ApiError> {
+    api.charge_weight(&proposal)?;
     let applied = api.propose(proposal).await?;
     if let Outcome::Rejected(rejection) = applied.outcome {
         return Ok(Err(rejection));

@@ -5,33 +5,31 @@
 use std::net::{IpAddr, Ipv4Addr};
 
 use axum::extract::FromRequestParts;
+use axum::http::Extensions;
 use axum::http::request::Parts;
 use licensing::ledger::Ledger;
 use licensing::time::Span;
 use usher_node::limits::ApiLimits;
-use usher_node::listener::{Peer, source_of};
+use usher_node::listener::{Peer, network_of, source_of};
 
 use super::rate_limit::Failures;
 use crate::http::code::Code;
 use crate::http::problem::ApiError;
 use crate::{Api, ApiState};
 
-/// The shared counter for sources without their own.
-const OTHERS: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
-
 /// Counts failed lookups per source.
 pub(crate) fn strangers(limits: &ApiLimits) -> Failures<IpAddr> {
-    Failures::new(limits.failed_lookups_burst, limits.failed_lookups_per_minute, OTHERS)
+    Failures::by_address(limits.failed_lookups_burst, limits.failed_lookups_per_minute)
 }
 
 /// Counts requests for explanations of refusals per source. Each one reads the history.
 pub(crate) fn explained() -> Failures<IpAddr> {
-    Failures::new(60, 60, OTHERS)
+    Failures::by_address(60, 60)
 }
 
 /// Counts new trials per source: enough for a classroom behind one address.
 pub(crate) fn new_trials() -> Failures<IpAddr> {
-    Failures::one_every(200, Span::from_secs(600), OTHERS)
+    Failures::one_every(200, Span::from_secs(600), Ipv4Addr::UNSPECIFIED.into()).and_by_network()
 }
 
 /// The source of a call for rate limits: an address or a network.
@@ -41,8 +39,17 @@ pub struct Source(pub IpAddr);
 impl Source {
     /// The source of a call. Calls without a network address share one counter.
     pub fn of(parts: &Parts) -> Self {
-        let peer = parts.extensions.get::<Peer>().map(|Peer(address)| address.ip());
+        Self::of_extensions(&parts.extensions)
+    }
+
+    pub fn of_extensions(extensions: &Extensions) -> Self {
+        let peer = extensions.get::<Peer>().map(|Peer(address)| address.ip());
         Self(source_of(peer.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED))))
+    }
+
+    /// The largest network that one person may have.
+    pub fn widest(self) -> IpAddr {
+        network_of(self.0).unwrap_or(self.0)
     }
 
     /// Looks up a secret of the caller in this node's ledger, and if it is not found, again after the node has caught

@@ -3,10 +3,11 @@
 
 pub mod access;
 pub mod caller;
+pub mod cost;
 pub(crate) mod last_used;
 pub mod lookup_limit;
 pub mod rate_limit;
 pub mod role;
 pub mod same_site;
-pub(crate) mod shares;
+pub mod shares;
 pub mod steps;

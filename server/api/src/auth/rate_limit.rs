@@ -1,15 +1,20 @@
 //! A rate limit for failures: each source may have a number of failures in a burst, and then a number per minute.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::net::{IpAddr, Ipv4Addr};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use licensing::time::Span;
+use usher_node::listener::network_of;
 
 /// The maximum number of sources with their own counter. When it is reached, new sources share one counter.
 const SOURCES_MAX: usize = 10_000;
 
 /// The minimum time between two searches for expired counters.
 const TIDY_EVERY_MS: u64 = 1_000;
+
+/// A network may fail this many times as often as one of its sources.
+const NETWORK_TIMES: u64 = 4;
 
 /// Counts failures with the generic cell rate algorithm (GCRA). It stores one number per source: the time when all of
 /// the source's failures have expired.
@@ -21,6 +26,8 @@ pub struct Failures<K> {
     memory_ms: u64,
     /// The key of the shared counter.
     others: K,
+    /// The network of a source, if that has a counter too.
+    network_of: fn(K) -> Option<K>,
     memory: Mutex<Memory<K>>,
 }
 
@@ -49,6 +56,18 @@ impl<K: Ord + Copy> Memory<K> {
     }
 }
 
+impl Failures<IpAddr> {
+    /// Counts for each IPv4 address, each IPv6 /64, and each /48.
+    pub fn by_address(burst: u32, per_minute: u32) -> Self {
+        Self::new(burst, per_minute, Ipv4Addr::UNSPECIFIED.into()).and_by_network()
+    }
+
+    #[must_use]
+    pub(crate) fn and_by_network(self) -> Self {
+        Self { network_of, ..self }
+    }
+}
+
 impl<K: Ord + Copy> Failures<K> {
     /// Allows `burst` failures at once, and then `per_minute` failures per minute.
     pub fn new(burst: u32, per_minute: u32, others: K) -> Self {
@@ -63,6 +82,7 @@ impl<K: Ord + Copy> Failures<K> {
             cost_ms,
             memory_ms,
             others,
+            network_of: |_| None,
             memory: Mutex::new(Memory {
                 forgotten_at: BTreeMap::new(),
                 tidied_at: 0,
@@ -72,63 +92,89 @@ impl<K: Ord + Copy> Failures<K> {
 
     /// Checks whether `source` may fail once more. If not, returns how long it must wait.
     pub fn check(&self, source: K, now_ms: u64) -> Result<(), Span> {
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
-        let (_, forgotten_at) = self.after_one_more(&mut memory, source, now_ms);
-        match (forgotten_at - now_ms).saturating_sub(self.memory_ms) {
-            0 => Ok(()),
-            over => Err(Span::from_ms(over)),
-        }
+        self.check_in(&mut self.memory(), source, now_ms)
     }
 
     /// Counts a failure of `source`. Failures are counted after the lookup, so concurrent calls can exceed the limit;
     /// the wait is then longer.
     pub fn count(&self, source: K, now_ms: u64) {
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
-        let (account, forgotten_at) = self.after_one_more(&mut memory, source, now_ms);
-        memory.forgotten_at.insert(account, forgotten_at);
+        self.count_in(&mut self.memory(), source, now_ms);
     }
 
     /// Counts a failure in advance, so that concurrent attempts have the same limit as consecutive ones. If the attempt
     /// succeeds, [`give_back`](Self::give_back) removes it again.
     pub fn take(&self, source: K, now_ms: u64) -> Result<(), Span> {
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
-        let (account, forgotten_at) = self.after_one_more(&mut memory, source, now_ms);
-        match (forgotten_at - now_ms).saturating_sub(self.memory_ms) {
-            0 => {
-                memory.forgotten_at.insert(account, forgotten_at);
-                Ok(())
-            }
-            over => Err(Span::from_ms(over)),
-        }
+        let mut memory = self.memory();
+        self.check_in(&mut memory, source, now_ms)?;
+        self.count_in(&mut memory, source, now_ms);
+        Ok(())
     }
 
     /// Removes a failure that was counted in advance.
     pub fn give_back(&self, source: K) {
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(at) = memory.forgotten_at.get_mut(&source) {
-            *at = at.saturating_sub(self.cost_ms);
+        let mut memory = self.memory();
+        for (key, cost_ms) in self.counters(source) {
+            if let Some(at) = memory.forgotten_at.get_mut(&key) {
+                *at = at.saturating_sub(cost_ms);
+            }
         }
     }
 
-    /// The key of a source's counter, and its expiry after one more failure.
-    fn after_one_more(&self, memory: &mut Memory<K>, source: K, now_ms: u64) -> (K, u64) {
-        let account = memory.account(source, self.others, now_ms);
+    fn check_in(&self, memory: &mut Memory<K>, source: K, now_ms: u64) -> Result<(), Span> {
+        let ends = self
+            .counters(source)
+            .map(|counter| self.after_one_more(memory, counter, now_ms).1);
+        match (ends.max().unwrap_or(now_ms) - now_ms).saturating_sub(self.memory_ms) {
+            0 => Ok(()),
+            over => Err(Span::from_ms(over)),
+        }
+    }
+
+    fn count_in(&self, memory: &mut Memory<K>, source: K, now_ms: u64) {
+        for counter in self.counters(source) {
+            let (account, forgotten_at) = self.after_one_more(memory, counter, now_ms);
+            memory.forgotten_at.insert(account, forgotten_at);
+        }
+    }
+
+    /// The counters of a source, each with how long a failure counts there.
+    fn counters(&self, source: K) -> impl Iterator<Item = (K, u64)> + use<K> {
+        let network = (self.network_of)(source).map(|network| (network, self.cost_ms / NETWORK_TIMES));
+        std::iter::once((source, self.cost_ms)).chain(network)
+    }
+
+    /// The key under which a counter is kept, and its expiry after one more failure.
+    fn after_one_more(&self, memory: &mut Memory<K>, (key, cost_ms): (K, u64), now_ms: u64) -> (K, u64) {
+        let account = memory.account(key, self.others, now_ms);
         let known = memory.forgotten_at.get(&account);
-        (account, known.map_or(now_ms, |at| (*at).max(now_ms)) + self.cost_ms)
+        (account, known.map_or(now_ms, |at| (*at).max(now_ms)) + cost_ms)
+    }
+
+    fn memory(&self) -> MutexGuard<'_, Memory<K>> {
+        self.memory.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::net::{IpAddr, Ipv4Addr};
-
     use super::*;
 
     const ONE: IpAddr = IpAddr::V4(Ipv4Addr::new(10, 0, 0, 1));
     const OTHER: IpAddr = IpAddr::V4(Ipv4Addr::new(10, 0, 0, 2));
 
     fn strangers() -> Failures<IpAddr> {
-        Failures::new(3, 60, IpAddr::V4(Ipv4Addr::UNSPECIFIED))
+        Failures::by_address(3, 60)
+    }
+
+    #[test]
+    fn the_networks_of_one_ipv6_customer_share_a_limit() {
+        let strangers = strangers();
+        let network = |site, subnet| IpAddr::from([0x2001, 0xdb8, site, subnet, 0, 0, 0, 0]);
+        let taken = (0..256).filter(|subnet| strangers.take(network(1, *subnet), 0).is_ok());
+        assert_eq!(taken.count(), 12);
+        assert_eq!(strangers.take(network(2, 0), 0), Ok(()));
+        strangers.give_back(network(1, 0));
+        assert_eq!(strangers.check(network(1, 300), 0), Ok(()));
     }
 
     /// One failed lookup.

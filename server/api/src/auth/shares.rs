@@ -2,16 +2,20 @@
 
 use std::sync::Arc;
 
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::history::Refusal;
-use licensing::id::{CustomerId, HolderKey, LicenseId, PersonId};
+use licensing::id::{ActivationNo, CustomerId, HolderKey, LicenseId, PersonId};
 use licensing::ledger::Ledger;
 use licensing::time::Span;
 use raft::ProposeError;
-use usher_node::limits::budget::Budgets;
-use usher_node::limits::room::Room;
+use usher_node::limits::budget::{Budgets, Charge, units};
+use usher_node::limits::disk::SHORT_COST_TIMES;
+use usher_node::limits::room::{Room, SESSION_BYTES, Space, seats_of};
 use usher_node::limits::streams::{NoPlace, Place, Streams};
 use usher_node::limits::tally::{Count, Limit, Subject, Tally};
 use usher_node::limits::turns::{NoTurn, Turn, Turns};
+use usher_node::limits::work::{Work, Workloads};
 
 use crate::Api;
 use crate::http::code::Code;
@@ -23,15 +27,21 @@ const LICENSES_READ_MAX: usize = 1_000;
 /// `Retry-After` when a customer's share is in use.
 const SHARE_FREE_IN: Span = Span::from_secs(10);
 
+/// `Retry-After` when a license has its share of the memory.
+pub const ROOM_FREE_IN: Span = Span::from_secs(30);
+
 /// What each customer has used of this node.
 #[derive(Debug, Default)]
 pub struct Shares {
     pub refusals: Budgets<LicenseId, HolderKey>,
     pub sessions: Budgets<LicenseId, HolderKey>,
-    changes: Budgets<CustomerId, PersonId>,
+    changes: Budgets<CustomerId, Actor>,
+    pub checks: Budgets<(LicenseId, ActivationNo), ()>,
+    workloads: Workloads,
     streams: Streams,
     /// For reads of a whole history or collection.
     reads: Turns,
+    lists: Turns,
     tally: Arc<Tally>,
 }
 
@@ -49,12 +59,12 @@ impl Api {
     /// Counts a call that a limit applied to. `reason` is that of a refusal that is not recorded.
     pub fn count_limited(&self, subject: Subject, limit: Limit, reason: Option<Refusal>) {
         self.metrics().limited(limit.name());
-        let count = Count {
-            limit,
+        let count = self.cluster().ledger(|ledger| Count {
+            limit: limit.readable_in(ledger),
             reason,
             calls: 1,
-            last_at: self.cluster().ledger(Ledger::at),
-        };
+            last_at: ledger.at(),
+        });
         self.tally().add(subject, count);
     }
 
@@ -65,19 +75,65 @@ impl Api {
         ApiError::new(Code::RateLimited, detail).retry_after(wait)
     }
 
-    /// Charges a change or a sign-in to the person's customer. Staff are not limited.
+    /// What this node may store for licenses.
+    pub fn space(&self, ledger: &Ledger) -> Space {
+        let spare = self.metrics().memory().spare_for_rows();
+        Space::of(ledger, self.limits().customers.sessions_stored_max, spare)
+    }
+
+    /// A charge of so many units, or of more while a disk is short.
+    pub fn charge(&self, units: u64, per_hour: u64, room: Room) -> Charge {
+        let is_short = self.metrics().memory().others().is_disk_short;
+        let units = if is_short { units * SHORT_COST_TIMES } else { units };
+        Charge { units, per_hour, room }
+    }
+
+    /// Charges a sign-in to the person's customer.
     pub fn limit_change(&self, person: PersonId) -> Result<(), ApiError> {
+        self.charge_change(Actor::Person(person), 1)
+    }
+
+    /// Charges the rest of a customer's command: its call has paid one unit. What it adds to a license must fit its room.
+    pub(super) fn charge_weight(&self, proposal: &Proposal) -> Result<(), ApiError> {
+        let look = |ledger: &Ledger| {
+            ledger.customer_of(proposal.actor)?;
+            let weight = ledger.weigh(&proposal.command);
+            let grown = proposal
+                .command
+                .about()
+                .license()
+                .filter(|_| ledger.would_grow(proposal));
+            let lacks_room = |license: &LicenseId| {
+                let seats = seats_of(ledger, *license).unwrap_or(0);
+                Room::of_license(ledger, *license, seats, self.space(ledger)).left < weight.div_ceil(SESSION_BYTES)
+            };
+            Some((units(weight), grown.filter(lacks_room)))
+        };
+        match self.cluster().ledger(look) {
+            Some((_, Some(license))) if !self.cluster().is_memory_full() => {
+                let problem = "This license has its share of the server's memory.";
+                Err(self.limited(Subject::License(license), Limit::Memory, problem, ROOM_FREE_IN))
+            }
+            Some((units @ 2.., _)) => self.charge_change(proposal.actor, units - 1),
+            _ => Ok(()),
+        }
+    }
+
+    /// Charges the customer of a person or an API token. Staff are not limited.
+    pub(super) fn charge_change(&self, actor: Actor, units: u64) -> Result<(), ApiError> {
         let seats_of_customer = |ledger: &Ledger| {
-            let customer = ledger.person(person)?.role.customer()?;
+            let customer = ledger.customer_of(actor)?;
             let licenses = ledger.licenses_of(customer).take(LICENSES_READ_MAX);
-            let seats = licenses.filter_map(|license| ledger.seats_of(license));
-            Some((customer, seats.map(|seats| u64::from(seats.limit)).sum()))
+            Some((
+                customer,
+                licenses.filter_map(|license| seats_of(ledger, license.id)).sum(),
+            ))
         };
         let Some((customer, seats)) = self.cluster().ledger(seats_of_customer) else {
             return Ok(());
         };
-        let (per_hour, now_ms) = (self.limits().customers.changes(seats), self.boot_ms());
-        let taken = (self.0.shares.changes).take(customer, person, per_hour, Room::AMPLE, now_ms);
+        let charge = self.charge(units, self.limits().customers.changes(seats), Room::AMPLE);
+        let taken = (self.0.shares.changes).take(customer, actor, charge, self.boot_ms());
         taken.map_err(|exceeded| {
             let problem = if exceeded.by_user {
                 "You have made too many changes or sign-ins."
@@ -86,6 +142,18 @@ impl Api {
             };
             self.limited(Subject::Customer(customer), Limit::Changes, problem, exceeded.wait)
         })
+    }
+
+    /// Waits until a command may begin, if its license has much work under way.
+    pub async fn begin_work(&self, command: &Command) -> Option<Work> {
+        let (license, steps) = self.cluster().ledger(|ledger| ledger.work(command))?;
+        self.0.shares.workloads.begin(license, steps).await
+    }
+
+    /// The same for a read of what a license's queue has set aside.
+    pub async fn begin_queue_read(&self, license: LicenseId) -> Option<Work> {
+        let steps = self.cluster().ledger(|ledger| ledger.queue_work(license));
+        self.0.shares.workloads.begin(license, steps).await
     }
 
     /// Takes a place for a stream of a customer's person, or of staff.
@@ -102,12 +170,31 @@ impl Api {
 
     /// Waits for the turn of a customer, or of staff, at an expensive read.
     pub async fn read_turn(&self, customer: Option<CustomerId>) -> Result<Turn, ApiError> {
-        self.0.shares.reads.wait(customer).await.map_err(|why| match why {
+        self.0
+            .shares
+            .reads
+            .wait(customer)
+            .await
+            .map_err(|why| self.no_turn(why))
+    }
+
+    /// Waits until a customer's earlier lists are made.
+    pub(super) async fn list_turn(&self, customer: CustomerId) -> Result<Turn, ApiError> {
+        self.0
+            .shares
+            .lists
+            .wait_for_own(customer)
+            .await
+            .map_err(|why| self.no_turn(why))
+    }
+
+    fn no_turn(&self, why: NoTurn) -> ApiError {
+        match why {
             NoTurn::Share(customer) => {
                 let problem = "Your team is requesting too many figures or lists at the same time.";
                 self.limited(Subject::Customer(customer), Limit::Reads, problem, SHARE_FREE_IN)
             }
             NoTurn::Node => ProposeError::Overloaded.into(),
-        })
+        }
     }
 }

@@ -57,7 +57,7 @@ pub(super) fn moves_used_up(limit: u32, period: Span, retry_after: Option<Span>)
 }
 
 pub(super) fn activation_ended() -> ApiError {
-    let detail = "This computer was deactivated. Start the application again to activate it, if a seat is free.";
+    let detail = "This computer was deactivated. To activate it again, enter the current license key.";
     ApiError::new(Code::ActivationEnded, detail)
 }
 

@@ -1,21 +1,19 @@
 //! Strict parsing of requests: nothing is guessed or ignored, and every error names its field.
 
-use axum::body::{Body, Bytes};
+use axum::body::Bytes;
 use axum::extract::{FromRequest, FromRequestParts, Path, Request};
 use axum::http::header::{CONTENT_ENCODING, CONTENT_TYPE};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri};
-use http_body::Body as _;
-use http_body_util::{BodyExt, LengthLimitError, Limited};
 use percent_encoding::percent_decode_str;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{DeserializeOwned, IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
-use tokio::time::timeout;
 
+use super::buffered::read_body;
 use super::code::Code;
 use super::problem::ApiError;
-use crate::{Api, ApiState};
+use crate::ApiState;
 
 /// The maximum body size of most calls.
 pub(crate) const BODY_BYTES_MAX: usize = 64 * 1024;
@@ -56,7 +54,7 @@ impl<S: ApiState, T: DeserializeOwned, const BYTES_MAX: usize> FromRequest<S> fo
     async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
         refuse_query(request.uri())?;
         require_json(request.headers())?;
-        let bytes = read_body(request.into_body(), BYTES_MAX, state.api()).await?;
+        let bytes = read_body(request, BYTES_MAX, state.api()).await?;
         Ok(Self {
             value: parse_json(&bytes)?,
             bytes,
@@ -70,7 +68,7 @@ impl<S: ApiState, T: DeserializeOwned + Default> FromRequest<S> for MaybeJson<T>
     async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
         refuse_query(request.uri())?;
         let typed = require_json(request.headers());
-        let bytes = read_body(request.into_body(), BODY_BYTES_MAX, state.api()).await?;
+        let bytes = read_body(request, BODY_BYTES_MAX, state.api()).await?;
         if bytes.is_empty() {
             return Ok(Self {
                 value: T::default(),
@@ -171,31 +169,6 @@ fn require_json(headers: &HeaderMap) -> Result<(), ApiError> {
         other => format!("the body is {}; send `application/json`", echo(other)),
     };
     Err(ApiError::field("Content-Type", problem).status(StatusCode::UNSUPPORTED_MEDIA_TYPE))
-}
-
-pub async fn read_body(body: Body, bytes_max: usize, api: &Api) -> Result<Bytes, ApiError> {
-    let too_large = || {
-        ApiError::field(
-            "body",
-            format!("larger than the limit of {bytes_max} bytes for this call"),
-        )
-        .status(StatusCode::PAYLOAD_TOO_LARGE)
-    };
-    if body.size_hint().lower() > bytes_max as u64 {
-        return Err(too_large());
-    }
-    match timeout(api.limits().body_within, Limited::new(body, bytes_max).collect()).await {
-        Ok(Ok(collected)) => Ok(collected.to_bytes()),
-        Ok(Err(error)) if error.is::<LengthLimitError>() => Err(too_large()),
-        Ok(Err(_)) => Err(ApiError::field("body", "incomplete; send it again")),
-        Err(_) => {
-            let problem = format!(
-                "not received within {} s; send it again",
-                api.limits().body_within.as_secs_f32()
-            );
-            Err(ApiError::field("body", problem).status(StatusCode::REQUEST_TIMEOUT))
-        }
-    }
 }
 
 /// A value that must be a JSON object. Serde's derived implementations also accept an array of values in field order,

@@ -16,6 +16,7 @@ use jiff::fmt::rfc2822::DateTimePrinter;
 use licensing::id::{Seq, prefixed_base32};
 use licensing::ledger::Ledger;
 use licensing::time::Span;
+use raft::ProposeError;
 use raft::seams::Entropy;
 use tokio::time::Instant;
 use usher_node::listener::Peer;
@@ -24,7 +25,8 @@ use usher_node::metrics::Metrics;
 use super::code::Code;
 use super::problem::ApiError;
 use super::trace::Trace;
-use super::{base_path, time};
+use super::{base_path, buffered, time};
+use crate::auth::lookup_limit::Source;
 use crate::{Api, BASE};
 
 /// The trusted proxy whose connection carries a request.
@@ -105,14 +107,15 @@ pub async fn observed<F: Future<Output = Response>>(
             request.extensions_mut().insert(Proxy(peer.ip()));
         }
     }
-    // A forming cluster may be created again, so nobody must rely on it. It shows only its status.
-    let (response, trace) =
-        if api.cluster().is_forming() && route.strip_prefix(BASE).is_some_and(|call| call != "/cluster") {
-            let error = ApiError::new(Code::NoLeader, FORMING).retry_after(Span::from_secs(1));
-            (error.into_response(), Trace::default())
-        } else {
-            Trace::of(handler(request)).await
-        };
+    let source = Source::of_extensions(request.extensions());
+    let call = route.strip_prefix(BASE);
+    let (mut response, trace) = match call {
+        None | Some("/cluster") => Trace::of(handler(request)).await,
+        Some(_) => Trace::of(on_whole_ledger(api, || handler(request))).await,
+    };
+    if call.is_some() && method == Method::GET {
+        response = buffered::counted(api, (source, trace.by), response).await;
+    }
     let id = trace.request.map_or_else(|| api.0.call_ids.next(), |id| id.to_string());
     let mut response = match response.extensions().get::<ApiError>().cloned() {
         Some(error) => {
@@ -142,6 +145,32 @@ pub async fn observed<F: Future<Output = Response>>(
     );
     api.metrics().request(route.into(), &method, response.status(), took);
     response
+}
+
+/// Runs a call unless the node has nothing to answer from. It then shows only its status.
+async fn on_whole_ledger<F: Future<Output = Response>>(api: &Api, call: impl FnOnce() -> F) -> Response {
+    let again = |code, detail| {
+        ApiError::new(code, detail)
+            .retry_after(Span::from_secs(1))
+            .into_response()
+    };
+    // A forming cluster may be created again, so nobody must rely on it.
+    if api.cluster().is_forming() {
+        return again(Code::NoLeader, FORMING);
+    }
+    let ledger_no = || api.cluster().snapshot_room().ledger_no();
+    let Some(before) = ledger_no() else {
+        return again(
+            Code::Overloaded,
+            "This node is catching up with the others. Try another one, or try again.",
+        );
+    };
+    let response = call().await;
+    if ledger_no() == Some(before) {
+        response
+    } else {
+        ApiError::from(ProposeError::OutcomeUnknown).into_response()
+    }
 }
 
 /// The `Date` header, from the node's clock. The HTTP library would use the system clock directly.

@@ -4,6 +4,7 @@
 
 pub mod activation_refusals;
 pub mod base_path;
+pub mod buffered;
 pub mod code;
 pub mod cookie;
 pub mod counts;

@@ -35,9 +35,9 @@ impl From<Rejection> for ApiError {
             } => {
                 let detail = format!(
                     "{} in use. Close the application on another device, or ask for more seats. The seat of a \
-                     disconnected device is freed in {} s at the earliest.",
+                     disconnected device is freed in {} at the earliest.",
                     every_seat(limit),
-                    retry_after.secs_ceil()
+                    wait(retry_after)
                 );
                 Self::new(Code::SeatLimitReached, detail)
                     .usage(limit, in_use)
@@ -52,10 +52,10 @@ impl From<Rejection> for ApiError {
                 let detail = format!(
                     "{} in use, and {} that went offline may still be running. Together they reach the limit of \
                      {limit}. Reconnect one of those devices and close the application on it. Otherwise, the first of \
-                     them must stop in {} s at the earliest.",
+                     them must stop in {} at the earliest.",
                     count_are(in_use, "seat"),
                     count(ghosts, "device"),
-                    retry_after.secs_ceil()
+                    wait(retry_after)
                 );
                 Self::new(Code::GhostLimitReached, detail)
                     .usage(limit, in_use + ghosts)
@@ -360,8 +360,17 @@ fn renew(url: Option<&str>) -> String {
     text
 }
 
-pub(super) fn count(number: u32, noun: &str) -> String {
+pub fn count(number: u32, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+/// A loan or a grace can take days.
+fn wait(span: Span) -> String {
+    match span.secs_ceil() {
+        seconds @ 0..7_200 => format!("{seconds} s"),
+        seconds @ 7_200..172_800 => format!("{} hours", seconds / 3_600),
+        seconds => format!("{} days", seconds / 86_400),
+    }
 }
 
 fn every_seat(limit: u32) -> String {
@@ -504,6 +513,12 @@ mod tests {
             "{}",
             problem.detail
         );
+    }
+
+    #[test]
+    fn a_long_wait_is_given_in_hours_or_days() {
+        let waits = [360, 86_000, 1_812_732].map(|seconds| wait(Span::from_secs(seconds)));
+        assert_eq!(waits, ["360 s", "23 hours", "20 days"]);
     }
 
     #[test]

@@ -11,6 +11,17 @@ pub(crate) struct Trace {
     pub(crate) request: Option<RequestId>,
     /// Its number, once it was applied.
     pub(crate) seq: Option<Seq>,
+    pub(crate) by: Sender,
+}
+
+/// Who made a call, as far as that is known.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Sender {
+    /// It has no login and no API token.
+    #[default]
+    Anybody,
+    Customer,
+    Staff,
 }
 
 tokio::task_local! {
@@ -25,7 +36,15 @@ impl Trace {
     }
 
     /// Notes the command for the current call. Does nothing in a background task.
-    pub(crate) fn note(self) {
-        let _ = CURRENT.try_with(|current| current.set(self));
+    pub(crate) fn note(request: Option<RequestId>, seq: Option<Seq>) {
+        let _ = CURRENT.try_with(|current| current.update(|trace| Self { request, seq, ..trace }));
+    }
+
+    pub(crate) fn sender() -> Sender {
+        CURRENT.try_with(|current| current.get().by).unwrap_or_default()
+    }
+
+    pub(crate) fn note_sender(by: Sender) {
+        let _ = CURRENT.try_with(|current| current.update(|trace| Self { by, ..trace }));
     }
 }

@@ -6,7 +6,8 @@ use axum::http::StatusCode;
 use raft::ProposeError;
 use serde::Serialize;
 use tokio::sync::{Semaphore, SemaphorePermit};
-use usher_api::http::extract::{NoQuery, read_body};
+use usher_api::http::buffered::read_body;
+use usher_api::http::extract::NoQuery;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use utoipa::ToSchema;
@@ -73,7 +74,7 @@ pub(crate) async fn receive_stripe_event(
 }
 
 async fn verified(api: &BillingApi, request: Request) -> Result<Event, Refusal> {
-    let (parts, body) = request.into_parts();
+    let header = request.headers().get(SIGNATURE).cloned();
     let settings = api.cluster().ledger(Settings::of);
     let secrets: Vec<_> = settings
         .webhook_secrets
@@ -90,12 +91,12 @@ async fn verified(api: &BillingApi, request: Request) -> Result<Event, Refusal> 
     if secrets.is_empty() {
         return Err(forged());
     }
-    let _place = api.large_events.place_for(&body)?;
-    let body = read_body(body, BODY_BYTES_MAX, api).await.map_err(|error| {
+    let _place = api.large_events.place_for(request.body())?;
+    let body = read_body(request, BODY_BYTES_MAX, api).await.map_err(|error| {
         let is_large = error.problem("").status == StatusCode::PAYLOAD_TOO_LARGE;
         (if is_large { "oversized" } else { "malformed" }, error)
     })?;
-    let header = parts.headers.get(SIGNATURE).and_then(|value| value.to_str().ok());
+    let header = header.as_ref().and_then(|value| value.to_str().ok());
     let time = header.and_then(|header| signed_at(header, &body, &secrets));
     let time = time.ok_or_else(forged)?;
     if time.abs_diff(api.unix_ms() / 1_000) > TOLERANCE_SECONDS {

@@ -138,7 +138,7 @@ const ACTIVATIONS: &str = "Activations and trials";
 const OFFLINE_MODES: &[(&str, &str)] = &[
     ("strict", "No offline grace; there are never more running copies than seats"),
     ("lenient", "The client has offline grace, but its seat is freed; there are never more live sessions than seats"),
-    ("reserved", "The client has offline grace and keeps its seat; there are never more running copies than seats"),
+    ("reserved", "The client has offline grace and keeps its seat; more copies than seats run only if a person ends a session"),
 ];
 
 #[rustfmt::skip]

@@ -1,4 +1,4 @@
-//! Refuses a table that this node has no memory to read.
+//! Refuses a table that this node has no memory to read, or that another node has no memory to store.
 
 use licensing::time::Span;
 use raft::ProposeError;
@@ -15,6 +15,9 @@ const CELLS_PER_FILE_BYTE: usize = 8;
 /// What a row takes until its changes are planned.
 const ROW_BYTES: usize = 3_000;
 
+/// What a new license with its customer takes on every node, with the stored results of their commands.
+const STORED_BYTES: u64 = 1_700;
+
 /// Checks a file in base64, before it is read.
 pub(super) fn check_file(api: &Api, file: &str) -> Result<(), ApiError> {
     // Workbooks are ZIP files.
@@ -24,6 +27,18 @@ pub(super) fn check_file(api: &Api, file: &str) -> Result<(), ApiError> {
 
 pub(super) fn check_rows(api: &Api, rows: usize) -> Result<(), ApiError> {
     check(api, rows * ROW_BYTES)
+}
+
+/// Checks the licenses that an import would create, before the first is.
+pub(super) fn check_new_licenses(api: &Api, licenses: usize) -> Result<(), ApiError> {
+    let needed = (licenses as u64 * STORED_BYTES) >> 20;
+    match api.metrics().memory().spare_for_rows().map(|bytes| bytes >> 20) {
+        Some(spare) if spare < needed => Err(full(format!(
+            "These licenses take about {needed} MiB of memory on every node, and the fullest node can spare {spare} MiB. Give \
+             the nodes more memory."
+        ))),
+        _ => Ok(()),
+    }
 }
 
 fn check(api: &Api, bytes: usize) -> Result<(), ApiError> {

@@ -60,6 +60,9 @@ impl Unfinished {
 /// Proposes and removes steps for [`WORKS_FOR`], and returns how many.
 pub(super) async fn advance(api: &Api, caller: &Caller, stages: &mut Stages) -> Result<usize, ApiError> {
     let (started, mut done) = (Instant::now(), 0);
+    let is_new =
+        |(_, command): &&Step| matches!(command.license_write().map(|put| put.license), Some(Write::Create(_)));
+    memory::check_new_licenses(api, stages.iter().flatten().filter(is_new).count())?;
     for stage in stages {
         while !stage.is_empty() {
             if done > 0 && started.elapsed() >= WORKS_FOR {

@@ -61,8 +61,8 @@ impl Assignment {
     fn of(ledger: &Ledger, caller: &Caller, row: &Row) -> Self {
         let person = person(ledger, caller, &row.email);
         let sessions = ledger
-            .sessions_of(row.license, Some((row.holder, licensing::id::SessionNo::default())))
-            .take_while(|session| session.holder == row.holder);
+            .session_numbers_of(row.license, Some((row.holder, licensing::id::SessionNo::default())))
+            .take_while(|(holder, _)| *holder == row.holder);
         Self {
             email: row.email.to_string(),
             holder: Id(row.holder),

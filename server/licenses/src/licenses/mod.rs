@@ -4,6 +4,7 @@ pub mod assignments;
 pub(crate) mod change;
 pub mod columns;
 pub mod dates;
+mod end_sessions;
 mod extend;
 pub(crate) mod ghosts;
 pub mod list;
@@ -30,6 +31,7 @@ pub fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(move_license::move_license))
         .routes(routes!(time_zone::get_time_zone, time_zone::set_time_zone))
         .routes(routes!(rotate_key::rotate_license_key))
+        .routes(routes!(end_sessions::end_license_sessions))
         .routes(routes!(temporary::set_extra_seats))
         .routes(routes!(temporary::end_extra_seats))
         .routes(routes!(temporary::end_previous_key))

@@ -29,7 +29,7 @@ pub(crate) struct LicenseMove {
     customer: Handle,
 }
 
-/// Move a license to another customer, with its key, its seats in use, its named seats and its history.
+/// Move a license to another customer, with its key, its seats in use, its named seats, its rules and its history.
 #[utoipa::path(
     post, path = "/licenses/{id}/move", tag = "licenses", request_body = LicenseMove, security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),

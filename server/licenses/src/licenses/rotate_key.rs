@@ -2,11 +2,13 @@
 //! license.
 
 use axum::extract::State;
+use licensing::activation::Mover;
 use licensing::catalogue::{OldKey, ReplaceKey, UpdateLicense};
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome, Rejection};
+use licensing::time::Span;
 use pasted::LicenseKey;
 use serde::Deserialize;
 use usher_api::Api;
@@ -14,12 +16,13 @@ use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, MaybeJson};
 use usher_api::http::problem::ApiError;
-use usher_api::http::rejection::not_found;
+use usher_api::http::rejection::{count, not_found};
 use usher_api::http::resource::Resource;
 use usher_api::http::time::Timestamp;
 use usher_api::time_zone::End;
 use utoipa::ToSchema;
 
+use super::end_sessions::wait_for_removal;
 use super::list::LicenseWithKey;
 use super::view::{named, view};
 
@@ -33,7 +36,8 @@ pub(crate) struct KeyRotation {
     /// The old key keeps working until this time. A date without a time means its last moment in the vendor's time zone.
     #[schema(value_type = Option<Timestamp>)]
     old_key_until: Option<End>,
-    /// Also ends all live sessions of the license, for a key that has leaked. Not together with `old_key_until`.
+    /// Also ends all live sessions and activations of the license, for a key that has leaked. Not together with
+    /// `old_key_until`. It costs a customer one move for each activation whose permit still runs.
     #[serde(default)]
     end_sessions: bool,
 }
@@ -61,7 +65,7 @@ impl KeyRotation {
     request_body = KeyRotation,
     params(("id" = String, Path, description = "The license's id.")),
     responses((status = 200, description = "The license with its new key.", body = LicenseWithKey)),
-    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "MOVES_USED_UP"]))),
 )]
 pub(crate) async fn rotate_license_key(
     State(api): State<Api>,
@@ -80,19 +84,40 @@ pub(crate) async fn rotate_license_key(
         let command = rotation.command(&api, &prefix, version);
         match rotation.caller.decide(&api, &request.bytes, command).await? {
             // A repeated call gets the outcome of the first one, even if the license has changed since.
-            Ok(Outcome::Changed { version }) => return rotation.answer(&api, &prefix, version),
+            Ok(Outcome::Changed { version }) => {
+                wait_for_removal(&api, license).await;
+                return rotation.answer(&api, &prefix, version);
+            }
             Ok(other) => {
                 return Err(ApiError::internal(format!(
                     "unexpected outcome of a key rotation: {other:?}"
                 )));
             }
             Err(Rejection::VersionConflict { .. }) => rotation.caller = rotation.caller.again(),
+            Err(Rejection::MovesUsedUp { retry_after, .. }) => return Err(too_few_moves(&api, license, retry_after)),
             Err(rejection) => return Err(rejection.into()),
         }
         api.cluster().barrier().await?;
     }
     let detail = "The license was changed concurrently several times. Its key was not changed. Try again.";
     Err(ApiError::new(Code::Conflict, detail))
+}
+
+fn too_few_moves(api: &Api, license: LicenseId, enough_in: Option<Span>) -> ApiError {
+    let (needed, left) = api.cluster().ledger(|ledger| {
+        let left = ledger.moves(license, Mover::Portal).map_or(0, |moves| moves.left);
+        (ledger.running_permits(license), left)
+    });
+    let detail = format!(
+        "Deactivating all computers takes {}, and this license has {left} left. The key was not changed. Create the new key \
+         without ending anything, which stops new activations with the old one, or ask the vendor.",
+        count(needed, "move"),
+    );
+    let error = ApiError::new(Code::MovesUsedUp, detail);
+    match enough_in {
+        Some(wait) => error.retry_after(wait),
+        None => error,
+    }
 }
 
 /// The license's version, and the prefix of its keys.

@@ -179,6 +179,10 @@ pub(crate) struct SeatCount {
     /// The number of ghosts: holders whose session has expired, but whose client may still be running in its offline
     /// grace, and ended activations whose permit may still run.
     ghosts: u32,
+    /// The ended activations whose permit may still run: those among the ghosts, and the endless and the returned ones.
+    /// Missing if the seats are no activations.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ended_permits: Option<u32>,
     /// The number of assigned seats. They have an effect if the plan's `holder` is `named_user`.
     assigned: u32,
     /// The number of borrowed sessions. Missing if there are none.
@@ -226,6 +230,9 @@ impl License {
                 in_use,
                 sessions,
                 ghosts,
+                ended_permits: ledger
+                    .activation_terms(license.plan)
+                    .map(|_| ledger.ended_permits(license.id)),
                 assigned: ledger.assigned(license.id),
                 loans: Some(ledger.loan_count(license.id)).filter(|count| *count > 0),
             },

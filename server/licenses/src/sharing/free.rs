@@ -105,6 +105,7 @@ pub(super) async fn count_free(
     let detail = "This is not the token of a license, or the license's key was replaced. Get it again with `usher \
                   license free-token`.";
     let license = found.await?.ok_or_else(|| ApiError::new(Code::TokenInvalid, detail))?;
+    let _work = api.begin_queue_read(license).await;
     let free = api.cluster().ledger(|ledger| free(ledger, license, unit))?;
     Ok(Answer(Free {
         unit: unit.to_owned(),

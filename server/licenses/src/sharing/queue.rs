@@ -258,6 +258,7 @@ pub(super) async fn get_queue(
     Query(query): Query<QueueQuery>,
 ) -> Result<Answer<Queue>, ApiError> {
     let license = named(&api, &caller, &text).await?;
+    let _work = api.begin_queue_read(license).await;
     Ok(Answer(
         api.cluster().ledger(|ledger| queue(ledger, license, query.limit.get())),
     ))

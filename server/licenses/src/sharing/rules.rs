@@ -112,7 +112,7 @@ pub(super) async fn get_rules(
     Ok(shown(&api, named(&api, &caller, &text).await?))
 }
 
-/// Replace the rules of a license. They apply to new requests, and end no session.
+/// Replace the rules of a license. They apply to new requests, and end no session. Equal rules keep their version.
 #[utoipa::path(
     put, path = "/licenses/{id}/rules", tag = "licenses", request_body = NewRules, security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
@@ -127,10 +127,16 @@ pub(super) async fn set_rules(
     request: Json<NewRules, BODY_BYTES_MAX>,
 ) -> Result<Resource<LicenseRules>, ApiError> {
     let license = named(&api, &caller, &text).await?;
+    let (if_version, rules) = (seen.or(request.value.if_version), request.value.read(&api, license)?);
+    let (current, version) = stored(&api, license);
+    // Scripts save the same rules again and again, and the log would keep each copy.
+    if version > 0 && *current == rules && if_version.is_none_or(|seen| seen == version) {
+        return Ok(shown(&api, license));
+    }
     let command = Command::SetRules {
         license,
-        if_version: seen.or(request.value.if_version),
-        rules: Arc::new(request.value.read(&api, license)?),
+        if_version,
+        rules: Arc::new(rules),
     };
     caller.change(&api, &request.bytes, command).await?;
     Ok(shown(&api, license))

@@ -139,7 +139,9 @@ pub(super) async fn get_units(
     caller: Caller,
     InPath(text): InPath,
 ) -> Result<Resource<LicenseUnits>, ApiError> {
-    shown(&api, named(&api, &caller, &text).await?)
+    let license = named(&api, &caller, &text).await?;
+    let _work = api.begin_queue_read(license).await;
+    shown(&api, license)
 }
 
 /// A license's own amounts.

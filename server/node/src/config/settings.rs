@@ -241,8 +241,8 @@ settings! {
     }
     /// Outgoing webhooks.
     webhooks: Webhooks {
-        /// Internal addresses and networks that webhooks may call, also over plain HTTP, such as `10.1.0.0/16`. Public
-        /// addresses are always allowed over HTTPS.
+        /// Internal addresses and networks that webhooks may call, also over plain HTTP, and that customers' identity providers
+        /// may be in, such as `10.1.0.0/16`. Public addresses are always allowed over HTTPS.
         allowed_networks: Maybe<Networks> = "",
         /// An HTTP proxy for calls to public addresses. It resolves names itself, so it must refuse internal addresses.
         proxy: Maybe<ProxyUrl> = "",
@@ -286,9 +286,9 @@ settings! {
         sessions_per_hour_max: Count<1, 1_000_000_000> = CustomerLimits::default().sessions_per_hour_max,
         /// Memory in MiB that this node may use, if it shares its machine. A lower limit of the system applies first.
         memory_mib: Maybe<Count<100, 16_777_216>> = "",
-        /// Live and ended sessions of all licenses that this node has room for. Default: what fits into its memory.
+        /// This node's room for what all licenses store, in usual sessions of 768 bytes. Default: what fits into its memory.
         sessions_stored_max: Maybe<Count<100, 1_000_000_000>> = "",
-        /// Changes and sign-ins per hour by the people of one customer, plus one per seat.
+        /// Changes and sign-ins per hour by the people and tokens of one customer, plus one per seat.
         changes_per_hour: Count<1, 100_000_000> = CustomerLimits::default().changes_per_hour,
         /// Live views that the people of one customer may have open.
         streams_per_customer: Count<1, 64> = CustomerLimits::default().streams_per_customer,
@@ -364,6 +364,7 @@ impl Config {
             election_max: self.raft.election_max_ms.duration(),
             snapshot_entries: self.raft.snapshot_entries.get(),
             log_entries_kept: self.raft.log_entries_kept.get(),
+            ..Tuning::default()
         }
     }
 }

@@ -27,11 +27,32 @@ const TIDY_EVERY_MS: u64 = 60_000;
 /// The shortest wait that a limited caller is told.
 const WAIT_MIN: Span = Span::from_secs(5);
 
+/// One unit of a budget pays for a command of up to this [weight](licensing::ledger::Ledger::weigh).
+const UNIT_BYTES: u64 = 4 << 10;
+
+/// The units that a command of this weight costs.
+pub const fn units(weight: u64) -> u64 {
+    weight.div_ceil(UNIT_BYTES)
+}
+
+/// What is asked of a budget.
+#[derive(Debug, Clone, Copy)]
+pub struct Charge {
+    /// A budget with anything left pays all of them, and then owes the rest.
+    pub units: u64,
+    /// What the budget gains.
+    pub per_hour: u64,
+    /// A second bound on what is left.
+    pub room: Room,
+}
+
 /// Why a budget was not charged.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Exceeded {
     /// Whether only this user is limited, and not the owner's other users.
     pub by_user: bool,
+    /// Whether the room is the bound, and not the rate.
+    pub by_room: bool,
     /// When to try again.
     pub wait: Span,
 }
@@ -65,8 +86,8 @@ impl<O, U> Default for Budgets<O, U> {
 }
 
 impl<O: Ord, U: Ord> Budgets<O, U> {
-    /// Takes one unit from a budget that gains `per_hour`. `room` is a second bound on what is left.
-    pub fn take(&self, owner: O, user: U, per_hour: u64, room: Room, now_ms: u64) -> Result<(), Exceeded> {
+    /// Charges an owner's budget.
+    pub fn take(&self, owner: O, user: U, charge: Charge, now_ms: u64) -> Result<(), Exceeded> {
         let mut accounts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if now_ms >= accounts.tidied_at_ms + TIDY_EVERY_MS {
             accounts.by_owner.retain(|_, account| account.keep(now_ms));
@@ -77,12 +98,12 @@ impl<O: Ord, U: Ord> Budgets<O, U> {
             users: BTreeMap::new(),
             halved_at_ms: now_ms,
         });
-        account.take(user, per_hour, room, now_ms)
+        account.take(user, charge, now_ms)
     }
 }
 
 impl<U: Ord> Account<U> {
-    fn take(&mut self, user: U, per_hour: u64, room: Room, now_ms: u64) -> Result<(), Exceeded> {
+    fn take(&mut self, user: U, Charge { units, per_hour, room }: Charge, now_ms: u64) -> Result<(), Exceeded> {
         let (start_us, saved_us) = (now_ms * 1_000, HOURS_SAVED * HOUR_MS * 1_000);
         let cost_us = (HOUR_MS * 1_000 / per_hour.max(1)).max(1);
         let used_us = self.full_at_us.saturating_sub(start_us);
@@ -90,7 +111,8 @@ impl<U: Ord> Account<U> {
         let left = unused.min(room.left);
         let exceeded = |by_user| Exceeded {
             by_user,
-            wait: Span::from_ms(cost_us / 1_000).max(WAIT_MIN),
+            by_room: room.left < unused,
+            wait: Span::from_ms((cost_us + used_us.saturating_sub(saved_us)) / 1_000).max(WAIT_MIN),
         };
         if left == 0 {
             return Err(exceeded(false));
@@ -98,12 +120,12 @@ impl<U: Ord> Account<U> {
         if room.is_short || unused <= saved_us / cost_us / 2 {
             let attempts = self.users.entry(user).or_insert(0);
             let is_heavy = *attempts * USER_FRACTION >= left;
-            *attempts += 1;
+            *attempts += units;
             if is_heavy {
                 return Err(exceeded(true));
             }
         }
-        self.full_at_us = start_us + used_us + cost_us;
+        self.full_at_us = start_us + used_us + units * cost_us;
         Ok(())
     }
 
@@ -130,9 +152,17 @@ mod tests {
 
     type Tested = Budgets<&'static str, u64>;
 
+    const fn one(room: Room) -> Charge {
+        Charge {
+            units: 1,
+            per_hour: PER_HOUR,
+            room,
+        }
+    }
+
     /// Takes for these users in turn until one is limited. Returns how many succeeded.
     fn flood(budgets: &Tested, users: impl IntoIterator<Item = u64>, room: Room, now_ms: u64) -> u64 {
-        let takes = |user: &u64| budgets.take("flooded", *user, PER_HOUR, room, now_ms).is_ok();
+        let takes = |user: &u64| budgets.take("flooded", *user, one(room), now_ms).is_ok();
         users.into_iter().take_while(takes).count() as u64
     }
 
@@ -141,10 +171,30 @@ mod tests {
         let budgets = Tested::default();
         assert_eq!(flood(&budgets, 0.., Room::AMPLE, 0), FULL);
         let wait = Span::from_secs(6);
-        let limited = budgets.take("flooded", FULL + 1, PER_HOUR, Room::AMPLE, 0);
-        assert_eq!(limited, Err(Exceeded { by_user: false, wait }));
-        assert_eq!(budgets.take("other", 0, PER_HOUR, Room::AMPLE, 0), Ok(()));
+        let limited = budgets.take("flooded", FULL + 1, one(Room::AMPLE), 0);
+        assert_eq!(
+            limited,
+            Err(Exceeded {
+                wait,
+                ..Exceeded::default()
+            })
+        );
+        assert_eq!(budgets.take("other", 0, one(Room::AMPLE), 0), Ok(()));
         assert_eq!(flood(&budgets, FULL.., Room::AMPLE, HOUR_MS), PER_HOUR);
+    }
+
+    #[test]
+    fn a_heavy_command_costs_by_its_bytes_and_may_overdraw_the_budget_once() {
+        let budgets = Tested::default();
+        let heavy = Charge {
+            units: units(4 << 20),
+            ..one(Room::AMPLE)
+        };
+        let taken = (0..).take_while(|user| budgets.take("flooded", *user, heavy, 0).is_ok());
+        assert_eq!(taken.count(), 3);
+        let wait = budgets.take("flooded", 9, one(Room::AMPLE), 0).unwrap_err().wait;
+        assert!(budgets.take("flooded", 9, one(Room::AMPLE), wait.ms() - 1).is_err());
+        assert_eq!(budgets.take("flooded", 9, one(Room::AMPLE), wait.ms()), Ok(()));
     }
 
     #[test]
@@ -156,7 +206,7 @@ mod tests {
                     taken += flood(&budgets, std::iter::repeat(user), Room::AMPLE, now_ms);
                 }
                 if now_ms % 600_000 == 0 {
-                    let light = budgets.take("flooded", heavy, PER_HOUR, Room::AMPLE, now_ms);
+                    let light = budgets.take("flooded", heavy, one(Room::AMPLE), now_ms);
                     assert_eq!(light, Ok(()), "beside {heavy} heavy users, after {now_ms} ms");
                 }
             }
@@ -169,7 +219,7 @@ mod tests {
         let budgets = Tested::default();
         let short = |left| Room { left, is_short: true };
         assert_eq!(flood(&budgets, std::iter::repeat(0), short(160), 0), 10);
-        let take = |user, left| budgets.take("flooded", user, PER_HOUR, short(left), 0);
+        let take = |user, left| budgets.take("flooded", user, one(short(left)), 0);
         assert!(take(0, 160).is_err_and(|exceeded| exceeded.by_user));
         assert_eq!(take(1, 160), Ok(()));
         assert!(take(2, 0).is_err_and(|exceeded| !exceeded.by_user));
@@ -180,7 +230,7 @@ mod tests {
         let budgets = Tested::default();
         flood(&budgets, 0.., Room::AMPLE, 0);
         let later = HOURS_SAVED * HOUR_MS;
-        assert_eq!(budgets.take("other", 0, PER_HOUR, Room::AMPLE, later), Ok(()));
+        assert_eq!(budgets.take("other", 0, one(Room::AMPLE), later), Ok(()));
         let accounts = budgets.0.lock().unwrap_or_else(PoisonError::into_inner);
         assert!(accounts.by_owner.keys().eq(&["other"]));
     }

@@ -1,17 +1,22 @@
 //! Limits that keep one customer from harming another, as docs/operate/limits.md describes them.
 //!
 //! Each node decides for itself what it proposes, so the ledger's rules do not depend on them. `budget` limits rates,
-//! `room` the sessions in memory, `streams`, `long_polls` and `turns` what runs at the same time, and `tally` counts who
-//! was limited. `memory` protects the node itself.
+//! and `room` what a license keeps in memory. `work`, `streams`, `long_polls`, `turns` and `buffers` limit what runs at the
+//! same time, and `tally` counts who was limited. `memory` and `disk` protect the node itself.
 
 pub mod budget;
+pub mod buffers;
 mod callers;
+pub mod disk;
 pub mod long_polls;
 pub mod memory;
 pub mod room;
 pub mod streams;
 pub mod tally;
 pub mod turns;
+pub mod work;
+
+use licensing::time::Span;
 
 pub use callers::ApiLimits;
 
@@ -20,6 +25,9 @@ const SEATS_ADDED: u64 = 10;
 
 /// The budgets for refusals and changes grow by one for each seat, up to this many.
 const SEATS_COUNTED_MAX: u64 = 10_000;
+
+/// The checks of one activation per hour, beyond those that its plan asks for.
+const CHECKS_PER_HOUR: u64 = 60;
 
 /// What one customer or license may use of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,7 +38,7 @@ pub struct CustomerLimits {
     pub sessions_per_seat_hour: u64,
     /// The ceiling for new sessions of a license.
     pub sessions_per_hour_max: u64,
-    /// Live and ended sessions of all licenses that fit into the node's memory.
+    /// The room for what all licenses store, in usual sessions.
     pub sessions_stored_max: u64,
     /// Changes and sign-ins by the people of a customer without seats.
     pub changes_per_hour: u64,
@@ -61,6 +69,11 @@ impl CustomerLimits {
     pub fn sessions(&self, seats: u64) -> u64 {
         let grown = self.sessions_per_seat_hour.saturating_mul(seats + SEATS_ADDED);
         grown.min(self.sessions_per_hour_max).max(seats)
+    }
+
+    /// The checks per hour of an activation whose plan asks for one in each `pause`. Several programs may share it.
+    pub fn checks(pause: Span) -> u64 {
+        CHECKS_PER_HOUR + 10 * 3_600_000 / pause.ms().max(1)
     }
 
     /// The changes per hour of a customer with these seats.

@@ -42,15 +42,21 @@ pub enum Limit {
     Streams,
     /// Figures or other expensive reads of a customer's people got 429.
     Reads,
+    /// Acquires of a license got 429 because it has its share of the memory.
+    Memory,
+    /// Checks of a license's permits got 429.
+    Checks,
 }
 
 impl Limit {
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 7] = [
         Self::Refusals,
         Self::Sessions,
         Self::Changes,
         Self::Streams,
         Self::Reads,
+        Self::Memory,
+        Self::Checks,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -60,6 +66,17 @@ impl Limit {
             Self::Changes => "changes",
             Self::Streams => "streams",
             Self::Reads => "reads",
+            Self::Memory => "memory",
+            Self::Checks => "checks",
+        }
+    }
+
+    /// The limit as all nodes can read it.
+    #[must_use]
+    pub fn readable_in(self, ledger: &Ledger) -> Self {
+        match self {
+            Self::Memory | Self::Checks if !ledger.supports(Feature::EndsInSteps) => Self::Sessions,
+            known => known,
         }
     }
 }

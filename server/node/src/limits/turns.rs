@@ -33,7 +33,7 @@ pub enum NoTurn {
 /// A turn. Move it into work on another thread, which continues when its caller disconnects.
 #[derive(Debug)]
 pub struct Turn {
-    _shared: OwnedMutexGuard<()>,
+    _shared: Option<OwnedMutexGuard<()>>,
     _own: Option<OwnedMutexGuard<()>>,
 }
 
@@ -50,8 +50,17 @@ impl Turns {
         };
         let shared = timeout_at(by, Arc::clone(shared).lock_owned()).await;
         Ok(Turn {
-            _shared: shared.map_err(|_| NoTurn::Node)?,
+            _shared: Some(shared.map_err(|_| NoTurn::Node)?),
             _own: own,
+        })
+    }
+
+    /// Waits only for the other calls of the same customer.
+    pub async fn wait_for_own(&self, customer: CustomerId) -> Result<Turn, NoTurn> {
+        let own = timeout_at(Instant::now() + TURN_WITHIN, self.queue_of(customer).lock_owned()).await;
+        Ok(Turn {
+            _shared: None,
+            _own: Some(own.map_err(|_| NoTurn::Share(customer))?),
         })
     }
 

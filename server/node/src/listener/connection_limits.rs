@@ -16,6 +16,15 @@ pub fn source_of(address: IpAddr) -> IpAddr {
     }
 }
 
+/// The /48 of an IPv6 address, which one customer of a provider often has whole. It differs from every [`source_of`].
+pub fn network_of(address: IpAddr) -> Option<IpAddr> {
+    let IpAddr::V6(address) = address.to_canonical() else {
+        return None;
+    };
+    let [a, b, c, ..] = address.segments();
+    Some(Ipv6Addr::new(a, b, c, 0, 0, 0, 0, 48).into())
+}
+
 /// Why a connection is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum NoPlace {

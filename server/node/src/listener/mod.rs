@@ -34,7 +34,7 @@ use crate::tls::ApiTls;
 use activity::{Activity, Watched};
 use connection_limits::{Place, Places};
 
-pub use connection_limits::source_of;
+pub use connection_limits::{network_of, source_of};
 pub use proxies::TrustedProxies;
 
 /// How long to wait after `accept` failed, for example because no file descriptor was free.

@@ -159,7 +159,7 @@ impl Metrics {
         registry.register("rate_limited", help, self.rate_limited.clone());
         let help = "Calls that a limit for customers applied to, by limit";
         registry.register("limited_calls", help, self.limited.clone());
-        let help = "Live and ended sessions that the node has room for";
+        let help = "The room of the node, in the same unit as sessions_stored";
         registry.register("sessions_stored_max", help, self.sessions_stored_max.clone());
         registry.register(
             "panics",

@@ -76,12 +76,18 @@ impl Index {
         sending.map(|(_, queue)| queue.len()).sum()
     }
 
+    /// The most documents of one rank that wait to be deleted.
+    pub(super) fn finished(&self) -> usize {
+        let finished = self.queues.iter().filter(|((_, step), _)| *step == Step::Delete);
+        finished.map(|(_, queue)| queue.len()).max().unwrap_or(0)
+    }
+
     pub(super) fn count(&self, rank: u8) -> usize {
         let ranked = self.queues.iter().filter(|((other, _), _)| *other == rank);
         ranked.map(|(_, queue)| queue.len()).sum()
     }
 
-    pub(super) fn due(&self, now: At, finished_max: fn(u8) -> usize) -> Vec<(DocumentId, Step)> {
+    pub(super) fn due(&self, now: At, finished_max: impl Fn(u8) -> usize) -> Vec<(DocumentId, Step)> {
         let mut due = Vec::new();
         for (&(rank, step), queue) in &self.queues {
             let excess = match step {

@@ -10,7 +10,7 @@ pub use index::Scheduled;
 pub use index::Step;
 pub use scan::read;
 pub use scan::rows;
-pub use schedule::Schedule;
 pub use schedule::ledger_with_pending;
 pub use schedule::pending;
+pub use schedule::{KEPT_IF_SHORT, Schedule};
 pub use worker::Worker;

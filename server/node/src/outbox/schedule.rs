@@ -19,6 +19,9 @@ use crate::documents::{self, CommitError, Document, Stored, Transaction};
 /// The number of a journal's lists that are read and deleted together.
 const LISTS_MAX: usize = WRITES_MAX / 2;
 
+/// While memory is short, an outbox does not grow beyond this many pending documents, and as many finished ones.
+pub const KEPT_IF_SHORT: usize = 1_000;
+
 /// What a leader stores when it deletes lists from the journal of an outbox.
 #[derive(Debug, Serialize, Deserialize)]
 struct Progress {
@@ -47,6 +50,8 @@ pub fn pending<T: Scheduled>(ledger: &Ledger) -> usize {
 /// The work of one outbox.
 pub struct Schedule<T> {
     index: Index,
+    /// While memory is short: how many finished documents there were when that began. New ones replace the oldest.
+    finished_held: Option<usize>,
     /// The mark of the [`Progress`] that the index includes; `None` before the outbox was read.
     mark: Option<u64>,
     outbox: PhantomData<fn() -> T>,
@@ -56,6 +61,7 @@ impl<T> Default for Schedule<T> {
     fn default() -> Self {
         Self {
             index: Index::default(),
+            finished_held: None,
             mark: None,
             outbox: PhantomData,
         }
@@ -133,11 +139,17 @@ impl<T: Scheduled> Schedule<T> {
 
     /// The first documents whose step is due by `now`, by rank, step and waiting time.
     pub fn due(&self, now: At) -> Vec<(DocumentId, Step)> {
-        self.index.due(now, T::finished_max)
+        let held = self.finished_held.unwrap_or(usize::MAX);
+        self.index.due(now, |rank| T::finished_max(rank).min(held))
     }
 
     /// Deletes the documents that have expired or exceed the limit.
-    pub async fn prune(&self, worker: &Worker) -> Result<(), CommitError> {
+    pub async fn prune(&mut self, worker: &Worker) -> Result<(), CommitError> {
+        let held = || {
+            self.finished_held
+                .unwrap_or_else(|| self.index.finished().max(KEPT_IF_SHORT))
+        };
+        self.finished_held = worker.metrics.memory().is_short().then(held);
         let mut transaction = Transaction::default();
         for (id, step) in self.due(worker.now()) {
             // A person may have queued it again.

@@ -2,23 +2,13 @@
 //!
 //! Access to the API must not give access to the network in which the nodes run.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::sync::LazyLock;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use reqwest::Url;
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use tokio::time::timeout;
-use usher_node::networks::Networks;
-
-/// IANA's special-purpose networks, and the public address at which Azure serves its virtual machines.
-static RESERVED: LazyLock<Networks> = LazyLock::new(|| {
-    "0.0.0.0/8, 10.0.0.0/8, 100.64.0.0/10, 127.0.0.0/8, 168.63.129.16, 169.254.0.0/16, 172.16.0.0/12, 192.0.0.0/24, \
-     192.0.2.0/24, 192.88.99.0/24, 192.168.0.0/16, 198.18.0.0/15, 198.51.100.0/24, 203.0.113.0/24, 224.0.0.0/3, \
-     ::/3, 4000::/2, 8000::/1, 2001::/23, 2001:db8::/32, 2002::/16, 3fff::/20"
-        .parse()
-        .expect("the list is valid")
-});
+use usher_node::networks::{Networks, is_public, unwrapped};
 
 /// Behind a proxy, the name server may not answer for public names.
 const RESOLVES_WITHIN: Duration = Duration::from_secs(3);
@@ -68,7 +58,7 @@ impl Guard {
         let address = unwrapped(address);
         if self.allowed.contains(address) {
             Ok(())
-        } else if RESERVED.contains(address) {
+        } else if !is_public(address) {
             Err("the address is not public; to allow it, add it to webhooks.allowed_networks on every node".to_owned())
         } else if self.is_https {
             Ok(())
@@ -94,17 +84,6 @@ impl Resolve for Guard {
 
 fn host(url: &Url) -> &str {
     url.host_str().unwrap_or_default().trim_matches(['[', ']'])
-}
-
-/// The IPv4 address that a mapped or NAT64 address leads to; otherwise the address itself.
-fn unwrapped(address: IpAddr) -> IpAddr {
-    match address {
-        IpAddr::V6(v6) if v6.segments()[..6] == [0x64, 0xff9b, 0, 0, 0, 0] => {
-            let [.., first, second, third, fourth] = v6.octets();
-            Ipv4Addr::new(first, second, third, fourth).into()
-        }
-        _ => address.to_canonical(),
-    }
 }
 
 #[cfg(test)]

@@ -69,7 +69,14 @@ pub async fn run_polling(worker: Worker, allowed: Networks, proxy: Option<String
 
 impl Sender {
     async fn round(&mut self) -> Result<()> {
-        let fed = if self.schedule.pending() < PENDING_MAX {
+        // The audit log keeps the events meanwhile.
+        let is_short = self.worker.metrics.memory().is_short();
+        let fed = if self.schedule.pending()
+            < if is_short {
+                usher_node::outbox::KEPT_IF_SHORT
+            } else {
+                PENDING_MAX
+            } {
             self.feed.advance(&self.worker).await
         } else {
             Ok(())

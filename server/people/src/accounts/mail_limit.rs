@@ -1,6 +1,6 @@
 //! Rate limits for mails that strangers and customers can cause. Unwanted mail harms the reputation of the vendor's domain.
 
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::IpAddr;
 
 use licensing::id::CustomerId;
 use licensing::time::Span;
@@ -25,7 +25,7 @@ pub(crate) struct MailLimits {
 impl Default for MailLimits {
     fn default() -> Self {
         Self {
-            links_by_source: Failures::new(20, 2, Ipv4Addr::UNSPECIFIED.into()),
+            links_by_source: Failures::by_address(20, 2),
             links: Failures::new(600, 20, ()),
             invitations: Failures::new(50, 1, None),
         }

@@ -48,6 +48,9 @@ fn advice(failed: &CallFailed) -> &'static str {
         CallFailed::NoAnswer { .. } | CallFailed::Status { status: 500.., .. } => {
             "Check that the provider runs, and that the nodes can reach it."
         }
+        CallFailed::NotPublic { .. } => {
+            "A customer's provider may lead only to public addresses, unless you allow others."
+        }
         CallFailed::Address(_)
         | CallFailed::Status { .. }
         | CallFailed::TooLong { .. }

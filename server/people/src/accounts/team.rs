@@ -31,19 +31,25 @@ pub(super) fn check_address(api: &Api, caller: &Caller, person: PersonId, email:
     detail.map_or(Ok(()), |detail| Err(ApiError::new(Code::AlreadyExists, detail)))
 }
 
-/// Rejects one more person in the team of a caller who signed up themselves, if it is full. Staff have no limit.
+/// The limit of every team, whatever its seats: one customer must not fill the memory.
+const PEOPLE_MAX: usize = 50_000;
+
+/// Rejects one more person in the team of the caller, if it is full. A team that signed up itself is limited by its seats.
+/// Staff have no limit.
 pub(super) fn check_room(api: &Api, caller: &Caller, new: PersonId) -> Result<(), ApiError> {
     let Some(team) = caller.customer() else { return Ok(()) };
     let full = api.cluster().ledger(|ledger| {
-        let limit = is_registered(ledger, team).then(|| people_max(ledger, team))?;
+        let by_seats = is_registered(ledger, team).then(|| people_max(ledger, team));
+        let limit = by_seats.unwrap_or(PEOPLE_MAX).min(PEOPLE_MAX);
         let others = ledger.people_of(team).filter(|person| person.id != new);
         (others.count() >= limit).then_some(limit)
     });
     let Some(limit) = full else { return Ok(()) };
-    let detail = format!(
-        "Your team has its maximum of {limit} people: {PEOPLE_BEYOND_SEATS} more than its seats. Remove someone, add seats, \
-         or ask the vendor to add this person."
-    );
+    let way = match limit {
+        PEOPLE_MAX => ". Remove someone,".to_owned(),
+        _ => format!(": {PEOPLE_BEYOND_SEATS} more than its seats. Remove someone, add seats,"),
+    };
+    let detail = format!("Your team has its maximum of {limit} people{way} or ask the vendor to add this person.");
     Err(ApiError::new(Code::Conflict, detail))
 }
 

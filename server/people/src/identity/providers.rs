@@ -7,11 +7,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use licensing::id::ProviderId;
+use licensing::ledger::Ledger;
 use licensing::people::{IdentityProvider, ProviderKind};
-use raft::seams::Clock;
 use serde::Deserialize;
+use usher_api::Api;
 use usher_node::email;
-use usher_node::http_client::{Address, CallFailed, Credentials, Outgoing};
+use usher_node::http_client::{Address, CallFailed, Credentials, Outgoing, read};
 
 use super::cached::Cached;
 use super::issuer::is_issuer;
@@ -25,7 +26,7 @@ pub(crate) const DISCOVERY: &str = "/.well-known/openid-configuration";
 /// The cached data of all providers in use.
 pub struct Providers {
     pub(super) outgoing: Outgoing,
-    clock: Arc<dyn Clock>,
+    api: Api,
     /// Each with its version, so that data is fetched again after an operator changes a provider.
     known: Mutex<BTreeMap<ProviderId, Arc<Known>>>,
 }
@@ -111,10 +112,10 @@ pub(crate) struct Account {
 }
 
 impl Providers {
-    pub fn new(clock: Arc<dyn Clock>) -> Self {
+    pub fn new(api: &Api) -> Self {
         Self {
             outgoing: Outgoing::default(),
-            clock,
+            api: api.clone(),
             known: Mutex::default(),
         }
     }
@@ -133,7 +134,21 @@ impl Providers {
     }
 
     fn now_ms(&self) -> u64 {
-        self.clock.boot_ms()
+        self.api.boot_ms()
+    }
+
+    /// Fetches what a provider publishes. A customer controls its own provider and that provider's name, so neither may lead into
+    /// the vendor's network, except to an IP address that an owner gave as the issuer. The customers of a site are its own teams.
+    async fn get(&self, provider: &IdentityProvider, address: &Address) -> Result<Vec<u8>, CallFailed> {
+        let is_of_customer =
+            |ledger: &Ledger| ledger.site().is_none() && ledger.provider_customer(provider.id).is_some();
+        if self.api.cluster().ledger(is_of_customer) && !address.has_fixed_host_of(&Address::parse(&provider.issuer)?) {
+            return self
+                .outgoing
+                .get_outside(address, &self.api.config().allowed_networks)
+                .await;
+        }
+        self.outgoing.get(address, Credentials::Nothing).await
     }
 
     /// The provider's discovery document.
@@ -145,7 +160,7 @@ impl Providers {
         let fetch = || async {
             let issuer = Address::parse(&provider.issuer)?;
             let place = Address::parse(&format!("{}{DISCOVERY}", provider.issuer.trim_end_matches('/')))?;
-            let document: Document = self.outgoing.get_json(&place, Credentials::Nothing).await?;
+            let document: Document = read(&place, &self.get(provider, &place).await?)?;
             Discovered::read(document, provider, &issuer, place.as_str())
         };
         known.discovered.get(|| self.now_ms(), fetch).await
@@ -153,7 +168,7 @@ impl Providers {
 
     async fn fetch_keys(&self, known: &Known, provider: &IdentityProvider) -> Result<KeySet, CallFailed> {
         let discovered = self.discovered_by(known, provider).await?;
-        let text = self.outgoing.get(&discovered.keys, Credentials::Nothing).await?;
+        let text = self.get(provider, &discovered.keys).await?;
         KeySet::parse(&text).map_err(|error| CallFailed::Unreadable {
             url: discovered.keys.as_str().to_owned(),
             why: error.to_string(),

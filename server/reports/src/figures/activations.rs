@@ -19,7 +19,7 @@ use super::report::{Report, Table};
 use crate::state::ReportsApi;
 
 const DAY_MS: u64 = 86_400_000;
-const RECORDS_AT_ONCE: usize = 5_000;
+const RECORDS_AT_ONCE: usize = 1_000;
 const RECORDS_MAX: usize = 2_000_000;
 
 /// The activations of a license in a period.
@@ -74,7 +74,6 @@ pub(super) async fn get_activations_by_day(
     Query(query): Query<PeriodQuery>,
 ) -> Result<Report<ActivationsByDay>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    let _turn = api.read_turn(caller.customer()).await?;
     let (now, kept_from, size, in_use) = api.cluster().ledger(|ledger| {
         let in_use = ledger
             .activation_terms_of(license)

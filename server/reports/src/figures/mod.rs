@@ -22,7 +22,6 @@ use usher_analytics::shared::Sharing;
 use usher_analytics::validity::seats_while;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Query};
-use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 use usher_licenses::licenses::view::named;
@@ -64,7 +63,7 @@ async fn figure<T: Send + 'static>(
 ) -> Result<(AboutFigure, T), ApiError> {
     let license = named(api, caller, license).await?;
     let at = |time: Option<Timestamp>| time.map(|Timestamp(at)| at);
-    let turn = api.read_turn(caller.customer()).await?;
+    let turn = caller.turn()?;
     let (history, figure) = figures(api, turn, license, at(from), at(to), make).await?;
     Ok((about(api, license, &history).await, figure))
 }
@@ -176,9 +175,10 @@ pub(crate) async fn get_what_if(
         rows,
         unit: unit.map(|unit| (*unit).into()),
         step,
+        spare_bytes: api.metrics().memory().spare_for_read(),
     };
     let make = move |history: &History, sharing: &Sharing| replayed(history, sharing, question);
-    let (about, found) = shared::figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    let (about, found) = shared::figure(&api, &caller, &text, (query.from, query.to), &[], make).await?;
     Ok(Report::of(query.format, WhatIf::of(about, found?)))
 }
 
@@ -234,6 +234,5 @@ pub(crate) async fn get_versions(
     Query(query): Query<FormatQuery>,
 ) -> Result<Report<Versions>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    let body = api.cluster().ledger(|ledger| Versions::of(ledger, Id(license)));
-    Ok(Report::of(query.format, body))
+    Ok(Report::of(query.format, Versions::of(&api, license).await))
 }

@@ -21,6 +21,7 @@ pub(super) struct Question {
     pub(super) unit: Option<Arc<str>>,
     /// How much of it each row adds.
     pub(super) step: Option<u32>,
+    pub(super) spare_bytes: u64,
 }
 
 /// The results of the replays.
@@ -38,6 +39,9 @@ pub(super) struct Replayed {
 
 /// The assumed duration if no session ended in the period.
 const HOLD_ASSUMED: Span = Span::from_secs(3_600);
+
+/// What the ledger of a replay may take for each event.
+const REPLAYED_BYTES: u64 = 600;
 
 /// The maximum number of entries in all replays of one call.
 const REPLAYED_MAX: usize = 3 * what_if::ENTRIES_MAX;
@@ -59,6 +63,10 @@ pub(super) fn replayed(history: &History, sharing: &Sharing, question: Question)
     let (short, avoided) = if counter == Counter::Seats && sharing.is_plain() {
         let only_refusals = |refusals| Requests { refusals, waits: 0 };
         let refusals = what_if::refusals(history);
+        if refusals > 0 && (history.opening.len() + history.events.len()) as u64 * REPLAYED_BYTES > question.spare_bytes
+        {
+            return Err(too_much());
+        }
         let avoided = with_more_seats(history, refusals, hold, question.rows)?;
         (
             only_refusals(refusals),

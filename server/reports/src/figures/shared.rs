@@ -3,7 +3,7 @@
 use axum::extract::State;
 use usher_analytics::history::History;
 use usher_analytics::shared::Sharing;
-use usher_analytics::shared::chargeback::chargeback;
+use usher_analytics::shared::chargeback::{By, chargeback};
 use usher_analytics::shared::units::units;
 use usher_analytics::shared::waiting::{waits, waits_by_day};
 use usher_api::auth::caller::Caller;
@@ -26,13 +26,14 @@ pub(super) async fn figure<T: Send + 'static>(
     caller: &Caller,
     license: &str,
     period: (Option<Timestamp>, Option<Timestamp>),
+    names: &[By],
     make: impl FnOnce(&History, &Sharing) -> T + Send + 'static,
 ) -> Result<(AboutFigure, T), ApiError> {
     let license = named(api, caller, license).await?;
     let [from, to] = [period.0, period.1].map(|time| time.map(|Timestamp(at)| at));
-    let turn = api.read_turn(caller.customer()).await?;
+    let turn = caller.turn()?;
     let history = with_sites(api, license, from, to).await?;
-    let sharing = sharing::read(api, license, &history, to != Some(history.period.to)).await?;
+    let sharing = sharing::read(api, license, &history, to != Some(history.period.to), names).await?;
     let about = about(api, license, &history).await;
     let calculated = tokio::task::spawn_blocking(move || (make(&history, &sharing), turn)).await;
     Ok((about, calculated.map_err(ApiError::internal)?.0))
@@ -54,7 +55,7 @@ pub(super) async fn get_unit_usage(
 ) -> Result<Report<UnitUsage>, ApiError> {
     let MinutesAhead(ahead) = query.utc_offset;
     let make = move |history: &History, sharing: &Sharing| units(history, sharing, ahead);
-    let (about, found) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    let (about, found) = figure(&api, &caller, &text, (query.from, query.to), &[], make).await?;
     Ok(Report::of(query.format, UnitUsage::of(about, &found)))
 }
 
@@ -79,7 +80,7 @@ pub(super) async fn get_waiting_times(
             waits_by_day(sharing, history.period, ahead),
         )
     };
-    let (about, (total, days)) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    let (about, (total, days)) = figure(&api, &caller, &text, (query.from, query.to), &[], make).await?;
     Ok(Report::of(query.format, WaitingTimes::of(about, total, &days)))
 }
 
@@ -99,6 +100,6 @@ pub(super) async fn get_chargeback(
 ) -> Result<Report<Chargeback>, ApiError> {
     let by = query.by;
     let make = move |history: &History, sharing: &Sharing| chargeback(history, sharing, by.into());
-    let (about, found) = figure(&api, &caller, &text, (query.from, query.to), make).await?;
+    let (about, found) = figure(&api, &caller, &text, (query.from, query.to), &[by.into()], make).await?;
     Ok(Report::of(query.format, Chargeback::of(about, by, found)))
 }

@@ -9,6 +9,14 @@ use usher_analytics::history::History;
 /// The maximum number of records that a call keeps in memory.
 pub(crate) const RECORDS_MAX: usize = 500_000;
 
+/// What one record takes until its figure is made.
+pub(super) const RECORD_BYTES: u64 = 200;
+
+/// The records that a call may keep if it can use this much memory.
+pub(super) fn records_within(bytes: u64) -> usize {
+    usize::try_from(bytes / RECORD_BYTES).map_or(RECORDS_MAX, |fit| fit.min(RECORDS_MAX))
+}
+
 /// How many histories are cached, so that all figures of a console page use the same one.
 const KEPT_MAX: usize = 8;
 
@@ -41,15 +49,16 @@ impl HistoryCache {
             .map(|(_, history)| Arc::clone(history))
     }
 
-    pub(super) fn keep(&self, key: Key, history: &Arc<History>) {
+    pub(super) fn keep(&self, key: Key, history: &Arc<History>, spare_bytes: u64) {
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         kept.retain(|(other, _)| (other.license, other.asked) != (key.license, key.asked));
         kept.push((key, Arc::clone(history)));
         // Keeps the newest histories. Their total size is limited to the maximum of one reading.
+        let most = records_within(spare_bytes);
         let mut records = 0;
         let fits = kept.iter().rev().take_while(|(_, history)| {
             records += history.opening.len() + history.events.len();
-            records <= RECORDS_MAX
+            records <= most
         });
         let over = kept.len() - fits.count().clamp(1, KEPT_MAX);
         kept.drain(..over);

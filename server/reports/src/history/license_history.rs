@@ -17,6 +17,7 @@ use storage::checkpoint::StateFile;
 use usher_analytics::history::{Event, Held, History, Limits, Period, What, granted_before, open_before};
 use usher_analytics::validity::Validity;
 use usher_api::Api;
+use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_node::limits::turns::Turn;
@@ -34,12 +35,6 @@ pub const PERIOD_MAX: Span = Span::from_secs(366 * 86_400);
 /// The default period.
 const PERIOD_DEFAULT: Span = Span::from_secs(30 * 86_400);
 
-/// Records after a period are read but not kept, so there may be more of them.
-pub(super) const BOUNDS: Bounds = Bounds {
-    within: RECORDS_MAX,
-    later: 10 * RECORDS_MAX,
-};
-
 /// A consistent snapshot of the ledger's data for a reading.
 struct LedgerFacts {
     key: Key,
@@ -54,7 +49,7 @@ struct LedgerFacts {
 /// Calculates figures from a license's history, on a separate thread pool.
 pub async fn figures<T: Send + 'static>(
     api: &ReportsApi,
-    turn: Turn,
+    turn: Arc<Turn>,
     license: LicenseId,
     from: Option<At>,
     to: Option<At>,
@@ -99,7 +94,8 @@ async fn history(
         let history = Arc::new(read(api, &facts, asked).await?);
         // Retention may have deleted a part of the history while it was read.
         if api.cluster().ledger(|ledger| ledger.kept_from().sessions) == facts.key.kept_from {
-            api.histories.keep(facts.key, &history);
+            api.histories
+                .keep(facts.key, &history, api.metrics().memory().spare_for_read());
             return Ok(history);
         }
     }
@@ -140,13 +136,26 @@ fn ledger_facts(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) 
     api.cluster().ledger(look).ok_or_else(|| not_found(Kind::License))
 }
 
+/// The live sessions of a license, from the index alone: there may be many, and the ledger is locked.
 pub(super) fn live(ledger: &Ledger, license: LicenseId) -> Vec<Held> {
-    let held = |session: &licensing::seat::Session| Held {
-        no: session.no,
-        holder: session.holder,
-        since: Some(session.granted_at),
+    let held = |(holder, no)| Held {
+        no,
+        holder,
+        since: None,
     };
-    ledger.sessions_of(license, None).map(held).collect()
+    ledger.session_numbers_of(license, None).map(held).collect()
+}
+
+/// Adds when sessions were granted, if that is missing and they are still live.
+async fn add_starts(api: &Api, sessions: &mut [Held]) {
+    for part in sessions.chunks_mut(ROWS_PER_LOCK) {
+        api.cluster().ledger(|ledger| {
+            for held in part {
+                held.since = held.since.or_else(|| Some(ledger.session(held.no)?.granted_at));
+            }
+        });
+        tokio::task::yield_now().await;
+    }
 }
 
 async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At>)) -> Result<History, ApiError> {
@@ -171,8 +180,12 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
     };
     let (period, has_rest) = whole(file, kept).await?;
     let complete = has_rest && kept.from == wanted;
-    let PeriodRecords { mut events, opening } =
-        PeriodRecords::read(file, license, period, (facts.audit_size, &facts.live), BOUNDS).await?;
+    let bounds = Bounds::within_bytes(api.metrics().memory().spare_for_read());
+    let PeriodRecords {
+        mut events,
+        mut opening,
+    } = PeriodRecords::read(file, license, period, (facts.audit_size, &facts.live), bounds).await?;
+    add_starts(api, &mut opening).await;
     let (plans, validity) = plans_and_validity(file, facts).await?;
     let (limit, limits) = limits(file, plans, period, facts).await?;
     events.retain(|(_, event)| event.at < period.to);
@@ -314,7 +327,8 @@ pub(crate) async fn held_at(
     if !scan(file, vec![Topic::Seats(license)], index..audit_size, records_max, keep).await? {
         return Ok(None);
     }
-    let held = opening(file, &since, live).await?;
+    let mut held = opening(file, &since, live).await?;
+    add_starts(api, &mut held).await;
     let mut held: Vec<_> = held.into_iter().map(|held| (held, None)).collect();
     for event in since {
         if let Some(no) = event.ended()

@@ -9,8 +9,9 @@ use storage::checkpoint::StateFile;
 use usher_analytics::history::{Event, Held, History, Period};
 use usher_api::http::problem::ApiError;
 
+use super::cache::{RECORDS_MAX, records_within};
 use super::license_history::opening;
-use super::scan::scan;
+use super::scan::{scan, scan_while};
 
 /// The maximum numbers of records to read.
 #[derive(Debug, Clone, Copy)]
@@ -19,6 +20,16 @@ pub(super) struct Bounds {
     pub(super) within: usize,
     /// After it.
     pub(super) later: usize,
+}
+
+impl Bounds {
+    /// For a read that may use this much memory. Records after a period are read but not kept, so there may be more of them.
+    pub(super) fn within_bytes(bytes: u64) -> Self {
+        Self {
+            within: records_within(bytes),
+            later: 10 * RECORDS_MAX,
+        }
+    }
 }
 
 pub(super) struct PeriodRecords {
@@ -50,8 +61,11 @@ impl PeriodRecords {
         let own = events.iter().map(|(_, event)| *event);
         ends.extend(own.filter(|event| earlier.is_ended_by(event)));
 
-        let keep = |_, leaf: &LeafV1| ends.extend(History::event(leaf).filter(|event| earlier.is_ended_by(event)));
-        if !scan(file, vec![Topic::Seats(license)], end..audit_size, bounds.later, keep).await? {
+        let keep = |_, leaf: &LeafV1| {
+            ends.extend(History::event(leaf).filter(|event| earlier.is_ended_by(event)));
+            ends.len() <= bounds.within.max(1_000)
+        };
+        if !scan_while(file, vec![Topic::Seats(license)], end..audit_size, bounds.later, keep).await? {
             return Err(too_many("to", bounds.later, "since then"));
         }
         let live: Vec<Held> = live.iter().copied().filter(|held| earlier.includes(held.no)).collect();
@@ -63,6 +77,13 @@ impl PeriodRecords {
 pub(super) fn too_many(field: &str, max: usize, when: &str) -> ApiError {
     let problem = format!("more than {max} records for this license {when}; choose a later time");
     ApiError::field(field, problem)
+}
+
+/// The error for a figure that does not fit into the memory which the node can spare.
+pub(crate) fn too_large() -> ApiError {
+    let problem =
+        "this period has more sessions and names than the server has memory to report on; choose a shorter one";
+    ApiError::field("from", problem)
 }
 
 /// The sessions from before a period. Sessions are numbered in order, so they are those below the first one granted since.

@@ -10,10 +10,10 @@ use storage::checkpoint::{Order, StateFile};
 use usher_api::http::problem::ApiError;
 
 /// How many records are read at a time, so that other reads do not wait long.
-const RECORDS_AT_ONCE: usize = 5_000;
+const RECORDS_AT_ONCE: usize = 1_000;
 
 /// Calls `visit` with the index and the content of each record, oldest first, with corrected times. Returns `false` if
-/// it stopped because there are more than `records_max`.
+/// there are more than `records_max`, and then reads none.
 pub(super) async fn scan(
     file: &StateFile,
     topics: Vec<Topic>,
@@ -21,21 +21,38 @@ pub(super) async fn scan(
     records_max: usize,
     mut visit: impl FnMut(u64, &LeafV1),
 ) -> Result<bool, ApiError> {
+    scan_while(file, topics, range, records_max, |index, leaf| {
+        visit(index, leaf);
+        true
+    })
+    .await
+}
+
+/// The same, but it also stops and returns `false` when `visit` does.
+pub(super) async fn scan_while(
+    file: &StateFile,
+    topics: Vec<Topic>,
+    range: Range<u64>,
+    records_max: usize,
+    mut visit: impl FnMut(u64, &LeafV1) -> bool,
+) -> Result<bool, ApiError> {
+    let count = file.audit_count(topics.clone(), range.clone(), records_max + 1).await;
+    if count.map_err(ApiError::internal)? > records_max {
+        return Ok(false);
+    }
     let corrections = file.clock_corrections().await.map_err(ApiError::internal)?;
-    let (mut rest, mut count) = (range, 0);
+    let mut rest = range;
     loop {
         let part = file
             .audit_about(topics.clone(), rest.clone(), Order::OldestFirst, RECORDS_AT_ONCE)
             .await
             .map_err(ApiError::internal)?;
-        count += part.len();
-        if count > records_max {
-            return Ok(false);
-        }
         for record in &part {
             let mut leaf = decode(record)?;
             leaf.at = corrections.time_of(&leaf);
-            visit(record.index, &leaf);
+            if !visit(record.index, &leaf) {
+                return Ok(false);
+            }
         }
         match part.last() {
             Some(last) if part.len() == RECORDS_AT_ONCE => rest.start = last.index + 1,

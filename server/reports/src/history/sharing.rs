@@ -11,19 +11,23 @@ use storage::checkpoint::StateFile;
 use usher_analytics::history::History;
 use usher_analytics::shared::Sharing;
 use usher_analytics::shared::amounts::{AmountChanges, Amounts};
+use usher_analytics::shared::chargeback::By;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 
-use super::license_history::{BOUNDS, plan, scan_changes};
-use super::period_records::too_many;
-use super::scan::{decode, scan};
+use super::cache::RECORD_BYTES;
+use super::license_history::{plan, scan_changes};
+use super::period_records::{Bounds, too_large, too_many};
+use super::scan::{decode, scan_while};
 
-/// The charges, waits and shortfalls of a history. `ends_now` says whether its period reaches the present.
+/// The charges, waits and shortfalls of a history. `ends_now` says whether its period reaches the present, and `names`
+/// by what a chargeback is asked for.
 pub(crate) async fn read(
     api: &Api,
     license: LicenseId,
     history: &History,
     ends_now: bool,
+    names: &[By],
 ) -> Result<Sharing, ApiError> {
     let look = |ledger: &Ledger| {
         let names = ledger
@@ -50,9 +54,17 @@ pub(crate) async fn read(
     for (unit, amount) in &current {
         amounts.set(unit, latest, *amount);
     }
-    let mut sharing = Sharing::new(amounts);
+    let mut sharing = Sharing::new(amounts, names);
+    let spare = api.metrics().memory().spare_for_read();
+    let left = spare.saturating_sub((history.opening.len() + history.events.len()) as u64 * RECORD_BYTES);
+    let bounds = Bounds::within_bytes(spare);
     let opening: Vec<_> = history.opening.iter().map(|held| held.no).collect();
-    visit_grants(file, &opening, |leaf| sharing.take_earlier(leaf)).await?;
+    for part in opening.chunks(1_000) {
+        visit_grants(file, part, |leaf| sharing.take_earlier(leaf)).await?;
+        if sharing.bytes() > left {
+            return Err(too_large());
+        }
+    }
 
     let start = file.audit_index_at(period.from).await.map_err(ApiError::internal)?;
     let end = file
@@ -61,16 +73,23 @@ pub(crate) async fn read(
         .map_err(ApiError::internal)?
         .min(size);
     let topics = vec![Topic::Sharing(license), Topic::RefusalsOf(license)];
-    if !scan(file, topics, start.min(end)..end, BOUNDS.within, |_, leaf| {
+    let (within, later) = (start.min(end)..end, vec![Topic::Sharing(license)]);
+    let take = |_, leaf: &LeafV1| {
         sharing.take(leaf);
-    })
-    .await?
-    {
-        return Err(too_many("from", BOUNDS.within, "in the period"));
-    }
-    let later = |_, leaf: &LeafV1| sharing.take_later(leaf, period.to);
-    if !scan(file, vec![Topic::Sharing(license)], end..size, BOUNDS.later, later).await? {
-        return Err(too_many("to", BOUNDS.later, "since then"));
+        sharing.bytes() <= left
+    };
+    let has_period = scan_while(file, topics, within, bounds.within, take).await?;
+    let take = |_, leaf: &LeafV1| {
+        sharing.take_later(leaf, period.to);
+        sharing.bytes() <= left
+    };
+    let has_later = has_period && scan_while(file, later, end..size, bounds.later, take).await?;
+    if sharing.bytes() > left {
+        return Err(too_large());
+    } else if !has_period {
+        return Err(too_many("from", bounds.within, "in the period"));
+    } else if !has_later {
+        return Err(too_many("to", bounds.later, "since then"));
     }
     for ticket in &tickets {
         sharing.take_ticket(ticket, period.to);

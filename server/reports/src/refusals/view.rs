@@ -100,7 +100,7 @@ pub(crate) async fn get_refusal(
     if !api.cluster().ledger(is_seen) {
         return Err(not_found());
     }
-    let turn = api.read_turn(caller.customer()).await?;
+    let turn = caller.turn()?;
     let row = walk::around(file, &refused).await?;
     let mut held = match row.last.rejection {
         Rejection::SeatLimitReached { .. }
@@ -273,9 +273,7 @@ fn next_for_operators(
         }
         Rejection::GhostLimitReached { .. } => {
             next.push("Ask a user to reconnect one of the offline machines, or wait until its grace ends.");
-            if terms.ghosts_max.is_some() {
-                next.push("Or allow more offline apps in the plan (`--offline-apps-max`).");
-            }
+            next.push("Or allow more offline apps in the plan (`--offline-apps-max`).");
         }
         Rejection::HolderLimitReached { .. } if is_person(terms.holder) => {
             next.push("Ask the user to close another copy of the application, on any machine.");

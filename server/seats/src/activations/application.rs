@@ -7,12 +7,14 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use licensing::activation::{CheckPermit, EndActivation, Mover, Part, Presented};
 use licensing::actor::Actor;
+use licensing::catalogue::LicenseStatus;
 use licensing::command::{Command, Proposal};
-use licensing::id::LicenseId;
+use licensing::id::{ActivationNo, LicenseId};
 use licensing::ledger::Ledger;
-use licensing::outcome::{Applied, Outcome};
-use licensing::time::Span;
+use licensing::outcome::{Applied, Kind, Outcome, Rejection};
+use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
+use trust::is_permit_signed_by;
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::code::Code;
@@ -21,6 +23,10 @@ use usher_api::http::machine::Machine;
 use usher_api::http::problem::ApiError;
 use usher_api::http::seat_text::KeyText;
 use usher_api::http::text::{Artefact, HardwareId};
+use usher_node::limits::CustomerLimits;
+use usher_node::limits::budget::Charge;
+use usher_node::limits::room::Room;
+use usher_node::limits::tally::{Limit, Subject};
 use utoipa::{IntoParams, ToSchema};
 
 use super::hardware::Parts;
@@ -91,6 +97,7 @@ fn by_client(api: &Api, command: Command) -> Proposal {
     extensions(("x-errors" = json!([
         "TOKEN_INVALID", "ACTIVATION_ENDED", "NOT_FOUND", "LICENSE_NOT_FOUND", "SEAT_LIMIT_REACHED", "LICENSE_EXPIRED",
         "LICENSE_NOT_STARTED", "LICENSE_SUSPENDED", "LICENSE_REVOKED", "CERTIFICATE_EXPIRED", "RECENTLY_RESTORED",
+        "RATE_LIMITED",
     ]))),
 )]
 pub(super) async fn check_permit(
@@ -107,16 +114,18 @@ pub(super) async fn check_permit(
 
 async fn check(api: &Api, headers: &HeaderMap, request: PermitRequest) -> Result<Permit, ApiError> {
     let (license, presented, parts) = request.read(api, headers)?;
-    let check = CheckPermit {
+    let mut check = CheckPermit {
         license,
         presented,
         hardware: parts.hashed(api, license),
         fingerprint: Part::of(api.lookup().holder(license, &request.hardware_id, None)),
         client: request.client.map(|client| Arc::new(client.into())),
     };
+    limit_checks(api, license, presented.activation)?;
     // Most checks store nothing. A read answers them, which must include everything that was acknowledged.
     api.cluster().barrier().await?;
     check_certificate(api)?;
+    trust_no_more_than_proven(api, &request.permit, &mut check)?;
     let read = |ledger: &Ledger| {
         let outcome = ledger.checked_without_change(&check)?;
         Some(Applied {
@@ -145,6 +154,62 @@ async fn check(api: &Api, headers: &HeaderMap, request: PermitRequest) -> Result
         Outcome::Rejected(rejection) => Err(refused(api, rejection, |_| Some(license)).machines(Vec::new())),
         other => Err(ApiError::internal(format!("unexpected outcome of a check: {other:?}"))),
     }
+}
+
+/// Charges a check to its activation. Each costs a read by a majority and a signature.
+fn limit_checks(api: &Api, license: LicenseId, activation: ActivationNo) -> Result<(), ApiError> {
+    let pause = |ledger: &Ledger| {
+        ledger
+            .activation_terms_of(license)
+            .copied()
+            .unwrap_or_default()
+            .check_every
+    };
+    let charge = Charge {
+        units: 1,
+        per_hour: CustomerLimits::checks(api.cluster().ledger(pause)),
+        room: Room::AMPLE,
+    };
+    let taken = api
+        .shares()
+        .checks
+        .take((license, activation), (), charge, api.boot_ms());
+    let problem = "This computer has checked its permit too often. The permit stays valid.";
+    taken.map_err(|exceeded| api.limited(Subject::License(license), Limit::Checks, problem, exceeded.wait))
+}
+
+/// A permit's MAC proves only that its maker had the lookup key, which a move to new keys does not replace. That is enough to
+/// renew the activation of the very machine that it was measured on. For anything else, the present signing key must have
+/// signed the permit.
+fn trust_no_more_than_proven(api: &Api, permit: &str, check: &mut CheckPermit) -> Result<(), ApiError> {
+    let (own, could_recreate) = api.cluster().ledger(|ledger| {
+        let own = ledger.activation_for(check.license, check.presented.activation, check.hardware);
+        (
+            own.filter(|row| !row.hardware.is_empty()).map(|row| row.no),
+            ledger.could_recreate(check),
+        )
+    });
+    let is_plain = own == Some(check.presented.activation) && !could_recreate;
+    if is_plain || is_permit_signed_by(permit, &api.signer().key().public()) {
+        return Ok(());
+    }
+    let Some(own) = own else {
+        if let Some(Outcome::Rejected(rejection)) = api.cluster().ledger(|ledger| ledger.checked_without_change(check))
+        {
+            return Err(refused(api, rejection, |_| Some(check.license)).machines(Vec::new()));
+        }
+        let detail = "The server's keys were replaced, and it has no activation of this computer. Activate it again with the \
+                      license key.";
+        return Err(ApiError::new(Code::NotFound, detail).missing(Kind::Activation));
+    };
+    // If the activation ends before the command runs, these values recreate nothing.
+    check.presented = Presented {
+        activation: own,
+        activated_at: At::default(),
+        ends_at: None,
+        ..check.presented
+    };
+    Ok(())
 }
 
 /// The result of a deactivation.
@@ -218,7 +283,7 @@ pub(crate) struct Machines {
 #[utoipa::path(
     post, path = "/activations/list", tag = "seats", request_body = MachinesRequest,
     responses((status = 200, description = "The machines.", body = Machines)),
-    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "FORBIDDEN", "RATE_LIMITED", "NO_LICENSES_YET"]))),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "LICENSE_REVOKED", "FORBIDDEN", "RATE_LIMITED", "NO_LICENSES_YET"]))),
 )]
 pub(super) async fn list_machines(
     State(api): State<Api>,
@@ -227,6 +292,17 @@ pub(super) async fn list_machines(
 ) -> Result<Answer<Machines>, ApiError> {
     let license = license_of(&api, source, &request.value.license_key.0).await?;
     api.cluster().barrier().await?;
+    // A key is revoked when it is in the wrong hands.
+    let status = api
+        .cluster()
+        .ledger(|ledger| Some(ledger.license(license)?.status.clone()));
+    if let Some(LicenseStatus::Revoked { reason }) = status {
+        return Err(Rejection::LicenseRevoked {
+            reason,
+            renewal_url: None,
+        }
+        .into());
+    }
     let listed = |ledger: &Ledger| {
         let seats = ledger.seats(license)?;
         Some(Machines {

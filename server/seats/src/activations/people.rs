@@ -3,7 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::activation::{EndActivation, Mover, Part};
+use licensing::activation::{EndActivation, Part};
 use licensing::command::Command;
 use licensing::id::{ActivationNo, LicenseId, SessionHash};
 use licensing::ledger::Ledger;
@@ -167,12 +167,10 @@ pub(super) async fn deactivate_machine(
         (None, Some(codes)) => returned(&api, license, codes)?,
         _ => return Err(ApiError::field("activation", "give either this or `return_code`")),
     };
-    // The staff of a site are the vendor's customer.
-    let is_vendor = caller.customer().is_none() && api.cluster().ledger(|ledger| ledger.site().is_none());
     let end = EndActivation {
         license,
         activation,
-        by: if is_vendor { Mover::Staff } else { Mover::Portal },
+        by: api.cluster().ledger(|ledger| ledger.mover(caller.who().actor())),
         is_returned: request.value.return_code.is_some(),
     };
     caller.change(&api, &request.bytes, Command::EndActivation(end)).await?;

@@ -121,14 +121,13 @@ fn lacking(ledger: &Ledger, granted: &GrantedLicense) -> Vec<String> {
     let mut settings = license.map_or_else(Vec::new, |license| ledger.plan_settings(license.plan).to_list());
     let in_grant = crate::terms::settings(granted).to_list();
     settings.retain(|setting| setting.needs().since() > UNSTATED_VERSION && !in_grant.contains(setting));
+    let plan = license.and_then(|license| ledger.plan(license.plan));
     let sentence = |setting: &PlanSetting| {
         format!(
-            "The grant lacks the {} of {}:{}. The site gets it with its next renewal, if it has finished its upgrade to \
-             cluster version {} by then.",
+            "The grant lacks the {} of the plan {}. The site gets it with its next renewal, unless it still runs a release \
+             without it or has not finished its upgrade.",
             setting.name().replace('_', " "),
-            granted.product,
-            granted.plan,
-            setting.needs().since()
+            plan.map_or(granted.plan.as_str(), |plan| &plan.name),
         )
     };
     settings.iter().map(sentence).collect()

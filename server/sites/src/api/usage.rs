@@ -127,7 +127,7 @@ async fn usage_of(api: &ReportsApi, license: &GrantedLicense, from: At, to: At) 
             total.add(history);
             total
         };
-        (_, total) = figures(api, api.read_turn(None).await?, pool, Some(from), Some(to), add).await?;
+        (_, total) = figures(api, api.read_turn(None).await?.into(), pool, Some(from), Some(to), add).await?;
     }
     Ok(LicenseUsage {
         id: license.id.clone(),

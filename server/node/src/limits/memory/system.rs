@@ -32,13 +32,15 @@ fn limits(read: impl Fn(&Path) -> Option<String>) -> Vec<u64> {
     let machine = read(Path::new("/proc/meminfo")).and_then(|text| bytes(&text, "MemTotal:"));
     let mut limits = Vec::from_iter(machine);
     for line in read(Path::new("/proc/self/cgroup")).unwrap_or_default().lines() {
-        let (root, file, group) = match line.splitn(3, ':').collect::<Vec<_>>()[..] {
-            [_, "", group] => ("/sys/fs/cgroup", "memory.max", group),
-            [_, "memory", group] => ("/sys/fs/cgroup/memory", "memory.limit_in_bytes", group),
+        // Above `memory.high` the kernel slows a process down so much that it loses its place in the cluster.
+        let (root, files, group): (_, &[_], _) = match line.splitn(3, ':').collect::<Vec<_>>()[..] {
+            [_, "", group] => ("/sys/fs/cgroup", &["memory.max", "memory.high"], group),
+            [_, "memory", group] => ("/sys/fs/cgroup/memory", &["memory.limit_in_bytes"], group),
             _ => continue,
         };
         let groups = Path::new(group.trim_start_matches('/')).ancestors();
-        let texts = groups.filter_map(|group| read(&Path::new(root).join(group).join(file)));
+        let paths = groups.flat_map(|group| files.iter().map(move |file| Path::new(root).join(group).join(file)));
+        let texts = paths.filter_map(|path| read(&path));
         limits.extend(texts.filter_map(|text| text.trim().parse::<u64>().ok()));
     }
     limits
@@ -61,9 +63,10 @@ mod tests {
             ("/proc/meminfo", "MemTotal:        2048 kB\nMemFree: 1 kB\n"),
             ("/proc/self/cgroup", "0::/system.slice/usher.service\n"),
             ("/sys/fs/cgroup/system.slice/usher.service/memory.max", "max\n"),
+            ("/sys/fs/cgroup/system.slice/usher.service/memory.high", "900\n"),
             ("/sys/fs/cgroup/system.slice/memory.max", "1000\n"),
         ];
-        assert_eq!(limits_of(&service), [2_097_152, 1_000]);
+        assert_eq!(limits_of(&service), [2_097_152, 900, 1_000]);
         let container = [
             ("/proc/self/cgroup", "5:cpu:/docker/1\n4:memory:/docker/1\n"),
             ("/sys/fs/cgroup/memory/memory.limit_in_bytes", "4096\n"),

@@ -1,11 +1,14 @@
 //! Versions of the application in use.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use licensing::id::HolderKey;
+use licensing::id::{HolderKey, LicenseId};
 use licensing::ledger::Ledger;
 use serde::Serialize;
+use usher_api::Api;
 use usher_api::http::id;
+use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;
 
@@ -18,7 +21,7 @@ pub(crate) struct Versions {
     license: id::LicenseId,
     /// The time on the cluster clock.
     at: Timestamp,
-    /// The versions, most used first.
+    /// The versions, most used first. Beyond 200 different ones, the rest count as one without a name.
     items: Vec<VersionInUse>,
 }
 
@@ -37,34 +40,47 @@ pub(crate) struct VersionInUse {
     holders: u64,
 }
 
+/// Clients choose these texts. Further versions are counted as unknown.
+const VERSIONS_MAX: usize = 200;
+
+/// The application, its version, and the SDK.
+type Said = [Option<Arc<str>>; 3];
+
 impl Versions {
-    pub(in crate::figures) fn of(ledger: &Ledger, license: id::LicenseId) -> Self {
-        type Said = [Option<String>; 3];
-        let mut found: BTreeMap<Said, (u64, BTreeSet<HolderKey>)> = BTreeMap::new();
-        for session in ledger.sessions_of(license.0, None) {
-            let client = session.client.as_deref();
-            let said = |text: Option<&std::sync::Arc<str>>| text.map(ToString::to_string);
-            let key = [
-                said(client.and_then(|client| client.app.as_ref())),
-                said(client.and_then(|client| client.version.as_ref())),
-                said(client.and_then(|client| client.sdk.as_ref())),
-            ];
-            let row = found.entry(key).or_default();
-            row.0 += 1;
-            row.1.insert(session.holder);
+    pub(in crate::figures) async fn of(api: &Api, license: LicenseId) -> Self {
+        // The sessions, the holders, and the last of them. Sessions come in the order of their holders.
+        let mut found: BTreeMap<Said, (u64, u64, Option<HolderKey>)> = BTreeMap::new();
+        let (mut after, mut is_done) = (None, false);
+        while !is_done {
+            api.cluster().ledger(|ledger| {
+                is_done = true;
+                for session in ledger.sessions_of(license, after).take(ROWS_PER_LOCK) {
+                    let client = session.client.as_deref();
+                    let said = client.map(|it| [&it.app, &it.version, &it.sdk].map(Option::clone));
+                    let said = said.filter(|said| found.len() < VERSIONS_MAX || found.contains_key(said));
+                    let (sessions, holders, last) = found.entry(said.unwrap_or_default()).or_default();
+                    *sessions += 1;
+                    *holders += u64::from(last.replace(session.holder) != Some(session.holder));
+                    (after, is_done) = (Some((session.holder, session.no)), false);
+                }
+            });
+            tokio::task::yield_now().await;
         }
-        let item = |([app, version, sdk], (sessions, holders)): (Said, (u64, BTreeSet<HolderKey>))| VersionInUse {
-            app,
-            version,
-            sdk,
-            sessions,
-            holders: holders.len() as u64,
+        let item = |(said, (sessions, holders, _)): (Said, _)| {
+            let [app, version, sdk] = said.map(|text| text.as_deref().map(str::to_owned));
+            VersionInUse {
+                app,
+                version,
+                sdk,
+                sessions,
+                holders,
+            }
         };
         let mut items: Vec<VersionInUse> = found.into_iter().map(item).collect();
         items.sort_by_key(|item| std::cmp::Reverse(item.sessions));
         Self {
-            license,
-            at: Timestamp(ledger.at()),
+            license: id::Id(license),
+            at: Timestamp(api.cluster().ledger(Ledger::at)),
             items,
         }
     }

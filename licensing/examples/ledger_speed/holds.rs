@@ -1,0 +1,155 @@
+//! How long one customer can hold the ledger, under the rules of version 3 and of the newest version.
+
+use std::time::{Duration, Instant};
+
+use licensing::catalogue::{CreatePlan, OldKey, ReplaceKey, SetPlanUnits};
+use licensing::command::Command;
+use licensing::id::{LicenseId, PlanId, SecretHash};
+use licensing::outcome::Outcome;
+use licensing::seat::{Acquirer, Detail};
+use licensing::sharing::{Counting, Counts, Unit, UnitTerms};
+use licensing::version::ClusterVersion;
+use licensing::write::Write;
+
+use super::{World, scattered};
+
+const JOBS: u32 = 2_000;
+const SESSIONS: u64 = 40_000;
+
+/// The times of some commands.
+#[derive(Default)]
+struct Times(Vec<Duration>);
+
+impl Times {
+    fn apply(&mut self, world: &mut World, command: Command) -> Outcome {
+        let clock = Instant::now();
+        let outcome = world.apply(command);
+        self.0.push(clock.elapsed());
+        outcome
+    }
+
+    fn catch_up(mut self, world: &mut World) -> Self {
+        while world.ledger.is_behind() {
+            self.apply(world, Command::Tick);
+        }
+        self
+    }
+}
+
+type Case = fn(ClusterVersion) -> Times;
+
+pub(super) fn measure() {
+    println!("{:>48}{:>24}{:>24}", "", "longest command, ms", "all commands, ms");
+    println!(
+        "{:>48}{:>12}{:>12}{:>12}{:>12}",
+        "cluster version", 3, "newest", 3, "newest"
+    );
+    let cases: [(&str, Case); 5] = [
+        ("2,000 jobs on 2,000 hosts take 2,000 freed cores", |at| {
+            drain(at, 1, 2_000)
+        }),
+        ("the same on 8 hosts", |at| drain(at, 1, 8)),
+        ("a full queue of jobs with 16 units", |at| drain(at, 16, 2_000)),
+        ("a key with 40,000 sessions is replaced", replace_key),
+        ("an acquire finds 40,000 sessions expired", expire),
+    ];
+    for (what, run) in cases {
+        let times = [ClusterVersion::V3, ClusterVersion::NEWEST].map(|version| run(version).0);
+        let longest = times
+            .iter()
+            .map(|times| times.iter().max().copied().unwrap_or_default());
+        let figures = longest.chain(times.iter().map(|times| times.iter().sum()));
+        let figures: Vec<_> = figures
+            .map(|time| format!("{:>10}.{}", time.as_millis(), time.subsec_micros() / 100 % 10))
+            .collect();
+        println!("{what:>48}{}", figures.concat());
+    }
+}
+
+fn license() -> LicenseId {
+    LicenseId::from_bytes(scattered(1))
+}
+
+/// A ledger with one large license.
+fn sell(version: ClusterVersion, units: &Counts) -> World {
+    let mut world = World::at(version, 0);
+    let (mut like, plan) = (
+        world.ledger.plans(None).next().unwrap().clone(),
+        PlanId::from_bytes([4; 16]),
+    );
+    (like.terms.seats, like.terms.sessions_per_holder_max) = (100_000, 10_000);
+    let (amount, counting) = (JOBS, Counting::Sum);
+    world.apply(Command::SetPlanUnits(Box::new(SetPlanUnits {
+        plan: Write::Create(CreatePlan {
+            id: plan,
+            product: like.product,
+            code: "large".into(),
+            name: like.name,
+            terms: like.terms,
+        }),
+        units: UnitTerms {
+            units: units
+                .keys()
+                .map(|name| (name.clone(), Unit { amount, counting }))
+                .collect(),
+            ..UnitTerms::default()
+        },
+    })));
+    world.sell(plan, 1..2);
+    world
+}
+
+fn drain(version: ClusterVersion, units: u8, hosts: u64) -> Times {
+    let each = |count| -> Counts { (0..units).map(|unit| (format!("unit-{unit}").into(), count)).collect() };
+    let mut world = sell(version, &each(1));
+    let job = |world: &World, host, round, count| {
+        Acquirer::Machine(world.ask(host, round, license())).with(vec![Detail::Use(each(count)), Detail::MayWait])
+    };
+    let Outcome::Granted(large) = world.apply(job(&world, hosts, 0, JOBS)) else {
+        panic!("all is free")
+    };
+    let jobs: Vec<_> = (0..JOBS.into()).map(|n| job(&world, n % hosts, n, 1)).collect();
+    let waits = |job: &Command| matches!(world.apply(job.clone()), Outcome::Queued(_));
+    let (jobs, mut times): (Vec<_>, _) = (jobs.into_iter().filter(waits).collect(), Times::default());
+    times.apply(&mut world, Command::Release { session: large.session });
+    for job in jobs {
+        assert!(matches!(times.apply(&mut world, job), Outcome::Granted(_)));
+    }
+    times
+}
+
+fn with_sessions(version: ClusterVersion) -> World {
+    let mut world = sell(version, &Counts::new());
+    for n in 0..SESSIONS {
+        assert!(matches!(
+            world.apply(Command::Acquire(world.ask(n, 1, license()))),
+            Outcome::Granted(_)
+        ));
+    }
+    world.ledger.take_changes();
+    world
+}
+
+fn replace_key(version: ClusterVersion) -> Times {
+    let (mut world, mut times) = (with_sessions(version), Times::default());
+    let replace = ReplaceKey {
+        license: license(),
+        if_version: None,
+        key: SecretHash::from_bytes([7; 32]),
+        key_hint: "7K3M9".into(),
+        old: OldKey::EndsWithSessions,
+    };
+    times.apply(&mut world, Command::ReplaceKey(replace));
+    times.catch_up(&mut world)
+}
+
+fn expire(version: ClusterVersion) -> Times {
+    let (mut world, mut times) = (with_sessions(version), Times::default());
+    for _ in 0..200 {
+        world.at += 2_000;
+        world.apply(Command::Heartbeat { sessions: Vec::new() });
+    }
+    let acquire = Command::Acquire(world.ask(SESSIONS, 1, license()));
+    times.apply(&mut world, acquire);
+    times.catch_up(&mut world)
+}

@@ -1,0 +1,59 @@
+//! The memory that rows take, by license. No rule depends on it: nodes use it to limit their callers.
+//!
+//! The amounts are estimates that include the indexes. `licensing/tests/weights.rs` compares them with the allocator.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::id::LicenseId;
+
+/// What a text takes beyond its characters: the counters of its allocation, and the allocator's rounding.
+const TEXT_BYTES: u64 = 24;
+
+/// The bytes of some tables.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Footprint {
+    by_license: BTreeMap<LicenseId, u64>,
+    total: u64,
+}
+
+impl Footprint {
+    pub(crate) fn of(&self, license: LicenseId) -> u64 {
+        self.by_license.get(&license).copied().unwrap_or(0)
+    }
+
+    pub(crate) const fn total(&self) -> u64 {
+        self.total
+    }
+
+    pub(crate) fn licenses(&self) -> impl Iterator<Item = (LicenseId, u64)> {
+        self.by_license.iter().map(|(license, bytes)| (*license, *bytes))
+    }
+
+    pub(crate) fn add(&mut self, license: LicenseId, bytes: u64) {
+        *self.by_license.entry(license).or_insert(0) += bytes;
+        self.total += bytes;
+    }
+
+    pub(crate) fn remove(&mut self, license: LicenseId, bytes: u64) {
+        self.total -= bytes;
+        match self.by_license.get_mut(&license) {
+            Some(stored) if *stored > bytes => *stored -= bytes,
+            _ => drop(self.by_license.remove(&license)),
+        }
+    }
+}
+
+impl FromIterator<(LicenseId, u64)> for Footprint {
+    fn from_iter<I: IntoIterator<Item = (LicenseId, u64)>>(rows: I) -> Self {
+        let mut footprint = Self::default();
+        rows.into_iter()
+            .for_each(|(license, bytes)| footprint.add(license, bytes));
+        footprint
+    }
+}
+
+/// The memory of some texts.
+pub(crate) fn text_bytes<'a>(texts: impl IntoIterator<Item = &'a Arc<str>>) -> u64 {
+    texts.into_iter().map(|text| TEXT_BYTES + text.len() as u64).sum()
+}

@@ -1,0 +1,61 @@
+//! How much memory the holders of keys and the people of customers have made the ledger use.
+
+use crate::footprint::Footprint;
+use crate::id::LicenseId;
+use crate::ledger::Ledger;
+use crate::seat::{Assignment, Ghost};
+
+/// A stored result for a repeated request.
+pub const RESULT_BYTES: u64 = 320;
+
+impl Ledger {
+    /// The sessions, ghosts, tickets, activations, named seats and rules of all licenses.
+    pub fn stored_bytes(&self) -> u64 {
+        let (sharing, activations) = (&self.sharing, &self.activations);
+        self.sessions.footprint().total()
+            + self.identities.user_bytes.total()
+            + sharing.holdings.footprint().total()
+            + sharing.queues.footprint().total()
+            + sharing.rulebooks.footprint().total()
+            + activations.footprint().total()
+            + self.ghosts.rows.len() as u64 * Ghost::BYTES
+            + self.assignments.rows.len() as u64 * Assignment::BYTES
+    }
+
+    /// A license's part of [`Self::stored_bytes`].
+    pub fn stored_bytes_of(&self, license: LicenseId) -> u64 {
+        self.session_bytes_of(license)
+            + self.sharing.holdings.footprint().of(license)
+            + self.sharing.queues.footprint().of(license)
+            + self.sharing.rulebooks.footprint().of(license)
+            + self.activations.footprint().of(license)
+            + u64::from(self.ghosts.count(license)) * Ghost::BYTES
+            + u64::from(self.assignments.count(license)) * Assignment::BYTES
+    }
+
+    /// The part of that for its live and ended sessions.
+    pub fn session_bytes_of(&self, license: LicenseId) -> u64 {
+        self.sessions.footprint().of(license) + self.identities.user_bytes.of(license)
+    }
+
+    /// The licenses whose sessions, tickets or activations take at least `bytes`. One can occur more than once.
+    pub fn licenses_storing(&self, bytes: u64) -> impl Iterator<Item = LicenseId> {
+        let tables = [
+            self.sessions.footprint(),
+            self.sharing.queues.footprint(),
+            self.activations.footprint(),
+        ];
+        let all = tables.into_iter().flat_map(Footprint::licenses);
+        all.filter(move |(_, own)| *own >= bytes).map(|(license, _)| license)
+    }
+
+    /// The licenses that remember trials.
+    pub fn trial_licenses(&self) -> impl Iterator<Item = LicenseId> {
+        self.activations.trial_licenses()
+    }
+
+    /// The results that are kept in memory for repeated requests.
+    pub fn results_stored(&self) -> u64 {
+        self.answers.rows.len() as u64
+    }
+}

@@ -1,0 +1,93 @@
+//! A customer gets no uncounted running copies by ending sessions.
+
+use licensing::actor::Actor;
+use licensing::catalogue::{OfflineMode, OldKey, PlanTerms};
+use licensing::command::Command;
+use licensing::id::SessionNo;
+use licensing::outcome::{Outcome, Rejection};
+use licensing::seat::Detail;
+use licensing::time::Span;
+
+use crate::world::{ADMIN, LICENSE, World, acquire, terms, units};
+
+const ENDS: [fn(&World, SessionNo) -> Command; 2] = [
+    |_, session| Command::RevokeSession {
+        session,
+        reason: "left running".into(),
+    },
+    |world, _| world.new_key(OldKey::EndsWithSessions),
+];
+
+/// A license with one seat or one core, and the use that takes it.
+fn worlds() -> [(World, Vec<Detail>); 2] {
+    let reserved = |seats| PlanTerms {
+        offline: OfflineMode::Reserved,
+        ghosts_max: Some(0),
+        ..terms(seats)
+    };
+    let core = Detail::Use([("cores".into(), 1)].into());
+    [
+        (World::new(reserved(1), &[]), vec![]),
+        (World::new(reserved(9), &units(&["cores".into()], 1)), vec![core]),
+    ]
+}
+
+/// Whether a second machine gets what the first had, after `actor` has ended that one's session and `then` has happened.
+fn is_free_after(actor: Actor, then: impl Fn(&mut World, SessionNo)) -> Vec<bool> {
+    let cases = ENDS.into_iter().flat_map(|end| worlds().map(|world| (end, world)));
+    cases
+        .map(|(end, (mut world, details)): (fn(&World, SessionNo) -> Command, _)| {
+            world.is_checked = true;
+            let session = world.session(acquire(1, 1, details.clone()));
+            let ended = world.apply_as(actor, end(&world, session));
+            assert!(!matches!(ended, Outcome::Rejected(_)), "{ended:?}");
+            then(&mut world, session);
+            matches!(world.apply(acquire(2, 2, details)), Outcome::Granted(_))
+        })
+        .collect()
+}
+
+#[test]
+fn what_a_customer_ends_stays_taken_while_the_application_may_run() {
+    assert_eq!(is_free_after(ADMIN, |_, _| ()), [false; 4]);
+    let waits = |seconds| is_free_after(ADMIN, |world, _| world.wait(Span::from_secs(seconds)));
+    assert_eq!(waits(110), [false; 4]);
+    assert_eq!(waits(300), [true; 4]);
+}
+
+#[test]
+fn it_is_free_once_the_application_has_heard_of_the_end() {
+    let beat = |world: &mut World, session| {
+        let outcome = world.apply(Command::Heartbeat {
+            sessions: vec![session],
+        });
+        let is_told =
+            matches!(&outcome, Outcome::Beats(beats) if matches!(beats[..], [Err(Rejection::SessionRevoked { .. })]));
+        assert!(is_told, "{outcome:?}");
+    };
+    assert_eq!(is_free_after(ADMIN, beat), [true; 4]);
+    let release = |world: &mut World, session| drop(world.apply(Command::Release { session }));
+    assert_eq!(is_free_after(ADMIN, release), [true; 4]);
+}
+
+#[test]
+fn staff_free_it_immediately() {
+    assert_eq!(is_free_after(Actor::System, |_, _| ()), [true; 4]);
+}
+
+#[test]
+fn a_customer_can_free_each_reserved_seat_once_during_a_grace() {
+    for (offline, granted, ghosts) in [
+        (OfflineMode::Reserved, 4, 4),
+        (OfflineMode::Lenient, 9, 9),
+        (OfflineMode::Strict, 9, 0),
+    ] {
+        let mut world = World::new(PlanTerms { offline, ..terms(2) }, &[]);
+        let starts = |machine: &u64| match world.apply(acquire(*machine, *machine, vec![])) {
+            Outcome::Granted(it) => world.apply_as(ADMIN, ENDS[0](&world, it.session)) == Outcome::Done,
+            _ => false,
+        };
+        assert_eq!((0..9).filter(starts).count(), granted, "{offline:?}");
+        assert_eq!(world.ledger.seats(LICENSE).unwrap().ghosts, ghosts, "{offline:?}");
+    }
+}

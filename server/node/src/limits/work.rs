@@ -1,0 +1,64 @@
+//! Keeps the slow commands of one license from filling the queue of all.
+//!
+//! A command on a license with thousands of tickets or rules takes up to a few milliseconds, and one log entry can have a
+//! thousand commands. So each license may have only so much work under way. Its other calls wait here, where they delay nobody
+//! else.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use licensing::id::LicenseId;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// The [steps](licensing::ledger::Ledger::work) that one license may have under way: about 5 ms.
+const STEPS_AT_ONCE: u32 = 50_000;
+
+/// Fewer steps take no longer than any other command.
+const STEPS_MIN: u32 = 200;
+
+/// The work of each license that is under way on this node.
+#[derive(Debug, Default)]
+pub struct Workloads(Mutex<BTreeMap<LicenseId, Arc<Semaphore>>>);
+
+/// Work that is under way until this is dropped.
+#[derive(Debug)]
+pub struct Work {
+    _steps: OwnedSemaphorePermit,
+}
+
+impl Workloads {
+    /// Waits until a license may begin so many steps, in the order of arrival. `None` if they are too few to count.
+    pub async fn begin(&self, license: LicenseId, steps: u32) -> Option<Work> {
+        if steps < STEPS_MIN {
+            return None;
+        }
+        let steps = self.of(license).acquire_many_owned(steps.min(STEPS_AT_ONCE)).await;
+        steps.ok().map(|steps| Work { _steps: steps })
+    }
+
+    fn of(&self, license: LicenseId) -> Arc<Semaphore> {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        all.retain(|_, own| Arc::strong_count(own) > 1);
+        let new = || Arc::new(Semaphore::new(STEPS_AT_ONCE as usize));
+        Arc::clone(all.entry(license).or_insert_with(new))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn only_the_slow_calls_of_the_busy_license_wait() {
+        let workloads = Workloads::default();
+        let [busy, other] = [1, 2].map(|number| LicenseId::from_bytes([number; 16]));
+        let begins = |license, steps| workloads.begin(license, steps).now_or_never();
+        let under_way = [begins(busy, STEPS_AT_ONCE / 2), begins(busy, STEPS_AT_ONCE / 2)];
+        assert!(begins(busy, STEPS_MIN).is_none());
+        assert!(begins(busy, STEPS_MIN - 1).is_some() && begins(other, u32::MAX).is_some());
+        drop(under_way);
+        assert!(begins(busy, u32::MAX).is_some());
+    }
+}

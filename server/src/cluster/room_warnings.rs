@@ -1,0 +1,94 @@
+//! Warnings about licenses that store much, or have more computers than a restore left room for.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use usher_node::limits::room::{SESSION_BYTES, Space, beyond_seats, seats_of};
+
+/// The maximum number of licenses that one kind of warning names.
+const NAMED_MAX: usize = 5;
+
+pub(super) fn all(ledger: &Ledger, space: Space) -> Vec<String> {
+    let room = room(space).into_iter().chain(trials(ledger, space));
+    room.chain(largest(ledger, space)).chain(displaced(ledger)).collect()
+}
+
+fn room(Space { size, stored, .. }: Space) -> Option<String> {
+    (stored > size / 4 * 3).then(|| {
+        format!(
+            "This node stores as much as {} sessions and has room for {}. The licenses with the most for their seats are \
+             limited first. Give the nodes more memory.",
+            stored / SESSION_BYTES,
+            size / SESSION_BYTES
+        )
+    })
+}
+
+fn trials(ledger: &Ledger, space: Space) -> Option<String> {
+    let (share, stored) = space.of_trials(ledger);
+    let largest = ledger
+        .trial_licenses()
+        .max_by_key(|license| ledger.stored_bytes_of(*license))?;
+    (stored > share / 4 * 3).then(|| {
+        let in_use = ledger.seats_in_use(largest);
+        let has_more_seats = ledger.seats(largest).is_some_and(|seats| seats.limit > in_use);
+        let recycle = format!(", or let new trials replace ended ones: `usher license update {largest} --seats {in_use}`");
+        format!(
+            "Trials use {} % of their share of the memory; when it is used up, new trials are refused. If that is a flood, \
+             delete its trials with `usher license deactivate {largest} --trials-since TIME`. Otherwise, give the nodes more \
+             memory{}.",
+            stored * 100 / share.max(1),
+            if has_more_seats { &recycle } else { "" }
+        )
+    })
+}
+
+/// The licenses that have filled half of what they may beyond their seats.
+fn largest(ledger: &Ledger, space: Space) -> impl Iterator<Item = String> {
+    let least = (space.free / 2).max(space.size / 20);
+    let beyond = |license| {
+        Some((
+            beyond_seats(ledger.stored_bytes_of(license), seats_of(ledger, license)?),
+            license,
+        ))
+    };
+    // Sessions are at least a twentieth of what a license with the largest ones stores.
+    let candidates = ledger
+        .licenses_storing(least / 20)
+        .filter(|license| !ledger.is_trial(*license));
+    let large: BTreeSet<_> = candidates
+        .filter_map(beyond)
+        .filter(|(bytes, _)| *bytes >= least)
+        .map(Reverse)
+        .collect();
+    large.into_iter().take(NAMED_MAX).map(|Reverse((bytes, license))| {
+        format!(
+            "{} takes {} MiB of memory more than its seats account for. If that is a flood, free it with `usher license \
+             end-sessions {license}`.",
+            named(ledger, license),
+            bytes.div_ceil(1 << 20)
+        )
+    })
+}
+
+fn displaced(ledger: &Ledger) -> impl Iterator<Item = String> {
+    ledger.displaced_machines().take(NAMED_MAX).map(|(license, count)| {
+        let computers = if count == 1 { "a computer".to_owned() } else { format!("{count} computers") };
+        format!(
+            "{} has no free seat for {computers} whose activation a restore has lost. A computer that was deactivated since the \
+             backup may hold the seat. Ask the customer which of `usher license activations {license}` is unused, and free it \
+             with `usher license deactivate`, which costs the customer no move.",
+            named(ledger, license)
+        )
+    })
+}
+
+fn named(ledger: &Ledger, license: LicenseId) -> String {
+    let customer = ledger.license(license).and_then(|row| ledger.customer(row.customer));
+    format!(
+        "License {license} of {}",
+        customer.map_or("", |customer| &customer.name)
+    )
+}

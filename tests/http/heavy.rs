@@ -1,0 +1,343 @@
+//! The heaviest things that a key, a permit or a customer's token can do, and what limits each.
+
+use std::time::Duration;
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use futures::{StreamExt, stream};
+use licensing::ledger::Ledger;
+use serde_json::{Value, json};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use usher_node::keyed_hash::LookupKey;
+use usher_node::limits::{ApiLimits, CustomerLimits};
+
+use crate::activations::Machine;
+use crate::fairness::with;
+use crate::memory::full_and_free;
+use crate::support::{Answer, Options, Sold, TestServer, client, text};
+
+async fn with_room(sessions_stored_max: u64) -> TestServer {
+    TestServer::with(with(CustomerLimits {
+        sessions_stored_max,
+        ..CustomerLimits::default()
+    }))
+    .await
+}
+
+impl TestServer {
+    /// A call with the API token of the customer's admin.
+    async fn as_customer(&self, sold: &Sold) -> impl AsyncFn(&str, &str, Value) -> Answer {
+        let token = json!({"name": "script", "scope": "member-admin", "customer": sold.customer});
+        let token = text(&self.post("/tokens", token).await.expect(201)["token"]);
+        let license = self.url(&format!("/licenses/{}", sold.license));
+        async move |method: &str, path: &str, body: Value| {
+            let request = client().request(method.parse().unwrap(), format!("{license}/{path}"));
+            Answer::of(request.bearer_auth(&token).json(&body)).await
+        }
+    }
+
+    /// An acquire with the longest user and project, which no other has.
+    async fn acquire_with_names(&self, key: &str, number: usize) -> Answer {
+        let name = format!("{number:06}{}", "%F0%9D%95%8F".repeat(249));
+        let request = self.client.post(self.url("/licenses/acquire"));
+        let request = request.header("Usher-User", &name).header("Usher-Project", &name);
+        Answer::of(request.json(&json!({"license_key": key, "hardware_id": "one-machine"}))).await
+    }
+
+    async fn warnings(&self) -> String {
+        self.get("/cluster/limits").await.expect(200)["warnings"].to_string()
+    }
+
+    async fn another_customer_gets_a_seat(&self) {
+        let plan = json!({"product": "coditect", "code": "other", "name": "Other"});
+        self.post("/plans", plan).await.expect(201);
+        let customer = self.post("/customers", json!({"name": "Bolt"})).await.expect(201);
+        let license = json!({"plan": "other", "customer": customer["id"]});
+        let key = text(&self.post("/licenses", license).await.expect(201)["license_key"]);
+        self.acquire(&key, "paying-machine").await.expect(200);
+    }
+}
+
+/// Makes calls until one gets 429, and returns how many succeeded and its text.
+async fn until_limited(most: usize, call: impl AsyncFn(usize) -> Answer) -> (usize, String) {
+    for number in 0..most {
+        let answer = call(number).await;
+        if answer.status != 200 {
+            return (number, text(&answer.problem(429, "RATE_LIMITED")["detail"]));
+        }
+    }
+    panic!("none of {most} calls was limited");
+}
+
+#[tokio::test]
+async fn the_trial_key_gets_a_few_sessions_on_each_machine_and_a_small_share_of_the_memory() {
+    let server = with_room(2_400).await;
+    let sold = server
+        .sell(json!({"seat": "activation", "trial_seconds": 86_400}))
+        .await;
+    let on_one = until_limited(100, async |_| server.acquire(&sold.key, "machine-0").await).await;
+    assert!(on_one.0 == 32 && on_one.1.contains("This machine"), "{on_one:?}");
+    let on_many = until_limited(150, async |at| {
+        server.acquire(&sold.key, &format!("other-{:04}", at % 9)).await
+    })
+    .await;
+    assert!(
+        on_many.0 < 80 && on_many.1.contains("no room for more trials"),
+        "{on_many:?}"
+    );
+    Machine::number(1).acquire(&server, &sold.key, &[]).await.expect(200);
+    server.another_customer_gets_a_seat().await;
+}
+
+#[tokio::test]
+async fn trials_that_have_their_share_are_named_with_the_way_on() {
+    let server = with_room(400).await;
+    let sold = server
+        .sell(json!({"seat": "activation", "trial_seconds": 86_400}))
+        .await;
+    let start = async |number: usize| {
+        Machine::number(number.try_into().unwrap())
+            .acquire(&server, &sold.key, &[])
+            .await
+    };
+    let (trials, _) = until_limited(150, start).await;
+    start(0).await.expect(200);
+    // A client without permits, on the same machine.
+    server.acquire(&sold.key, "fingerprint-0").await.expect(200);
+    let advice = format!("usher license update {} --seats {trials}", sold.license);
+    assert!(server.warnings().await.contains(&advice), "{}", server.warnings().await);
+}
+
+#[tokio::test]
+async fn names_count_towards_a_licenses_room_which_staff_can_free_without_a_new_key() {
+    let server = with_room(1_000).await;
+    let sold = server.sell(json!({"seats": 25})).await;
+    let first = server.acquire(&sold.key, "honest-machine").await.expect(200);
+    let (sessions, why) = until_limited(300, async |number| server.acquire_with_names(&sold.key, number).await).await;
+    assert!(
+        (80..130).contains(&sessions) && why.contains("share of the server's memory"),
+        "{sessions}: {why}"
+    );
+    let end = format!("usher license end-sessions {}", sold.license);
+    assert!(server.warnings().await.contains(&end), "{}", server.warnings().await);
+    server.another_customer_gets_a_seat().await;
+
+    let ended = server
+        .post(&format!("/licenses/{}/end-sessions", sold.license), json!({}))
+        .await;
+    assert_eq!(ended.expect(200)["seats"]["sessions"], 0);
+    server
+        .heartbeat(&text(&first["session_id"]))
+        .await
+        .problem(410, "SESSION_RELEASED");
+    server.acquire(&sold.key, "honest-machine").await.expect(200);
+}
+
+#[tokio::test]
+async fn a_customers_new_key_spends_a_move_for_each_permit_that_it_leaves_running() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 1, "seat": "activation", "moves": 1})).await;
+    let customer = server.as_customer(&sold).await;
+    let new_key =
+        async |end_sessions: bool| customer("POST", "rotate-key", json!({"end_sessions": end_sessions})).await;
+    Machine::number(1).acquire(&server, &sold.key, &[]).await.expect(200);
+    let second = text(&new_key(true).await.expect(200)["license_key"]);
+    let permit = Machine::number(2).acquire(&server, &second, &[]).await.expect(200);
+    let refusal = text(&new_key(true).await.problem(409, "MOVES_USED_UP")["detail"]);
+    assert!(
+        refusal.contains("takes 1 move, and this license has 0 left"),
+        "{refusal}"
+    );
+    new_key(false).await.expect(200);
+
+    let returned = json!({"permit": permit["permit"]});
+    Machine::number(2)
+        .post(&server, "/activations/deactivate", &[], returned)
+        .await
+        .expect(200);
+    let license = server.get(&format!("/licenses/{}", sold.license)).await.expect(200);
+    assert_eq!(license["seats"]["ended_permits"], 2);
+}
+
+#[tokio::test]
+async fn a_new_key_answers_when_its_many_sessions_are_gone() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 1})).await;
+    let started = stream::iter(0..450).map(async |_| server.acquire(&sold.key, "one-machine").await.expect(200));
+    let seats: Vec<_> = started.buffered(32).collect().await;
+    let rotate = format!("/licenses/{}/rotate-key", sold.license);
+    let new = server.post(&rotate, json!({"end_sessions": true})).await.expect(200);
+    assert_eq!(new["seats"]["sessions"], 0);
+    server
+        .heartbeat(&text(&seats[449]["session_id"]))
+        .await
+        .problem(410, "SESSION_REVOKED");
+}
+
+fn many_hosts(number: usize) -> Value {
+    let hosts: Vec<_> = (0..510).map(|at| format!("{number:04}-{at:0248}")).collect();
+    json!({"rules": [{"effect": "deny", "match": {"hosts": hosts}}]})
+}
+
+#[tokio::test]
+async fn a_customers_token_pays_for_rules_by_their_size_and_equal_rules_store_nothing() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 1})).await;
+    let customer = server.as_customer(&sold).await;
+    for _ in 0..2 {
+        assert_eq!(customer("PUT", "rules", many_hosts(0)).await.expect(200)["version"], 1);
+    }
+    let (saved, _) = until_limited(40, async |number| {
+        customer("PUT", "rules", many_hosts(1 + number)).await
+    })
+    .await;
+    assert!(saved >= 15, "{saved}");
+}
+
+#[tokio::test]
+async fn checks_beyond_the_budget_of_one_activation_get_429_and_others_go_on() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 2, "seat": "activation"})).await;
+    let [busy, calm] = [1, 2].map(Machine::number);
+    let permit = busy.acquire(&server, &sold.key, &[]).await.expect(200);
+    let other = calm.acquire(&server, &sold.key, &[]).await.expect(200);
+    let (checks, why) = until_limited(300, async |_| busy.check(&server, &permit).await).await;
+    assert!(checks >= 120 && why.contains("stays valid"), "{checks}: {why}");
+    calm.check(&server, &other).await.expect(200);
+}
+
+#[tokio::test]
+async fn a_report_that_does_not_fit_is_refused_and_the_others_do_not_need_its_names() {
+    let (full, free) = full_and_free(Options::default()).await;
+    let sold = free.sell(json!({"seats": 1})).await;
+    let started = stream::iter(0..1_200).map(async |at| free.acquire_with_names(&sold.key, at).await.expect(200));
+    started.buffered(32).count().await;
+    let figure = |name: &str| format!("/licenses/{}/analytics/{name}", sold.license);
+    let refused = full.get(&figure("chargeback")).await.problem(400, "INVALID_REQUEST");
+    assert!(text(&refused["detail"]).contains("choose a shorter one"), "{refused}");
+    for name in ["chargeback?by=group", "units", "waiting", "peaks"] {
+        full.get(&figure(name)).await.expect(200);
+    }
+    free.get(&figure("chargeback")).await.expect(200);
+}
+
+#[tokio::test]
+async fn a_full_node_takes_no_more_rules_and_no_activation_by_file() {
+    let (full, free) = full_and_free(Options::default()).await;
+    let sold = free.sell(json!({})).await;
+    let customer = full.as_customer(&sold).await;
+    customer("PUT", "rules", many_hosts(0))
+        .await
+        .problem(503, "MEMORY_FULL");
+    let rules = format!("/licenses/{}/rules", sold.license);
+    Answer::of(free.request("PUT", &rules).json(&many_hosts(0)))
+        .await
+        .expect(200);
+    customer("PUT", "rules", json!({"rules": []})).await.expect(200);
+
+    let plan = json!({"product": "coditect", "code": "home", "name": "Home", "seat": "activation"});
+    free.post("/plans", plan).await.expect(201);
+    let license = free
+        .post("/licenses", json!({"plan": "home", "customer": "crm-1"}))
+        .await
+        .expect(201);
+    let activate = format!("/licenses/{}/activate", text(&license["id"]));
+    let request = Machine::number(1).request_file("return_1");
+    full.post(&activate, request).await.problem(503, "MEMORY_FULL");
+}
+
+#[tokio::test]
+async fn the_key_of_a_revoked_license_lists_no_computers() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seat": "activation"})).await;
+    let revoke = format!("/licenses/{}/revoke", sold.license);
+    server.post(&revoke, json!({"reason": "stolen"})).await.expect(200);
+    let list = server
+        .public("POST", "/activations/list", &json!({"license_key": sold.key}))
+        .await;
+    list.problem(403, "LICENSE_REVOKED");
+}
+
+/// The permit with another activation and a right MAC, as the holder of the lookup key can make it.
+fn forged(lookup: &LookupKey, permit: &Value, activation: &str) -> Value {
+    let permit = text(&permit["permit"]);
+    let [header, claims, signature] = permit.split('.').collect::<Vec<_>>()[..] else {
+        panic!("{permit}")
+    };
+    let mut claims: Value = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(claims).unwrap()).unwrap();
+    claims["act"] = activation.into();
+    let plain = |value: &Value| value.to_string().replace(['"', '[', ']'], "").replace("null", "");
+    let said = ["lic", "act", "seq", "since", "exp", "end", "hw"].map(|name| plain(&claims[name]));
+    claims["mac"] = format!("{:032x}", lookup.permit(said.join("\n").as_bytes())).into();
+    json!({"permit": format!("{header}.{}.{signature}", URL_SAFE_NO_PAD.encode(claims.to_string()))})
+}
+
+#[tokio::test]
+async fn the_lookup_key_alone_renews_an_activation_but_makes_none() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seat": "activation"})).await;
+    let (machine, lookup) = (Machine::number(1), server.keys.secrets.lookup.clone());
+    let permit = machine.acquire(&server, &sold.key, &[]).await.expect(200);
+    // No command has this number yet, so a restore seems to have lost it.
+    let lost = forged(&lookup, &permit, "act_7fffffffffffffff");
+    assert_eq!(
+        machine.check(&server, &lost).await.expect(200)["activation"],
+        permit["activation"]
+    );
+
+    let deactivate = format!("/licenses/{}/deactivate", sold.license);
+    server
+        .post(&deactivate, json!({"activation": permit["activation"]}))
+        .await
+        .expect(204);
+    machine.check(&server, &lost).await.problem(404, "NOT_FOUND");
+    assert_eq!(server.server.node().cluster().ledger(Ledger::activation_count), 0);
+}
+
+#[tokio::test]
+async fn an_address_cannot_fill_the_memory_with_bodies_that_never_end() {
+    let server = TestServer::with(Options {
+        api_limits: ApiLimits {
+            memory_bytes: Some(16 << 20),
+            ..ApiLimits::default()
+        },
+        ..Options::default()
+    })
+    .await;
+    let begin = async |_| {
+        let mut connection = TcpStream::connect(server.server.api_address()).await.unwrap();
+        let head = "POST /api/v1/licenses/acquire HTTP/1.1\r\nhost: usher\r\ncontent-type: application/json\r\n\
+                    content-length: 65000\r\n\r\n{";
+        connection.write_all(head.as_bytes()).await.unwrap();
+        let mut status = [0; 12];
+        let read = tokio::time::timeout(Duration::from_secs(8), connection.read_exact(&mut status)).await;
+        read.map(|_| String::from_utf8_lossy(&status).into_owned())
+            .unwrap_or_default()
+    };
+    let mut answers = stream::iter(0..12).map(begin).buffer_unordered(12);
+    assert_eq!(answers.next().await.unwrap(), "HTTP/1.1 503");
+    server.get("/products").await.expect(200);
+}
+
+#[tokio::test]
+async fn one_address_replaces_no_more_ended_trials_than_it_may_start_even_on_a_full_node() {
+    let (full, free) = full_and_free(Options::default()).await;
+    let terms = json!({"seat": "activation", "trial_seconds": 86_400, "seats": 1});
+    let sold = free.sell(terms).await;
+    let extend = format!("/licenses/{}/extend-trial", sold.license);
+    let start_and_end = async |node: &TestServer, number: usize| {
+        let started = Machine::number(number.try_into().unwrap())
+            .acquire(node, &sold.key, &[])
+            .await;
+        if started.status == 200 {
+            let end = json!({"activation": started.body["activation"], "ends_at": "2020-01-01T00:00:00Z"});
+            assert!(node.post(&extend, end).await.status < 300);
+        }
+        started
+    };
+    start_and_end(&free, 1_000).await.expect(200);
+    full.get("/products").await.expect(200);
+    let (trials, _) = until_limited(210, async |number| start_and_end(&full, number).await).await;
+    assert_eq!(trials, 200);
+}
