@@ -111,7 +111,7 @@ export function Computers({ license, more }: { license: License; more?: ReactNod
 }
 
 function Notes({ license: { seats }, moves }: { license: License; moves: Moves }) {
-  const ghosts = seats.ghosts + moves.endless_ghosts;
+  const ghosts = seats.ended_permits ?? seats.ghosts + moves.endless_ghosts;
   const until = moves.over_seats_until;
   if (seats.in_use === 0 && ghosts === 0) return null;
   return (

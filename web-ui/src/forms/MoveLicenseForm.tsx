@@ -4,6 +4,7 @@ import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
+import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { CustomerSelect } from './CustomerSelect';
 import { useFieldErrors } from './useFieldErrors';
@@ -39,6 +40,12 @@ export function MoveLicenseForm({ license, onClose }: { license: License; onClos
         The key, the seats in use, the named seats and the history go to the new customer, with the names of users and
         computers. Payments and invoices do not move.
       </Text>
+      {license.rules ? (
+        <Callout tone="warn" title="The rules move too">
+          The rules of {license.customer.name} still apply afterwards, and may refuse the new customer. Check them on
+          this page.
+        </Callout>
+      ) : null}
       <Text size="sm">
         Applications keep running. To lock <b>{license.customer.name}</b> out, make a new key afterwards and end the
         sessions.

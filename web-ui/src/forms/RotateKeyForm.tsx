@@ -1,8 +1,10 @@
 import { Radio, Stack } from '@mantine/core';
 import { useForm } from '@mantine/form';
+import { useQuery } from '@tanstack/react-query';
 import { api } from '../api/client';
-import type { License } from '../api/queries';
+import { type License, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
+import { useAccount } from '../auth/login';
 import { useDraft } from '../drafts';
 import { quantity } from '../format/refusal';
 import { countsComputers } from '../format/seats';
@@ -17,6 +19,9 @@ const DATE = 'Choose today or a later date.';
 export function RotateKeyForm(props: { license: License; onClose: () => void; onDone: (key: string) => void }) {
   const { license, onClose } = props;
   const isActivated = countsComputers(license);
+  const isStaff = useAccount()?.customer === undefined;
+  const isSite = useQuery({ ...queries.cluster, enabled: isStaff }).data?.site === true;
+  const cost = isStaff && !isSite ? 'This uses no moves.' : 'Each that may still run offline uses one move.';
   const form = useForm({
     initialValues: { old: 'stops' as 'stops' | 'overlaps' | 'leaked', until: addMonths(today(), 1) },
     validate: { until: (date, { old }) => (old === 'overlaps' && !date ? DATE : null) },
@@ -65,7 +70,7 @@ export function RotateKeyForm(props: { license: License; onClose: () => void; on
             label={isActivated ? 'Has leaked: deactivate all computers too' : 'Has leaked: end live sessions too'}
             description={
               isActivated
-                ? `Stops the key now and deactivates ${quantity(license.seats.in_use, 'computer')}. This uses no moves.`
+                ? `Stops the key now and deactivates ${quantity(license.seats.in_use, 'computer')}. ${cost}`
                 : `Stops the key now and ends ${quantity(license.seats.sessions, 'session')}.`
             }
           />

@@ -180,7 +180,7 @@ function EndSession({ session, asOwn, onClose }: { session: Session; asOwn: bool
   return (
     <ReasonDialog title={`End the session of ${hostName(session)}`} submit="End session" save={save} onClose={onClose}>
       This frees the seat, unless another session of the same user or device shares it. The application shows the reason
-      when it next contacts the server, and may request a new seat.
+      when it next contacts the server, and may request a new seat. Until then it may count as an offline app.
     </ReasonDialog>
   );
 }

@@ -20,7 +20,7 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
         <div>
           <NumberInput
             label="Copies one user or device may run"
-            description="They share one seat. 10,000 is enough for any machine"
+            description="They share one seat"
             min={1}
             thousandSeparator=","
             {...form.getInputProps('sessions_per_holder_max')}
@@ -92,8 +92,8 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
           label="App can start offline"
           description={
             canStartOffline(form.values)
-              ? 'Also after it was closed online, for the time above. Its seat is free for others meanwhile.'
-              : 'Needs a time above. Not with units or a limit of offline apps: the server cannot count such a start.'
+              ? 'Also after it was closed online, for as long as it may run offline. Its seat is free for others meanwhile.'
+              : 'Needs time offline. Not with units or a limit of offline apps: the server cannot count such a start.'
           }
           {...form.getInputProps('offline_start', { type: 'checkbox' })}
           {...(!canStartOffline(form.values) && { checked: false, disabled: true })}

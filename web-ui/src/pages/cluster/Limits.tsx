@@ -13,6 +13,8 @@ const EFFECTS = {
   changes: 'Changes rejected',
   streams: 'Live views rejected',
   reads: 'Figures rejected',
+  memory: 'Share of memory used up',
+  checks: 'Checks of a permit rejected',
 };
 
 const number = (count: number) => count.toLocaleString('en');
