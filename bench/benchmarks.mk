@@ -46,8 +46,15 @@ bench-flood: $(KIT) ## Flood three nodes with one customer's keys: FLOOD_SECONDS
 	$(if $(BINARY),,$(RELEASE))
 	$(PYTHON) bench/flood.py $(or $(BINARY),$(TARGET)/release/usher) --seconds $(FLOOD_SECONDS) $(if $(OUT),--out $(OUT))
 
-flood: build $(KIT) ## Check with a short flood and small budgets that one customer cannot harm another
-	$(PYTEST) bench/test_flood.py
+bench-heaviest: $(KIT) ## Repeat a customer's heaviest calls on a node with 400 MB and a disk of 1 GB; needs root: BINARY=path ONLY=name
+	$(if $(BINARY),,$(RELEASE))
+	cargo run --locked --quiet --release -p licensing --example ledger_speed holds
+	@mkdir -p $(TARGET)/small-disk
+	unshare --mount sh -c 'mount -t tmpfs -o size=1000m usher $(TARGET)/small-disk && TMPDIR=$(TARGET)/small-disk \
+		$(PYTHON) bench/heaviest.py $(or $(BINARY),$(TARGET)/release/usher) $(if $(ONLY),--only $(ONLY))'
+
+flood: build $(KIT) ## Check with short floods and small budgets that one customer cannot harm another
+	$(PYTEST) bench/test_flood.py bench/test_heaviest.py
 
 bench-pools: network-namespace $(KIT) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: BINARY=path OUT=picture.svg
 	$(if $(BINARY),,$(RELEASE))
