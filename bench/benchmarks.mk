@@ -1,48 +1,51 @@
 # The benchmarks; see docs/internals/measuring.md. The Makefile includes this file.
 
+# A release build embeds the console, and cargo would notice a missing Node.js only after it has compiled the dependencies.
+release-tools: c-library-tools web-docs
+
 ##@ Benchmarks
 
-bench-webhooks: network-namespace selling-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe
+bench-webhooks: network-namespace selling-tools release-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe
 	$(RELEASE)
 	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(TARGET)/release/usher
 
-bench: $(VENV)/.installed ## Benchmark a release build: see docs/internals/measuring.md
+bench: $(VENV)/.installed release-tools ## Benchmark a release build: see docs/internals/measuring.md
 	$(RELEASE)
 	bash bench/measure.sh
 
 peers-tools:
 	@$(if $(findstring classic,$(or $(SYSTEMS),classic)),$(NEED) redis-server=redis-server $(if $(shell command -v initdb),,postgresql))
 
-bench-peers: peers-tools $(KIT) ## Compare usher with etcd and a classic server: see bench/peers/README.md
+bench-peers: peers-tools $(KIT) release-tools ## Compare usher with etcd and a classic server: see bench/peers/README.md
 	$(RELEASE)
 	$(PYTHON) bench/peers/run.py
 
 perf-tools: root-user
 	@$(NEED) linux-perf=perf binutils=nm
 
-bench-steps: perf-tools $(KIT) ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root; SPREAD=1
+bench-steps: perf-tools $(KIT) release-tools ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root; SPREAD=1
 	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
 	$(PYTHON) bench/steps.py $(TARGET)/release/usher $(if $(SPREAD),--spread)
 
-bench-many: $(KIT) ## Benchmark a million live sessions: SESSIONS=n BEFORE=path of another build OUT=file (12 minutes)
+bench-many: $(KIT) release-tools ## Benchmark a million live sessions: SESSIONS=n BEFORE=path of another build OUT=file (12 minutes)
 	$(RELEASE)
 	$(PYTHON) bench/many.py $(TARGET)/release/usher $(if $(BEFORE),--before $(BEFORE)) $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))
 
-bench-scale: $(KIT) ## Benchmark lists and usage figures of a large cluster: ROUNDS=n KEEP=dir OUT=file (10 minutes)
+bench-scale: $(KIT) release-tools ## Benchmark lists and usage figures of a large cluster: ROUNDS=n KEEP=dir OUT=file (10 minutes)
 	$(RELEASE)
 	$(PYTHON) bench/scale.py $(TARGET)/release/usher $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(KEEP),--keep $(KEEP)) $(if $(OUT),--out $(OUT))
 
-bench-lists: $(KIT) ## Measure pages of lists with up to a million licenses: BEFORE=path of another build
+bench-lists: $(KIT) release-tools ## Measure pages of lists with up to a million licenses: BEFORE=path of another build
 	$(RELEASE)
 	$(PYTHON) bench/lists.py $(TARGET)/release/usher $(if $(BEFORE),--before $(BEFORE))
 
-bench-sizing: $(KIT) ## Measure what a license, session or activation takes, and fill a node with 400 MB
+bench-sizing: $(KIT) release-tools ## Measure what a license, session or activation takes, and fill a node with 400 MB
 	$(RELEASE)
 	$(PYTHON) bench/sizing.py $(TARGET)/release/usher
 	cargo run --locked --quiet -p storage --example usage_size
 	$(PYTHON) bench/memory_cap.py $(TARGET)/release/usher
 
-bench-flood: $(KIT) ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)
+bench-flood: $(KIT) $(if $(BINARY),,release-tools) ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)
 	$(if $(BINARY),,$(RELEASE))
 	$(PYTHON) bench/flood.py $(or $(BINARY),$(TARGET)/release/usher) --seconds $(FLOOD_SECONDS) $(if $(OUT),--out $(OUT))
 
@@ -56,11 +59,11 @@ bench-heaviest: $(KIT) ## Repeat a customer's heaviest calls on a node with 400 
 flood: build $(KIT) ## Check with short floods and small budgets that one customer cannot harm another
 	$(PYTEST) bench/test_flood.py bench/test_heaviest.py
 
-bench-pools: network-namespace $(KIT) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: BINARY=path OUT=picture.svg
+bench-pools: network-namespace $(KIT) $(if $(BINARY),,release-tools) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: BINARY=path OUT=picture.svg
 	$(if $(BINARY),,$(RELEASE))
 	$(ISOLATED) $(PYTHON) -m tests.pools.jobs $(or $(BINARY),$(TARGET)/release/usher) $(if $(OUT),--picture $(OUT))
 	$(ISOLATED) $(PYTHON) -m tests.pools.speed $(or $(BINARY),$(TARGET)/release/usher)
 
-bench-backup: $(KIT) ## Benchmark a backup and a restore of a million live sessions: SESSIONS=n OUT=file
+bench-backup: $(KIT) release-tools ## Benchmark a backup and a restore of a million live sessions: SESSIONS=n OUT=file
 	$(RELEASE)
 	$(PYTHON) bench/backups.py $(TARGET)/release/usher $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))

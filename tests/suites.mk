@@ -65,7 +65,7 @@ reference: build $(KIT) ## Write docs/openapi.json and the generated parts of do
 verifiers: network-namespace build $(KIT) ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n
 	INPUTS=$(INPUTS) CHANGES=$(CHANGES) SEED=$(SEED) $(PYTEST) -rP tests/verifiers
 
-bench-audit: $(VENV)/.installed ## Measure the verification of an audit export: RECORDS=n
+bench-audit: $(VENV)/.installed release-tools ## Measure the verification of an audit export: RECORDS=n
 	$(RELEASE)
 	PYTHONPATH=packaging/scripts $(PYTHON) -m tests.verifiers.speed $(TARGET)/release/usher $(or $(RECORDS),10000000)
 
