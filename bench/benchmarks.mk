@@ -1,13 +1,17 @@
 # The benchmarks; see docs/internals/measuring.md. The Makefile includes this file.
 
+# Turns the variables that are set into options: $(call options,rounds=ROUNDS out=OUT) gives `--rounds 5` for ROUNDS=5.
+options = $(strip $(foreach pair,$(1),$(call option,$(subst =, ,$(pair)))))
+option = $(if $($(lastword $(1))),--$(firstword $(1)) $($(lastword $(1))))
+
 # A release build embeds the console, and cargo would notice a missing Node.js only after it has compiled the dependencies.
 release-tools: c-library-tools web-docs
 
 ##@ Benchmarks
 
-bench-webhooks: network-namespace selling-tools release-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe
+bench-webhooks: network-namespace selling-tools release-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe: WEBHOOKS=n ROUNDS=n
 	$(RELEASE)
-	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(TARGET)/release/usher
+	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(TARGET)/release/usher $(call options,webhooks=WEBHOOKS rounds=ROUNDS)
 
 bench: $(VENV)/.installed release-tools ## Benchmark a release build: see docs/internals/measuring.md
 	$(RELEASE)
@@ -27,21 +31,21 @@ bench-steps: perf-tools $(KIT) release-tools ## Count the system calls, wake-ups
 	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
 	$(PYTHON) bench/steps.py $(TARGET)/release/usher $(if $(SPREAD),--spread)
 
-bench-many: $(KIT) release-tools ## Benchmark a million live sessions: SESSIONS=n BEFORE=path of another build OUT=file (12 minutes)
+bench-many: $(KIT) release-tools ## Benchmark a million live sessions: SESSIONS=n EXPIRING=n BEAT_SECONDS=n BEFORE=path of another build OUT=file (12 minutes)
 	$(RELEASE)
-	$(PYTHON) bench/many.py $(TARGET)/release/usher $(if $(BEFORE),--before $(BEFORE)) $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))
+	$(PYTHON) bench/many.py $(TARGET)/release/usher $(call options,sessions=SESSIONS ends=EXPIRING seconds=BEAT_SECONDS before=BEFORE out=OUT)
 
-bench-scale: $(KIT) release-tools ## Benchmark lists and usage figures of a large cluster: ROUNDS=n KEEP=dir OUT=file (10 minutes)
+bench-scale: $(KIT) release-tools ## Benchmark lists and usage figures of a large cluster: LICENSES=n SESSIONS=n DAYS=n ROUNDS=n KEEP=dir OUT=file (10 minutes)
 	$(RELEASE)
-	$(PYTHON) bench/scale.py $(TARGET)/release/usher $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(KEEP),--keep $(KEEP)) $(if $(OUT),--out $(OUT))
+	$(PYTHON) bench/scale.py $(TARGET)/release/usher $(call options,licenses=LICENSES sessions=SESSIONS days=DAYS rounds=ROUNDS keep=KEEP out=OUT)
 
-bench-lists: $(KIT) release-tools ## Measure pages of lists with up to a million licenses: BEFORE=path of another build
+bench-lists: $(KIT) release-tools ## Measure pages of lists with up to a million licenses: LICENSES="n n" BEFORE=path of another build
 	$(RELEASE)
-	$(PYTHON) bench/lists.py $(TARGET)/release/usher $(if $(BEFORE),--before $(BEFORE))
+	$(PYTHON) bench/lists.py $(TARGET)/release/usher $(call options,sizes=LICENSES before=BEFORE)
 
-bench-sizing: $(KIT) release-tools ## Measure what a license, session or activation takes, and fill a node with 400 MB
+bench-sizing: $(KIT) release-tools ## Measure what a license, session or activation takes, and fill a node with 400 MB: COUNT=n
 	$(RELEASE)
-	$(PYTHON) bench/sizing.py $(TARGET)/release/usher
+	$(PYTHON) bench/sizing.py $(TARGET)/release/usher $(COUNT)
 	cargo run --locked --quiet -p storage --example usage_size
 	$(PYTHON) bench/memory_cap.py $(TARGET)/release/usher
 
@@ -59,11 +63,11 @@ bench-heaviest: $(KIT) ## Repeat a customer's heaviest calls on a node with 400 
 flood: build $(KIT) ## Check with short floods and small budgets that one customer cannot harm another
 	$(PYTEST) bench/test_flood.py bench/test_heaviest.py
 
-bench-pools: network-namespace $(KIT) $(if $(BINARY),,release-tools) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: BINARY=path OUT=picture.svg
+bench-pools: network-namespace $(KIT) $(if $(BINARY),,release-tools) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: COUNT=jobs ROUNDS=n BINARY=path OUT=picture.svg
 	$(if $(BINARY),,$(RELEASE))
-	$(ISOLATED) $(PYTHON) -m tests.pools.jobs $(or $(BINARY),$(TARGET)/release/usher) $(if $(OUT),--picture $(OUT))
-	$(ISOLATED) $(PYTHON) -m tests.pools.speed $(or $(BINARY),$(TARGET)/release/usher)
+	$(ISOLATED) $(PYTHON) -m tests.pools.jobs $(or $(BINARY),$(TARGET)/release/usher) $(call options,jobs=COUNT picture=OUT)
+	$(ISOLATED) $(PYTHON) -m tests.pools.speed $(or $(BINARY),$(TARGET)/release/usher) $(call options,rounds=ROUNDS)
 
-bench-backup: $(KIT) release-tools ## Benchmark a backup and a restore of a million live sessions: SESSIONS=n OUT=file
+bench-backup: $(KIT) release-tools ## Benchmark a backup and a restore of a million live sessions: LICENSES=n SESSIONS=n DAYS=n OUT=file
 	$(RELEASE)
-	$(PYTHON) bench/backups.py $(TARGET)/release/usher $(if $(SESSIONS),--sessions $(SESSIONS)) $(if $(OUT),--out $(OUT))
+	$(PYTHON) bench/backups.py $(TARGET)/release/usher $(call options,licenses=LICENSES sessions=SESSIONS days=DAYS out=OUT)

@@ -1,6 +1,6 @@
 """Measures many live sessions on three nodes of this machine: memory, restart, loss of a disk, simultaneous expiry.
 
-    .venv/bin/python bench/many.py USHER [--before USHER] [--sessions N] [--ends N] [--out FILE]
+    .venv/bin/python bench/many.py USHER [--before USHER] [--sessions N] [--seconds N] [--ends N] [--out FILE]
 
 Each session sends a heartbeat every 300 s. In the meantime, one follower is killed and restarted, and the other is
 replaced after the loss of its disk, so that it receives a snapshot. Then, on three new nodes, `--ends` sessions expire
@@ -75,13 +75,13 @@ def last_snapshot(node: Member) -> float:
     return sum(float(line.split()[-1]) for line in lines if line.startswith("usher_snapshot_last_timestamp"))
 
 
-def live(nodes: Cluster, sessions: int) -> dict[str, Any]:
+def live(nodes: Cluster, sessions: int, seconds: int) -> dict[str, Any]:
     """`sessions` with heartbeats, while one follower is killed and another loses its disk."""
     key, ops = nodes.facts["bulk_license_key"], ",".join(node["ops"] for node in nodes.facts["nodes"])
     command = [
         nodes.usher,
         *("bench", "live", "--license-key", key, "--sessions", sessions, "--clients", 256, "--spread"),
-        *("--interval", f"{INTERVAL}s", "--duration", f"{BEATING}s", "--ops-url", ops, "-o", "json"),
+        *("--interval", f"{INTERVAL}s", "--duration", f"{seconds}s", "--ops-url", ops, "-o", "json"),
     ]
     print(f"acquiring {sessions} sessions …", file=sys.stderr)
     bench = subprocess.Popen(
@@ -112,6 +112,7 @@ def live(nodes: Cluster, sessions: int) -> dict[str, Any]:
         bench.wait()
     before = told["acquiring"]["processes"]
     calm = [p99 for at, p99 in slots(told["beating"]) if at >= calm_from]
+    expect(bool(calm), "the heartbeats outlast the recovery; if not, raise --seconds")
     return {
         "sessions": told["sessions"],
         "acquired_per_second": told["acquiring"]["rate"],
@@ -187,11 +188,11 @@ def ends(nodes: Cluster, count: int) -> dict[str, Any]:
     }
 
 
-def measure(usher: Path, sessions: int, ending: int) -> dict[str, Any]:
+def measure(usher: Path, sessions: int, seconds: int, ending: int) -> dict[str, Any]:
     figures = {}
     if sessions:
         with cluster_on_disk(usher) as nodes:
-            figures["live"] = live(nodes, sessions)
+            figures["live"] = live(nodes, sessions, seconds)
     if ending:
         with cluster_on_disk(usher) as nodes:
             figures["ends"] = ends(nodes, ending)
@@ -203,12 +204,13 @@ def main() -> None:
     parser.add_argument("usher", type=Path)
     parser.add_argument("--before", type=Path, help="another build, which is measured afterwards")
     parser.add_argument("--sessions", type=int, default=1_000_000)
+    parser.add_argument("--seconds", type=int, default=BEATING, help="the duration of the heartbeats; at least 60")
     parser.add_argument("--ends", type=int, default=100_000)
     parser.add_argument("--out", type=Path)
     arguments = parser.parse_args()
-    figures = measure(arguments.usher, arguments.sessions, arguments.ends)
+    figures = measure(arguments.usher, arguments.sessions, arguments.seconds, arguments.ends)
     if arguments.before:
-        figures["before"] = measure(arguments.before, arguments.sessions, arguments.ends)
+        figures["before"] = measure(arguments.before, arguments.sessions, arguments.seconds, arguments.ends)
     text = json.dumps(figures, indent=2)
     print(text)
     if arguments.out:
