@@ -124,7 +124,10 @@ def main() -> None:
     print(text)
     if arguments.out:
         arguments.out.write_text(text + "\n")
-    sys.exit(figures["ratio"] > RATIO_MAX or bool(figures["errors"]))
+    if figures["errors"]:
+        sys.exit(f"calls failed: {', '.join(sorted(set(figures['errors'])))}")
+    if figures["ratio"] > RATIO_MAX:
+        sys.exit(f"the p99 of an acquire rose to {figures['ratio']:.2f} x calm; the limit is {RATIO_MAX}")
 
 
 if __name__ == "__main__":
