@@ -37,6 +37,7 @@ impl Run {
         if self.stop_after.is_some() && self.on_lost != OnLost::Stop {
             return Err(Failure::Usage("--stop-after needs --on-lost stop".to_owned()));
         }
+        notice::show_warnings();
         let options = self.options()?;
         // From here on, a signal does not end this process immediately: the seat must be released first.
         let mut supervisor = Supervisor::new(self.wait_children, self.on_lost == OnLost::Stop)

@@ -1,7 +1,10 @@
 //! What the user reads on standard error.
 
+use std::collections::BTreeSet;
 use std::io::Write;
+use std::sync::Mutex;
 
+use log::{Level, LevelFilter, Log, Metadata, Record};
 use trust::{Expectations, RootSet, UnixSeconds};
 
 /// Writes a line to standard error. Texts of the server cannot control the terminal.
@@ -9,6 +12,34 @@ pub fn remark(text: &str) {
     let is_harmful =
         |character: char| character != '\n' && (character.is_control() || pasted::changes_layout(character));
     let _ = writeln!(std::io::stderr().lock(), "{}", text.replace(is_harmful, "\u{fffd}"));
+}
+
+/// Writes the client's warnings to standard error from now on, unless the program has its own logger.
+pub(crate) fn show_warnings() {
+    static WARNINGS: Warnings = Warnings(Mutex::new(BTreeSet::new()));
+    if log::set_logger(&WARNINGS).is_ok() {
+        log::set_max_level(LevelFilter::Warn);
+    }
+}
+
+/// The warnings that were shown. Each is shown once, and those of other libraries are left out.
+struct Warnings(Mutex<BTreeSet<String>>);
+
+impl Log for Warnings {
+    fn enabled(&self, metadata: &Metadata<'_>) -> bool {
+        metadata.level() <= Level::Warn && metadata.target().starts_with("usher_client")
+    }
+
+    fn log(&self, record: &Record<'_>) {
+        if self.enabled(record.metadata()) {
+            let line = format!("warning: {}.", record.args().to_string().trim_end_matches('.'));
+            if self.0.lock().is_ok_and(|mut shown| shown.insert(line.clone())) {
+                remark(&line);
+            }
+        }
+    }
+
+    fn flush(&self) {}
 }
 
 /// Scripts from before `--root` keep running, also if the `USHER_ROOT` of another application is set.

@@ -1,5 +1,6 @@
-"""`usher-run` with permits, units and the queue. `make sdk-rust` sets USHER_RUN; tests/cli/run.rs has the other tests."""
+"""`usher-run` with a fake server. `make sdk-rust` sets USHER_RUN; tests/cli/run.rs has the other tests."""
 
+import base64
 import os
 import signal
 import subprocess
@@ -16,10 +17,10 @@ def server():
         yield fake
 
 
-def run(server, *arguments, verified=True, code=0):
+def run(server, *arguments, verified=True, code=0, **variables):
     root = ["--root", server.environment["USHER_ROOT"]] if verified else []
     command = [os.environ["USHER_RUN"], "--timeout", "1s", *root, *arguments, *SHOW]
-    env = {"PATH": os.environ["PATH"], **server.environment}
+    env = {"PATH": os.environ["PATH"], **server.environment, **variables}
     ended = subprocess.run(command, env=env, capture_output=True, text=True, timeout=120, check=False)
     assert ended.returncode == code, ended.stderr
     return ended
@@ -102,3 +103,23 @@ def test_sigterm_gives_the_ticket_up(cores):
         waiting.terminate()
         assert (waiting.communicate(timeout=120)[0], waiting.returncode) == ("", 128 + signal.SIGTERM)
         assert cores.waiting == 0
+
+
+@pytest.mark.parametrize("verified", [True, False])
+def test_it_warns_of_an_expired_token_in_a_variable(verified):
+    claims = base64.urlsafe_b64encode(b'{"exp":1700000000}').decode()
+    with FakeUsher() as server:
+        server.refuse("TOKEN_INVALID", "acquire", times=1)
+        told = run(server, verified=verified, USHER_JWT_TOKEN=f"e30.{claims}.c2ln").stderr.splitlines()
+    assert [line for line in told if "--root" not in line] == [
+        "warning: The token in USHER_JWT_TOKEN expired at 2023-11-14 22:13 UTC."
+        " Trying the stored login, and then no token."
+    ]
+
+
+def test_a_warning_is_shown_once(cores):
+    run(cores, "--use", "cores=1")
+    (lock,) = cores.state_dir.glob("*.lock")
+    lock.with_suffix(".json").write_text("damaged")
+    (told,) = run(cores, "--use", "cores=1").stderr.splitlines()
+    assert told.startswith(f"warning: The state file {lock.with_suffix('.json')} is not used")
