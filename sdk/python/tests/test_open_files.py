@@ -12,7 +12,7 @@ import pytest
 
 from tests.conftest import beat, calls, eventually
 from tests.test_offline import QUICK, state_file
-from usher_client import ConnectionFailed
+from usher_client import ConnectionFailed, LicenseRevoked
 from usher_client._clock import SystemClock
 from usher_client._files import erase, replace_private
 from usher_client.testing import FakeUsher, ManualClock
@@ -52,6 +52,28 @@ def test_the_release_is_not_sent_while_the_token_stays(server: FakeUsher, caplog
         seat.release(timeout=30)
     assert calls(server) == ["acquire"]
     assert "cannot be deleted" in caplog.text
+
+
+def test_a_token_that_a_refusal_cannot_delete_stays_with_a_warning(
+    server: FakeUsher, caplog: pytest.LogCaptureFixture
+) -> None:
+    server.plan.offline_start = True
+    server.seat().acquire().release()
+    (kept,), open_file = server.state_dir.glob("*.kept"), os.open
+
+    def open_for_reading(path: str, flags: int, *more: Any) -> int:
+        return refuse() if flags & (os.O_WRONLY | os.O_RDWR) else open_file(path, flags, *more)
+
+    server.refuse("LICENSE_REVOKED", "acquire")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Path, "unlink", refuse)
+        patch.setattr(Path, "touch", refuse)
+        patch.setattr(os, "open", open_for_reading)
+        with pytest.raises(LicenseRevoked):
+            server.seat().acquire()
+        assert caplog.text.count("cannot be deleted") == caplog.text.count(f"{kept} cannot be deleted") == 1
+        with server.cut_off(), server.seat(**QUICK) as seat:
+            assert seat.state.entitled
 
 
 @needs_windows

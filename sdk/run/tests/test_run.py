@@ -9,6 +9,8 @@ import pytest
 from usher_client.testing import FakeUsher, eventually
 
 SHOW = ["--", "sh", "-c", "echo ${USHER_FINGERPRINT:-unset}"]
+# Root writes to read-only files, unless it gives up that capability.
+OBEYING_PERMISSIONS = ["setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override"] * (os.geteuid() == 0)
 
 
 @pytest.fixture
@@ -17,9 +19,9 @@ def server():
         yield fake
 
 
-def run(server, *arguments, verified=True, code=0, **variables):
+def run(server, *arguments, verified=True, code=0, wrapper=(), **variables):
     root = ["--root", server.environment["USHER_ROOT"]] if verified else []
-    command = [os.environ["USHER_RUN"], "--timeout", "1s", *root, *arguments, *SHOW]
+    command = [*wrapper, os.environ["USHER_RUN"], "--timeout", "1s", *root, *arguments, *SHOW]
     env = {"PATH": os.environ["PATH"], **server.environment, **variables}
     ended = subprocess.run(command, env=env, capture_output=True, text=True, timeout=120, check=False)
     assert ended.returncode == code, ended.stderr
@@ -123,3 +125,33 @@ def test_a_warning_is_shown_once(cores):
     lock.with_suffix(".json").write_text("damaged")
     (told,) = run(cores, "--use", "cores=1").stderr.splitlines()
     assert told.startswith(f"warning: The state file {lock.with_suffix('.json')} is not used")
+
+
+@pytest.fixture
+def closed_online():
+    """A server that refuses a machine with a kept token."""
+    with FakeUsher(offline_start=True) as fake:
+        run(fake)
+        fake.refuse("LICENSE_REVOKED", "acquire")
+        yield fake
+
+
+def test_a_token_that_a_refusal_cannot_delete_stays_with_a_warning(closed_online):
+    folder = closed_online.state_dir
+    (kept,) = folder.glob("*.kept")
+    for path in (*folder.iterdir(), folder):
+        path.chmod(0o500)
+    told = run(closed_online, code=1, wrapper=OBEYING_PERMISSIONS).stderr
+    assert told.count("cannot be deleted") == told.count(f"warning: The state file {kept} cannot be deleted") == 1
+    with closed_online.cut_off():
+        run(closed_online, wrapper=OBEYING_PERMISSIONS)
+
+
+def test_a_refusal_without_a_root_leaves_the_kept_token(closed_online):
+    assert "LICENSE_REVOKED" in run(closed_online, verified=False, code=1).stderr
+    with closed_online.cut_off():
+        run(closed_online, verified=False, code=1)
+        run(closed_online)
+    run(closed_online, code=1)
+    with closed_online.cut_off():
+        assert "refused a seat" in run(closed_online, code=1).stderr

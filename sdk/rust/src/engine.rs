@@ -147,6 +147,9 @@ impl Shared {
     /// Deletes the token. Returns `false` if it is still there.
     pub(crate) fn forget(&self, why: Deleted) -> bool {
         let mut file = self.file();
+        if why == Deleted::Refused {
+            file.store.forget_without_lock();
+        }
         let why = file.last.as_ref().map(|_| why);
         file.store.forget(why)
     }

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 
@@ -153,6 +154,43 @@ def test_the_refusal_of_a_second_program_counts_unless_the_first_has_the_seat(
     machine.crash()
     with server.cut_off():
         machine.run_offline(second).acquire()
+
+
+def obeying_permissions(sdk: Sdk) -> Sdk:
+    """Root writes to read-only files, unless it gives up that capability."""
+    limited = "setpriv --bounding-set=-dac_override --inh-caps=-dac_override " if os.geteuid() == 0 else ""
+    return Sdk(sdk.name, limited + sdk.command)
+
+
+@pytest.mark.parametrize(
+    ("before", "code"),
+    [("closed", "SEAT_LIMIT_REACHED"), ("running", "LICENSE_REVOKED"), ("crashed without it", "LICENSE_REVOKED")],
+)
+def test_a_refusal_empties_the_token_in_a_read_only_folder(
+    sdk: Sdk, machine: Machine, server: FakeUsher, before: str, code: str
+) -> None:
+    sdk, folder = obeying_permissions(sdk), machine.folder / "state"
+    server.plan.offline_start = before != "crashed without it"
+    program = machine.run(sdk).acquire()
+    if before == "closed":
+        program.release()
+    if before != "running":
+        machine.crash()
+        next(folder.glob("*.lock")).chmod(0o400)
+    folder.chmod(0o500)
+    server.refuse(code, "acquire")
+    assert machine.run(sdk).refusal() == code
+    with server.cut_off():
+        assert machine.run_offline(sdk).refusal() == "CONNECTION_FAILED"
+
+
+def test_the_refusal_of_another_key_leaves_it(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    program = machine.run_offline(sdk, product="coditect", keep_key="true").acquire()
+    program.release()
+    assert program.set(license_key=server.license_key + "0").refusal() == "LICENSE_NOT_FOUND"
+    with server.cut_off():
+        assert program.refusal() == "CONNECTION_FAILED"
+        assert program.set(license_key="").acquire().state() == "degraded"
 
 
 def test_a_program_that_has_lost_its_seat_lets_another_keep_a_token(

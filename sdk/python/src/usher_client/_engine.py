@@ -149,6 +149,8 @@ class Engine:
         return self._ended
 
     def _forget(self, why: Deleted) -> bool:
+        if why is Deleted.REFUSED:
+            self._store.forget_without_lock()
         return self._store.forget(None if self._last_saved is None else why)
 
     @property

@@ -220,24 +220,29 @@ class Store:
                 return self._is_forgotten
             return True
 
-    def discard(self, *, is_for_all: bool) -> None:
-        """End the offline start after a refusal. A process that does not own the file can only mark it as refused."""
+    def forget_without_lock(self) -> None:
+        """After a refusal: delete the stored token if the lock cannot be opened, as in a read-only directory."""
         with self._guard:
-            if self._path is None or self._closed:
+            if self._path is not None and self._lock is None and not self.is_shared and not self._closed:
+                self._erase(self._path, None)
+
+    def discard(self, *, is_for_all: bool) -> None:
+        """End the offline start after a refusal. The token of another owner is only marked, if that is possible."""
+        with self._guard:
+            if self._path is None or self._closed or (self.is_shared and not is_for_all):
                 return
-            if self._lock is not None:
+            with contextlib.suppress(OSError):
+                _mark_deleted(self._path, Deleted.REFUSED)
+            if not self.is_shared or not self._is_marked(Deleted.REFUSED):
                 self._erase(kept_path(self._path), None)
                 self._erase(self._path, None)
-            if self._lock is not None or is_for_all:
-                with self._quietly():
-                    _mark_deleted(self._path, Deleted.REFUSED)
 
     def _erase(self, path: Path, why: Optional[Deleted]) -> bool:
         try:
             erase(path)
         except OSError as error:
             if os.path.isfile(path):  # noqa: PTH113 - never raises
-                self._warn("cannot be deleted (%s): its token stays", error)
+                self._warn(path, "cannot be deleted (%s): its token stays", error)
                 return False
         else:
             if why is not None:
@@ -272,13 +277,13 @@ class Store:
         try:
             yield
         except (OSError, ValueError) as error:
-            self._warn("cannot be written (%s): a restart without a network may not work", error)
+            self._warn(self._path, "cannot be written (%s): a restart without a network may not work", error)
 
-    def _warn(self, what: str, error: BaseException) -> None:
+    def _warn(self, path: Optional[Path], what: str, error: BaseException) -> None:
         text = f"The state file %s {what}. {_advice(error)}"
         if text not in self._warned:
             self._warned.add(text)
-            log.warning(text, self._path, error)
+            log.warning(text, path, error)
 
 
 def kept_path(state_file: Path) -> Path:

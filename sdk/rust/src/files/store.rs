@@ -133,6 +133,7 @@ pub(crate) struct Record {
 
 /// This process's claim on the file. The system ends it with the process.
 enum Lock {
+    /// The lock's file was not opened yet, or cannot be opened.
     Untried,
     /// Another process owns the file.
     Taken,
@@ -190,6 +191,8 @@ pub(crate) struct Store {
     /// The last token that was loaded or saved. Any other is a new grant.
     token: RefCell<String>,
     has_warned: bool,
+    /// Whether a token that cannot be deleted was reported.
+    has_warned_of_token: bool,
 }
 
 impl Store {
@@ -202,6 +205,7 @@ impl Store {
             is_forgotten: false,
             token: RefCell::default(),
             has_warned: false,
+            has_warned_of_token: false,
         }
     }
 
@@ -328,26 +332,44 @@ impl Store {
         let Some(path) = self.path().filter(|_| self.may_write()) else {
             return true;
         };
-        let erased = private::erase(&path);
-        match &erased {
-            Ok(true) if why.is_some() => mark_deleted(&path, why),
-            Ok(_) => {}
-            Err(error) => log::warn!("The state file {} cannot be deleted: {error}", path.display()),
-        }
-        erased.is_ok()
+        self.erase(&path, why)
     }
 
-    /// Ends the offline start after a refusal. A process that does not own the file can only mark it as refused.
-    pub(crate) fn discard(&self, is_for_all: bool) {
-        let Some(path) = self.path().filter(|_| !matches!(self.lock, Lock::Closed)) else {
+    /// After a refusal: deletes the stored token if the lock cannot be opened, as in a read-only directory.
+    pub(crate) fn forget_without_lock(&mut self) {
+        if let (Lock::Untried, Some(path)) = (&self.lock, self.path()) {
+            self.erase(&path, None);
+        }
+    }
+
+    /// Ends the offline start after a refusal. The token of another owner is only marked, if that is possible.
+    pub(crate) fn discard(&mut self, is_for_all: bool) {
+        let is_concerned = !matches!(self.lock, Lock::Closed) && (is_for_all || !self.is_shared());
+        let Some(path) = self.path().filter(|_| is_concerned) else {
             return;
         };
-        if self.may_write() {
-            let _ = (private::erase(&path.with_extension(KEPT)), private::erase(&path));
+        mark_deleted(&path, Some(Deleted::Refused));
+        if !self.is_shared() || !path.with_extension(REFUSED).exists() {
+            self.erase(&path.with_extension(KEPT), None);
+            self.erase(&path, None);
         }
-        if self.may_write() || is_for_all {
-            mark_deleted(&path, Some(Deleted::Refused));
+    }
+
+    /// Returns `false` if the token is still there.
+    fn erase(&mut self, path: &Path, why: Option<Deleted>) -> bool {
+        match private::erase(path) {
+            Ok(true) if why.is_some() => mark_deleted(path, why),
+            // A read-only file system also refuses to delete a file that does not exist.
+            Err(error) if path.is_file() => {
+                if !std::mem::replace(&mut self.has_warned_of_token, true) {
+                    let path = path.display();
+                    log::warn!("The state file {path} cannot be deleted ({error}): its token stays");
+                }
+                return false;
+            }
+            _ => {}
         }
+        true
     }
 
     /// Why the last token was deleted, if that is known.
@@ -387,7 +409,7 @@ impl Store {
     fn warn(&mut self, path: &Path, error: &io::Error) {
         if !std::mem::replace(&mut self.has_warned, true) {
             log::warn!(
-                "The state file {} cannot be written ({error}): a restart without a network will not work",
+                "The state file {} cannot be written ({error}): a restart without a network may not work",
                 path.display()
             );
         }
