@@ -156,6 +156,33 @@ def test_the_refusal_of_a_second_program_counts_unless_the_first_has_the_seat(
         machine.run_offline(second).acquire()
 
 
+def test_a_first_program_in_its_grace_does_not_undo_the_limit_of_a_second(
+    first: Sdk, second: Sdk, machine: Machine, server: FakeUsher, closed: str
+) -> None:
+    machine.run(first).acquire().release()
+    machine.reboot(HOUR)
+    assert machine.run_offline(first, url=f"http://{closed}").acquire().state() == "grace"
+    server.refuse("SEAT_LIMIT_REACHED", "acquire")
+    assert machine.run(second).refusal() == "SEAT_LIMIT_REACHED"
+    (lock,) = machine.folder.glob("state/*.lock")
+    before = lock.with_suffix(".json").read_bytes()
+    machine.tick_until(lambda: lock.with_suffix(".json").read_bytes() != before, "the next save", step=20)
+    machine.crash()
+    with server.cut_off():
+        assert "refused a seat" in machine.run_offline(second).error("acquire")["message"]
+
+
+def test_the_program_that_closes_last_keeps_its_token(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    server.plan.offline_start = False
+    owner = machine.run(sdk).acquire()
+    server.plan.offline_start = True
+    last = machine.run(sdk).acquire()
+    owner.release()
+    last.release()
+    with server.cut_off():
+        machine.run_offline(sdk).acquire()
+
+
 def obeying_permissions(sdk: Sdk) -> Sdk:
     """Root writes to read-only files, unless it gives up that capability."""
     limited = "setpriv --bounding-set=-dac_override --inh-caps=-dac_override " if os.geteuid() == 0 else ""
