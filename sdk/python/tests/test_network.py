@@ -46,7 +46,7 @@ def test_an_unreachable_server_is_skipped(clock: ManualClock) -> None:
 def test_a_server_that_does_not_answer_is_skipped_quickly(
     clock: ManualClock, monkeypatch: pytest.MonkeyPatch, timeouts: List[float]
 ) -> None:
-    monkeypatch.setattr("usher_client._protocol.PASS_OVER_SECONDS", 0.3)
+    monkeypatch.setattr("usher_client._protocol.steps.PASS_OVER_SECONDS", 0.3)
     with FakeUsher(clock=clock) as server, socket.create_server(("127.0.0.1", 0)) as frozen:
         # The machine accepts connections, but the server does not answer.
         url = [f"http://127.0.0.1:{frozen.getsockname()[1]}", server.url]

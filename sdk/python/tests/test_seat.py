@@ -514,7 +514,7 @@ def test_an_unverified_seat_is_released_and_free_for_others(clock: ManualClock) 
 def test_releasing_an_unverified_seat_is_tried_briefly(
     server: FakeUsher, monkeypatch: pytest.MonkeyPatch, timeouts: List[float]
 ) -> None:
-    monkeypatch.setattr("usher_client._protocol.GIVE_BACK_SECONDS", 0.2)
+    monkeypatch.setattr("usher_client._protocol.steps.GIVE_BACK_SECONDS", 0.2)
     server.refuse("NO_LEADER", "release")
     with pytest.raises(usher_client.SignatureInvalid):
         server.seat(product="other").acquire()

@@ -25,7 +25,7 @@ BUGS = {
         test_offline.test_a_clock_that_is_set_back_gains_nothing,
     ),
     "each attempt has a new id": (
-        "_protocol.py",
+        "_protocol/steps.py",
         "request_id=self._request_id",
         "request_id=self._new_id()",
         test_network.test_lost_answers_take_one_seat,

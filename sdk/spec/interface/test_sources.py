@@ -106,7 +106,7 @@ def test_a_client_reads_each_variable(file: str) -> None:
 
 
 def test_python_raises_each_code() -> None:
-    place = Place(f"{PYTHON}/*.py", "codes", rf'\b(?:default_code(?:: \S+)? = |code=)"{CODE}"')
+    place = Place(f"{PYTHON}/**/*.py", "codes", rf'\b(?:default_code(?:: \S+)? = |code=)"{CODE}"')
     place.check([*client_codes("python"), *CLASS_CODES["python"]], REFUSED)
 
 

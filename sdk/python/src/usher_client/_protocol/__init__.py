@@ -1,0 +1,162 @@
+"""The life of a seat as a state machine: it takes events and returns actions. It has no clock, socket or thread.
+
+`_engine` runs it: that module reads the clocks, makes the calls and reports the answers. Every event comes with the
+clocks' readings at that moment. Read `start`, `answered`, `woke` and `release` first. With a borrowed seat it makes no
+calls until shortly before the loan ends. An acquire that waits in the queue stays in the phase STARTING.
+
+This module has the events. They build on `answers`, `queueing`, `steps` and `rounds`; each uses only the later ones.
+
+Each of these invariants has a property test of its name:
+
+- TokenTimeNeverGrows: a token's time counts from when its request was first sent, by the faster clock.
+- GraceIsBounded: whatever the clocks do, an offline client is entitled for at most its grace and one minute.
+- ForgetBeforeRelease: unless the token is lenient and has no units, it is deleted before the server receives the
+  release.
+- RefusalEndsOfflineStart: after a refused acquire, no token for an offline start is stored until the next grant.
+- ActiveUntilTried: an ACTIVE application learns of a worse state only after every server was tried.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import List, Optional
+
+from .._clock import Reading
+from .._errors import LimitReached, RequestTooLate, SeatLost, is_known
+from .._messages import (
+    Action,
+    Call,
+    CheckLoan,
+    Denied,
+    Done,
+    Ending,
+    Forget,
+    Granted,
+    HeldLoan,
+    Kept,
+    Kind,
+    Missed,
+    Outcome,
+    Queued,
+    Started,
+)
+from .._state import Phase, Standing, State
+from .answers import FINAL, Answers
+from .steps import PASS_OVER_SECONDS, SAVE_SECONDS, UNSAVED_SECONDS, Pace
+
+__all__ = ["PASS_OVER_SECONDS", "SAVE_SECONDS", "UNSAVED_SECONDS", "Pace", "Protocol"]
+
+# This long before a loan ends, the client asks for an ordinary seat, so that a connected application keeps running.
+HANDOVER_SECONDS = 30.0
+
+
+class Protocol(Answers):
+    """One seat's state machine. Only `standing` may be used from other threads."""
+
+    def start(self, now: Reading, kept: Kept) -> List[Action]:
+        """The application requests a seat."""
+        self.standing = Standing(Phase.STARTING)
+        self._kept, self._is_discarded = kept, False
+        self._session = None
+        self._rounds.restart()
+        self._give_up = now.boot + self._pace.acquire_timeout
+        self._begun, self._waiting = now.boot, None
+        self._use_new_request_id()
+        has_loan = kept.loan is not None and kept.loan.seconds_left(now) > 0
+        return [*self._settle(now), self._count(kept.loan, now) if kept.loan and has_loan else self._send(now)]
+
+    def loan_checked(self, loan: HeldLoan, now: Reading, latest: Optional[HeldLoan], *, is_held: bool) -> List[Action]:
+        """The files were read, in which other processes extend and return loans. `latest` ends last."""
+        if latest is not None and latest.code != loan.code and latest.seconds_left(now) > 0:
+            is_later = latest.allowance.claims.exp > loan.allowance.claims.exp
+            if is_later or not is_held:
+                # The time that was counted stays used.
+                mark = loan.mark if loan.mark.reached_by(now) > latest.mark.reached_by(now) else latest.mark
+                return [self._count(replace(latest, mark=mark), now)]
+        starting = self.standing.phase is Phase.STARTING
+        if is_held and (starting or loan.seconds_left(now) > HANDOVER_SECONDS):
+            self._loan, self._kept = loan, Kept()
+            self.standing = Standing(Phase.HOLDING, loan.allowance, loan.mark)
+            return [*([Started()] if starting else []), *self._settle(now)]
+        self._loan = None
+        if starting:
+            self._kept = replace(self._kept, loan=None)
+        elif loan.seconds_left(now) > HANDOVER_SECONDS:
+            return self._over(now, SeatLost("The borrowed seat was returned.", code="LOAN_RETURNED"))
+        return [self._send(now)]
+
+    def answered(self, call: Call, sent: Reading, now: Reading, outcome: Outcome) -> List[Action]:
+        """A call has ended; `sent` is the clocks' reading from just before it."""
+        self._rounds.answered()
+        if isinstance(outcome, Missed):
+            return self._missed(call, sent, now, outcome)
+        if self.standing.phase is Phase.RELEASING or isinstance(outcome, Done):
+            is_ended = isinstance(outcome, Denied) and isinstance(outcome.error, FINAL)
+            return self._leave(is_answered=True, is_ended=is_ended) + self._idle(Ending.CONFIRMED)
+        if isinstance(outcome, Granted):
+            return self._granted(call, sent, now, outcome)
+        if isinstance(outcome, Queued):
+            return self._discard(now, is_limit=True) + self._queued(call, sent, now, outcome)
+        error = outcome.error
+        is_refusal = call.kind is Kind.ACQUIRE and is_known(error) and not isinstance(error, RequestTooLate)
+        discard = self._discard(now, is_limit=isinstance(error, LimitReached)) if is_refusal else []
+        return discard + self._denied(call, sent, now, error)
+
+    def woke(self, now: Reading) -> List[Action]:
+        """Time has passed."""
+        if self._loan is not None:
+            return [self._count(self._loan, now)] if self._loan_due_in(now) <= 0 else []
+        self._advance(now)
+        if self._due is not None and (now.boot >= self._due or self._ended_early(now)):
+            return [self._send(now)] if self._waiting is None else self._wait_on(self._waiting, now, 0.0)
+        actions: List[Action] = []
+        # An ACTIVE seat changes only after a failed round: after suspend, the servers are asked first.
+        if self.standing.phase is Phase.HOLDING and self._announced is not State.ACTIVE:
+            actions += self._settle(now)
+        if self._announced is State.GRACE and now.boot - self._saved >= SAVE_SECONDS:
+            actions += self._save(now)
+        return actions
+
+    def _ended_early(self, now: Reading) -> bool:
+        """Return whether the token ended before its heartbeat was due, because the wall clock was set forward."""
+        seat = self.standing
+        answered = seat.phase is Phase.HOLDING and not seat.failing and seat.refusal is None
+        return answered and seat.life_left(now) <= 0
+
+    def release(self, now: Reading, budget: float) -> List[Action]:
+        """The application releases the seat and waits up to `budget` seconds."""
+        phase, self._loan = self.standing.phase, None
+        session = self._session or (self._kept.leftover if phase is Phase.HOLDING else None)
+        if self._waiting is not None:
+            session, self._waiting = self._waiting.ticket, None
+        self._leaving = self.standing if self.standing.outlasts_release else None
+        self.standing = Standing(Phase.RELEASING, error=self.standing.error)
+        forget: List[Action] = [Forget()] if self._leaving is None else []
+        # While starting, the file's token belongs to an earlier run. Cancelling the acquire does not release it.
+        actions = [] if phase is Phase.STARTING else forget + self._settle(now)
+        if phase is Phase.OVER or session is None:
+            return actions + self._leave(is_answered=False) + self._idle(Ending.CONFIRMED)
+        self._session = session
+        self._rounds.leave_untried_leader()
+        self._give_up = now.boot + budget
+        self._rounds.restart()
+        self._maybe_sent = False
+        return [*actions, self._send(now)]
+
+    def wake_in(self, now: Reading) -> Optional[float]:
+        """Return after how many seconds `woke` has something to do; None if never."""
+        if self._loan is not None:
+            return max(self._loan_due_in(now), 0.0)
+        waits = [] if self._due is None else [self._due - now.boot]
+        if self.standing.phase is Phase.HOLDING:
+            waits += [left for left in (self.standing.life_left(now), self.standing.grace_left(now)) if left > 0]
+            if self._announced is State.GRACE:
+                waits.append(self._saved + SAVE_SECONDS - now.boot)
+        return max(min(waits), 0.0) if waits else None
+
+    def _count(self, loan: HeldLoan, now: Reading) -> CheckLoan:
+        self._saved = now.boot
+        return CheckLoan(replace(loan, mark=loan.mark.advanced(now).covering(UNSAVED_SECONDS)))
+
+    def _loan_due_in(self, now: Reading) -> float:
+        return min(self._saved + SAVE_SECONDS - now.boot, self.standing.life_left(now) - HANDOVER_SECONDS)

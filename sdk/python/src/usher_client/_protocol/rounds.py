@@ -1,0 +1,90 @@
+"""Which server to call. A round asks each once, starting with the one that answered last or the leader it named."""
+
+from __future__ import annotations
+
+from typing import Dict, List, Optional, Set
+
+# After a call to a server failed, it is not followed as the leader for this many grants: a firewall may be in the way.
+AVOID_GRANTS = 20
+
+
+class Rounds:
+    """The servers of one seat, by their index. Times are on the boot clock."""
+
+    def __init__(self, urls: int) -> None:
+        """`urls` is the number of servers."""
+        self.url = 0
+        """The server of the next call."""
+        self.failed = 0
+        """How many rounds have failed in a row."""
+        self._urls = urls
+        self._leader: Optional[int] = None
+        # While the first heartbeat to the leader is unanswered: the server that named it.
+        self._named_by: Optional[int] = None
+        self._avoided: Dict[int, int] = {}
+        self._tried: Set[int] = set()
+        # Until when each server has asked not to be called.
+        self._patience: Dict[int, float] = {}
+
+    def restart(self) -> None:
+        """Start over. The first round asks every server, also those that asked to wait."""
+        self.reached()
+        self._patience.clear()
+
+    def reached(self) -> None:
+        """A server has answered, so the round has not failed."""
+        self._tried.clear()
+        self.failed = 0
+
+    def answered(self) -> None:
+        """A call has ended."""
+        self._named_by = None
+
+    def granted(self, leader: Optional[int]) -> None:
+        """A server has granted the seat, and may have named the leader."""
+        self.restart()
+        self._leader = None if leader in self._avoided else leader
+        self._avoided = {url: grants - 1 for url, grants in self._avoided.items() if grants > 1}
+
+    def missed(self, url: int, wait_until: Optional[float]) -> None:
+        """A call to this server was missed. The server may have asked to wait."""
+        self._tried.add(url)
+        self._avoided[url] = AVOID_GRANTS
+        if wait_until is not None:
+            self._patience[url] = wait_until
+
+    def choose(self, *, may_try_leader: bool) -> int:
+        """Return the server of a call. Only a heartbeat tries the leader: the application waits for the other calls."""
+        if self._leader is not None and may_try_leader:
+            self.url, self._named_by = self._leader, self.url
+        self._leader = None
+        return self.url
+
+    def leave_untried_leader(self) -> None:
+        """Go back to the server that has answered, if the leader has not yet."""
+        if self._named_by is not None:
+            self.url, self._named_by = self._named_by, None
+
+    def askable(self, boot: float) -> List[int]:
+        """Return the servers that this round has not tried yet and that may be asked at `boot`, in order."""
+        order = [(self.url + step) % self._urls for step in range(1, self._urls + 1)]
+        return [url for url in order if url not in self._tried and self._patience.get(url, boot) <= boot]
+
+    def move_on(self, boot: float) -> bool:
+        """Go to the next server of this round; return False if there is none."""
+        following = self.askable(boot)
+        if following:
+            self.url = following[0]
+        return bool(following)
+
+    def end(self) -> None:
+        """End a failed round."""
+        self.failed += 1
+        self._tried.clear()
+
+    def plan(self, boot: float, wait: float) -> float:
+        """Plan the next round, at least `wait` seconds after `boot`. Return the seconds until it begins."""
+        soonest = min(self._patience.get(url, boot) for url in range(self._urls))
+        begins = max(boot + wait, soonest)
+        self.url = self.askable(begins)[0]
+        return begins - boot
