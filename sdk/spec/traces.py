@@ -14,17 +14,11 @@ from usher_client import _messages as messages
 from usher_client._allowance import BORROWED, Allowance
 from usher_client._claims import SessionClaims
 from usher_client._clock import Reading
-from usher_client._errors import (
-    _BY_CODE,
-    ConfigurationError,
-    ConnectionFailed,
-    SignatureInvalid,
-    UsherError,
-    from_problem,
-)
+from usher_client._errors import ConfigurationError, ConnectionFailed, SignatureInvalid, UsherError
 from usher_client._exchange import outcome_of_problem
 from usher_client._mark import Mark
 from usher_client._messages import Action, Call, Deleted, HeldLoan, Kept, Kind, Outcome
+from usher_client._problems import _BY_CODE, from_problem
 from usher_client._protocol import Pace, Protocol
 from usher_client._state import Phase
 

@@ -10,7 +10,7 @@ import pytest
 
 import usher_client
 from tests.conftest import eventually
-from usher_client import State, _errors
+from usher_client import State, _problems
 from usher_client._settings import Settings
 from usher_client.testing import FakeUsher, ManualClock, Plan
 
@@ -24,7 +24,7 @@ def documented_statuses() -> Dict[str, int]:
     return {code: int(status) for codes, status in rows for code in re.findall(r"[A-Z_]+", codes)}
 
 
-@pytest.mark.parametrize("code", sorted(_errors._BY_CODE))
+@pytest.mark.parametrize("code", sorted(_problems._BY_CODE))
 def test_every_refusal_has_the_documented_status(server: FakeUsher, code: str) -> None:
     # Retryable codes would be requested again.
     server.refuse(code, times=1)

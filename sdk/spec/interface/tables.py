@@ -65,7 +65,7 @@ def tables() -> dict[str, list[list[str]]]:
         "rust/README.md": [options(rust="method")],
         "bindings/README.md": [options(dotnet=".NET", java="Java", node="Node.js")],
         "c/include/usher.h": [options_in_c()],
-        "python/src/usher_client/_errors.py": [[f'    "{row.code}": {row.python},' for row in by_code]],
+        "python/src/usher_client/_problems.py": [[f'    "{row.code}": {row.python},' for row in by_code]],
         "python/src/usher_client/testing/_answers.py": [[f'    "{row.code}": {row.status},' for row in by_code]],
         "rust/src/error.rs": [
             [

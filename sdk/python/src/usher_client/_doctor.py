@@ -23,7 +23,7 @@ from ._allowance import Verifier
 from ._api import PathArgument
 from ._clock import SystemClock
 from ._dates import parse_time, utc
-from ._errors import ConnectionFailed, UpdatesEnded, UsherError, for_user, from_problem, is_frozen
+from ._errors import ConnectionFailed, UpdatesEnded, UsherError, is_frozen
 from ._fingerprint import Fingerprint, Grade
 from ._http import CallFailed, Response, Transport
 from ._keys import KeptKey, Keys
@@ -34,6 +34,7 @@ from ._offline import not_covered
 from ._parts import Parts
 from ._permit import HeldPermit
 from ._permit_files import PermitFiles
+from ._problems import for_user, from_problem
 from ._proxies import proxy_for, unused_setting
 from ._settings import (
     Day,

@@ -6,17 +6,13 @@ answered, it is the ``code`` of its problem. ``retryable`` says whether the same
 
 from __future__ import annotations
 
-import re
 import sys
-from typing import TYPE_CHECKING, Any, ClassVar, Dict, Mapping, Optional, Sequence, Tuple, Type
+from typing import TYPE_CHECKING, Any, ClassVar, Dict, Optional, Sequence, Tuple, Type
 
 if TYPE_CHECKING:
     from datetime import datetime
 
     from ._activated import ActivatedMachine
-
-# Words of a server's answer that are meant for its operator.
-_FOR_OPERATORS = re.compile(r"\bnodes?\b|\busher [a-z]|python", re.IGNORECASE)
 
 
 def is_frozen() -> bool:
@@ -414,136 +410,3 @@ class FingerprintNotAllowed(Refused):
 
     default_code = "FINGERPRINT_NOT_ALLOWED"
     default_remedy = "Run the application outside a container and without USHER_FINGERPRINT, or ask the vendor."
-
-
-_BY_CODE: Mapping[str, Type[UsherError]] = {
-    # Written by `make reference` from sdk/spec/interface.toml.
-    "ACTIVATION_ENDED": ActivationEnded,
-    "DENIED_BY_RULE": DeniedByRule,
-    "FINGERPRINT_NOT_ALLOWED": FingerprintNotAllowed,
-    "GHOST_LIMIT_REACHED": GhostLimitReached,
-    "HOLDER_LIMIT_REACHED": HolderLimitReached,
-    "INTERNAL": ServerUnavailable,
-    "INVALID_REQUEST": InvalidRequest,
-    "LICENSE_EXPIRED": LicenseExpired,
-    "LICENSE_NOT_FOUND": LicenseNotFound,
-    "LICENSE_NOT_STARTED": LicenseNotStarted,
-    "LICENSE_REVOKED": LicenseRevoked,
-    "LICENSE_SUSPENDED": LicenseSuspended,
-    "MOVES_USED_UP": MovesUsedUp,
-    "NO_LEADER": ServerUnavailable,
-    "OUTCOME_UNKNOWN": ServerUnavailable,
-    "OVERLOADED": ServerUnavailable,
-    "PROVIDER_UNAVAILABLE": ServerUnavailable,
-    "QUEUE_FULL": QueueFull,
-    "RATE_LIMITED": RateLimited,
-    "REQUEST_ID_REUSED": RequestTooLate,
-    "REQUEST_TOO_LATE": RequestTooLate,
-    "RULE_LIMIT_REACHED": RuleLimitReached,
-    "SEAT_LIMIT_REACHED": SeatLimitReached,
-    "SEAT_NOT_ASSIGNED": SeatNotAssigned,
-    "SESSION_EXPIRED": SessionEnded,
-    "SESSION_NOT_FOUND": SessionEnded,
-    "SESSION_RELEASED": SessionEnded,
-    "SESSION_REVOKED": SessionRevoked,
-    "TOKEN_INVALID": TokenInvalid,
-    "UNAUTHENTICATED": UserRequired,
-    "UNIT_LIMIT_REACHED": UnitLimitReached,
-    "UPDATES_ENDED": UpdatesEnded,
-    "USER_REQUIRED": UserRequired,
-    "USE_REQUIRED": UseRequired,
-    "USE_TOO_LARGE": UseTooLarge,
-    # End of the generated part.
-}
-
-
-# Request Timeout, Too Early, Too Many Requests.
-_LATER = frozenset({408, 425, 429})
-
-
-def is_known(error: UsherError) -> bool:
-    """Return whether usher has this code. A gateway can answer in the same format."""
-    return error.code in _BY_CODE
-
-
-def from_problem(status: int, problem: Mapping[str, object], retry_after: Optional[float]) -> UsherError:
-    """Turn a problem+json answer into its error.
-
-    A status says whether to try again, whatever a later version of the server calls the problem: from 500 on, and where
-    the server only asks to wait.
-    """
-    code = _text(problem.get("code")) or "UNKNOWN"
-    cls = _BY_CODE.get(code, Refused)
-    if status in _LATER or (status >= 500 and not issubclass(cls, ConnectionFailed)):
-        cls = RateLimited if status == 429 else ServerUnavailable
-    title, detail = for_user(problem.get("title")), for_user(problem.get("detail"))
-    seconds = _number(problem.get("retry_after"))
-    details: Dict[str, Any] = {
-        "code": code,
-        "http_status": status,
-        "request_id": _text(problem.get("request_id")),
-        "retry_after": retry_after if seconds is None else seconds,
-    }
-    if issubclass(cls, LimitReached):
-        details["limit"] = _whole(problem.get("limit"))
-        details["in_use"] = _whole(problem.get("in_use"))
-    if issubclass(cls, Explained):
-        details["explanation_url"] = web_address(problem.get("explanation_url"))
-    if issubclass(cls, LicenseRefused):
-        details["renewal_url"] = _text(problem.get("renewal_url"))
-        if details["renewal_url"]:
-            details["remedy"] = f"Renew the license at {details['renewal_url']}."
-    error = cls(f"{title.rstrip('.')}." if title else f"The server answered {status} with the code {code}.", **details)
-    if detail:
-        error._speak_for_server(detail)
-    _add_details(error, problem)
-    if isinstance(error, UserRequired):
-        # The server's detail is for programs, whose users may not have the command that it names.
-        error._advised = False
-    return error
-
-
-def _add_details(error: UsherError, problem: Mapping[str, object]) -> None:
-    # `import usher_client` loads this module, and must not load these.
-    from ._activated import read_machines
-    from ._dates import parse_time
-
-    if isinstance(error, Explained):
-        error.unit = _text(problem.get("unit"))
-        error.wanted, error.rule = _whole(problem.get("wanted")), _whole(problem.get("rule"))
-    if isinstance(error, UseTooLarge):
-        error.limit = _whole(problem.get("limit"))
-    if isinstance(error, SeatLimitReached):
-        error.machines = read_machines(problem.get("machines"))
-    if isinstance(error, UpdatesEnded):
-        error.updates_until = parse_time(_text(problem.get("updates_until")))
-        error.renewal_url = web_address(problem.get("renewal_url"))
-
-
-def for_user(value: object) -> Optional[str]:
-    """Return a text of the server, unless it would mean nothing to the user of a frozen application."""
-    text = _text(value)
-    return None if text and is_frozen() and _FOR_OPERATORS.search(text) else text
-
-
-def _text(value: object) -> Optional[str]:
-    return value if isinstance(value, str) and value else None
-
-
-def web_address(value: object) -> Optional[str]:
-    """Return an address that is safe to show. One with spaces or control characters could mislead the user."""
-    text = _text(value)
-    if text is None or not text.startswith(("https://", "http://")) or not text.isascii() or not text.isprintable():
-        return None
-    return None if " " in text else text
-
-
-def _number(value: object) -> Optional[float]:
-    """Return a number, at most a billion: JSON integers can be too large for a float."""
-    if isinstance(value, bool) or not isinstance(value, (int, float)) or not value >= 0:
-        return None
-    return float(min(value, 1e9))
-
-
-def _whole(value: object) -> Optional[int]:
-    return value if isinstance(value, int) and not isinstance(value, bool) else None

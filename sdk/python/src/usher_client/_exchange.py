@@ -22,12 +22,12 @@ from ._errors import (
     SignatureInvalid,
     UserRequired,
     UsherError,
-    from_problem,
 )
 from ._http import CallFailed, Response, Transport, hints_at_tls
 from ._log import log
 from ._messages import Call, Denied, Done, Granted, Kind, Missed, Outcome, Permitted, Queued
 from ._permit import Permit
+from ._problems import from_problem
 from ._strict_json import text, whole
 from ._use import Use, explain_old_server
 from ._user_token import UserToken

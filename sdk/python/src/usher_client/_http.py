@@ -18,8 +18,9 @@ from typing import Callable, Dict, Mapping, Optional, Sequence, Set
 from urllib.parse import urljoin, urlsplit
 
 from ._address import Server
-from ._errors import ConfigurationError, ConnectionFailed, UsherError, web_address
+from ._errors import ConfigurationError, ConnectionFailed, UsherError
 from ._log import log
+from ._problems import web_address
 from ._proxies import Proxy, proxy_for, unused_setting
 from ._receiver import Receiver
 from ._tls import Authorities

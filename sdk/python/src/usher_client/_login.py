@@ -27,10 +27,11 @@ from urllib.parse import parse_qs, urlsplit
 from ._address import Server
 from ._dates import parse_time
 from ._ed25519 import encode
-from ._errors import ConfigurationError, ConnectionFailed, UserRequired, UsherError, from_problem
+from ._errors import ConfigurationError, ConnectionFailed, UserRequired, UsherError
 from ._http import CallFailed, Transport
 from ._log import log
 from ._logins import store_login
+from ._problems import from_problem
 from ._settings import Urls, read_servers, read_state_dir
 from ._tls import Authorities
 

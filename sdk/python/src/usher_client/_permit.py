@@ -11,8 +11,9 @@ from ._allowance import Display, Verifier, read_chain, read_display
 from ._claims import EPOCH_SHIFT, PermitClaims
 from ._clock import Reading
 from ._dates import utc
-from ._errors import LicenseExpired, PermitExpired, SignatureInvalid, UsherError, web_address
+from ._errors import LicenseExpired, PermitExpired, SignatureInvalid, UsherError
 from ._mark import Mark
+from ._problems import web_address
 
 
 @dataclass(frozen=True)

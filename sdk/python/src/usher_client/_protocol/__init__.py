@@ -22,7 +22,7 @@ from dataclasses import replace
 from typing import List, Optional
 
 from .._clock import Reading
-from .._errors import LimitReached, RequestTooLate, SeatLost, is_known
+from .._errors import LimitReached, RequestTooLate, SeatLost
 from .._messages import (
     Action,
     Call,
@@ -40,6 +40,7 @@ from .._messages import (
     Queued,
     Started,
 )
+from .._problems import is_known
 from .._state import Phase, Standing, State
 from .answers import FINAL, Answers
 from .steps import PASS_OVER_SECONDS, SAVE_SECONDS, UNSAVED_SECONDS, Pace
