@@ -7,7 +7,6 @@ import ipaddress
 import json
 import random
 import re
-import ssl
 import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
@@ -15,6 +14,7 @@ from urllib.parse import urlsplit
 
 import httpx2
 
+from . import tls
 from .conversation import Json
 from .errors import AnswerCut, Busy, KeyRefused, NoTools, ProviderError, Refused, TooLarge, Unreachable
 
@@ -32,6 +32,7 @@ _TOO_LARGE = re.compile(
     re.IGNORECASE,
 )
 _NO_TOOLS = re.compile(r"does not support tools|tools param requires")
+_TO_TRUST = "Set SSL_CERT_FILE to a file with its CA and the others that you need."
 _UNSENDABLE = re.compile(r"[^ -~]")
 
 Waiting = Callable[[str, float], None]
@@ -78,8 +79,7 @@ class Wire:
             timeout=httpx2.Timeout(READ_SECONDS, connect=connect_seconds),
             # A proxy from the environment cannot reach a server on this machine.
             trust_env=not is_loopback(base_url),
-            # Reading the system's certificates takes a tenth of a second, which plain HTTP does not need.
-            verify=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if base_url.startswith("http://") else True,
+            verify=tls.context(base_url),
         )
 
     def close(self) -> None:
@@ -193,7 +193,9 @@ class Wire:
     def _words(self, *, streaming: bool = False) -> Iterator[None]:
         try:
             yield
-        except httpx2.ConnectError:
+        except httpx2.ConnectError as error:
+            if fault := tls.certificate_fault(error, _TO_TRUST):
+                raise Unreachable(f"The certificate of {self.title} at {self.base_url} {fault}") from None
             raise Unreachable(f"{self.title} cannot be reached at {self.base_url}. {self._advice()}") from None
         except httpx2.TimeoutException:
             if streaming:

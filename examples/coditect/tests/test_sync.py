@@ -23,6 +23,7 @@ from orchestration.sync.identity import identify
 from orchestration.terminal.session import TerminalSession
 from stand_ins import Reply, StandIn
 
+from .certificates import certificate
 from .conftest import Make
 from .terminal import Terminal, run
 from .webdav_server import PASSWORD, Store, webdav_server
@@ -170,6 +171,16 @@ def test_start_and_exit_do_not_wait_for_a_hanging_server(
     laptop: Computer, desktop: Computer, seat: SeatKeeper, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(webdav, "SILENCE_SECONDS", 3_600.0)
+    waits: list[float | None] = []
+    join = threading.Thread.join
+
+    def recorded_join(thread: threading.Thread, seconds: float | None = None) -> None:
+        if threading.current_thread().name == "user":
+            waits.append(seconds)
+        join(thread, seconds)
+
+    # The time that passes depends on the machine's load, so the requested waits are checked.
+    monkeypatch.setattr(threading.Thread, "join", recorded_join)
     name = laptop.say("One")
     with socket.create_server(("127.0.0.1", 0)) as hanging:
         address = {"CODITECT_SYNC_URL": f"http://127.0.0.1:{hanging.getsockname()[1]}"}
@@ -182,8 +193,9 @@ def test_start_and_exit_do_not_wait_for_a_hanging_server(
             sync.end(laptop.state.sessions()[0])
             ended.set()
 
-        threading.Thread(target=start_and_exit, daemon=True).start()
+        threading.Thread(target=start_and_exit, name="user", daemon=True).start()
         eventually(ended.is_set)
+        assert [seconds is not None and seconds < 1 for seconds in waits] == [True, True]
         unfinished, unsent = sync.news()
         assert unfinished.startswith("Sync has not finished")
         assert unsent == "This session is saved here, and is sent at the next start."
@@ -255,6 +267,7 @@ def test_a_listing_has_limits(laptop: Computer, monkeypatch: pytest.MonkeyPatch)
         ("CODITECT_SYNC_URL", "http://[", "must begin with https://"),
         ("CODITECT_SYNC_URL", "http://127.0.0.1:1", "cannot be reached"),
         ("CODITECT_SYNC_URL", "{url}/no/such", "Create the folder"),
+        ("CODITECT_SYNC_CACERT", "no-such-file", "CODITECT_SYNC_CACERT is not a file with certificates"),
     ],
 )
 def test_errors_say_what_to_do_without_the_password(
@@ -266,6 +279,35 @@ def test_errors_say_what_to_do_without_the_password(
     said = laptop.sync()
     assert advice in said
     assert PASSWORD not in said + caplog.text
+
+
+@pytest.mark.parametrize(
+    ("host", "days_left", "trust", "advice"),
+    [
+        ("localhost", 1, "CODITECT_SYNC_CACERT", ""),
+        ("localhost", 1, "SSL_CERT_FILE", ""),
+        ("localhost", 1, "NOTHING", "is not trusted. Set CODITECT_SYNC_CACERT"),
+        ("dav.example", 1, "SSL_CERT_FILE", "is for another name. Use the name in the certificate"),
+        ("localhost", -1, "SSL_CERT_FILE", "has expired or is not valid yet. Check this computer's clock"),
+    ],
+)
+def test_sync_over_tls_works_or_names_the_fault_of_the_certificate(
+    seat: SeatKeeper,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    host: str,
+    days_left: int,
+    trust: str,
+    advice: str,
+) -> None:
+    file = certificate(tmp_path, host, days_left)
+    monkeypatch.setenv(trust, str(file))
+    with webdav_server(tmp_path, file) as store:
+        laptop, desktop = (Computer(tmp_path / name, {**os.environ, **store.environment}, seat) for name in "ab")
+        name = laptop.say("One")
+        said = laptop.sync() + desktop.sync()
+        assert (advice in said, bool(said)) == (True, bool(advice)), said
+        assert desktop.talks() == ({} if advice else {name: ["One"]})
 
 
 def test_sync_is_off_by_default(project: Path, seat: SeatKeeper) -> None:

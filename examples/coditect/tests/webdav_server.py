@@ -34,16 +34,19 @@ class Store:
 
 
 @contextmanager
-def webdav_server(folder: Path) -> Iterator[Store]:
+def webdav_server(folder: Path, certificate: Path | None = None) -> Iterator[Store]:
     files, log = folder / "files", folder / "log"
     files.mkdir()
     log.touch()
     # Without its cache, the server sees what a test does to the files.
     command = ["rclone", "serve", "webdav", str(files), "--addr=127.0.0.1:0", "--dir-cache-time=0s", "--config="]
+    if certificate is not None:
+        command += [f"--cert={certificate}", f"--key={certificate}"]
     with subprocess.Popen([*command, "--user=ada", f"--pass={PASSWORD}", f"--log-file={log}"]) as process:
         try:
-            address = re.compile(r"(http://127\.0\.0\.1:\d+)/")
+            address = re.compile(r"://127\.0\.0\.1:(\d+)/")
             eventually(lambda: address.search(log.read_text()))
-            yield Store(address.findall(log.read_text())[0], files)
+            host = "http://127.0.0.1" if certificate is None else "https://localhost"
+            yield Store(f"{host}:{address.findall(log.read_text())[0]}", files)
         finally:
             process.kill()

@@ -5,12 +5,14 @@ from __future__ import annotations
 import ssl
 import time
 from collections.abc import Mapping
+from pathlib import Path
 from typing import NoReturn
 from urllib.parse import unquote, urlsplit
 from xml.etree import ElementTree
 
 import httpx2
 
+from llm_abstractions import tls
 from llm_abstractions.wire import is_loopback
 
 SILENCE_SECONDS = 15.0
@@ -51,7 +53,7 @@ class Folder:
                 headers={"accept-encoding": "identity"},
                 timeout=SILENCE_SECONDS,
                 trust_env=not is_loopback(self._url),
-                verify=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if self._url.startswith("http://") else True,
+                verify=_own_authority(environment) or tls.context(self._url),
             )
         except (ValueError, OSError, ImportError, httpx2.InvalidURL):
             raise SyncError("No connection can be set up. Check HTTPS_PROXY and SSL_CERT_FILE.") from None
@@ -112,8 +114,8 @@ class Folder:
                         raise SyncError("The sync server is too slow. Try /sync with a faster connection.")
                 return answer.status_code, bytes(body)
         except (httpx2.HTTPError, httpx2.InvalidURL, UnicodeError) as error:
-            if "CERTIFICATE_VERIFY_FAILED" in str(error):
-                raise SyncError("The sync server's certificate is not trusted. Set SSL_CERT_FILE to its CA.") from None
+            if fault := tls.certificate_fault(error, "Set CODITECT_SYNC_CACERT to the file of its CA."):
+                raise SyncError(f"The sync server's certificate {fault}") from None
             raise SyncError("The sync server cannot be reached. Check the network and CODITECT_SYNC_URL.") from None
 
 
@@ -144,6 +146,16 @@ def _require_success(status: int) -> None:
         raise SyncError("The sync server redirects to another address. Set CODITECT_SYNC_URL to that one.")
     if not 200 <= status < 300:
         raise SyncError(_ADVICE.get(status, f"The sync server answered {status}. If that continues, check its log."))
+
+
+def _own_authority(environment: Mapping[str, str]) -> ssl.SSLContext | None:
+    """Trust for the sync server alone. `SSL_CERT_FILE` would also replace the certificates for the model providers."""
+    if not (file := environment.get("CODITECT_SYNC_CACERT")):
+        return None
+    try:
+        return ssl.create_default_context(cafile=Path(file).expanduser())
+    except (OSError, RuntimeError):
+        raise SyncError("CODITECT_SYNC_CACERT is not a file with certificates in PEM format. Correct it.") from None
 
 
 def _checked(url: str) -> str:
