@@ -11,6 +11,7 @@ import errno
 import json
 import os
 import secrets
+import threading
 from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, field
 from datetime import UTC, datetime
@@ -65,6 +66,8 @@ class StateManager:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
+        self.marking = threading.Lock()
+        """Sync holds it while it has marked a file, so that this program does not take that for another window."""
 
     def new(self, project: Path) -> Journal:
         """Begin a session. Its file appears with the first event, so opening and closing leaves nothing."""
@@ -80,7 +83,8 @@ class StateManager:
 
     def latest(self, current: Journal) -> Path | None:
         """The session that was used last, apart from the current one and those that another program has open."""
-        return next((file for file in self.sessions() if file != current.session.file and not marked(file)), None)
+        with self.marking:
+            return next((file for file in self.sessions() if file != current.session.file and not marked(file)), None)
 
     def load(self, name: str = "", current: Journal | None = None) -> Journal | None:
         """A session by the beginning of its name. Without one, the last used that no other program has open.
@@ -90,14 +94,16 @@ class StateManager:
         for file in self.sessions(name):
             if current is not None and file == current.session.file:
                 return current
-            if name or not marked(file):
+            with self.marking:
+                if not name and marked(file):
+                    continue
                 journal = Journal(Session(file.stem, file))
                 # Held before it is read, so that sync cannot add turns in between.
                 journal.hold()
-                journal.session = read(file)
-                with contextlib.suppress(OSError):
-                    os.utime(file)
-                return journal
+            journal.session = read(file)
+            with contextlib.suppress(OSError):
+                os.utime(file)
+            return journal
         return None
 
 
@@ -241,6 +247,8 @@ def _apply(session: Session, event: dict[str, Any]) -> None:
             session.project = event["project"]
         case "turn":
             turn = _turn(event["by"], event["turn"])
+            if not (isinstance(turn, UserTurn) and turn.results):
+                _answer_open_calls(session)
             if isinstance(turn, UserTurn) and turn.text and not session.title:
                 session.title = _title(turn.text)
             session.turns.append(turn)

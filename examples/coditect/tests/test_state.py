@@ -50,10 +50,12 @@ def test_a_torn_end_costs_only_itself_and_the_file_goes_on(journal: Journal, tor
     Journal(session).turn(UserTurn("Go on"))
     again = read(file)
     assert again.turns[-1] == UserTurn("Go on")
-    assert len(again.turns) == 3 + (again.turns[2] != UserTurn("Go on"))
+    # With the answer to the open call, which is not in the file.
+    assert again.turns == session.turns
 
 
 def test_a_full_disk_is_reported_once_and_nothing_is_lost(journal: Journal) -> None:
+    journal.turn(UserTurn(results=(ToolResult("call_1", "Bash", "ok"),)))
     problems: list[str] = []
     journal.report = problems.append
     size = journal.session.file.stat().st_size

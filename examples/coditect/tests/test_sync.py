@@ -8,6 +8,7 @@ import os
 import socket
 import threading
 from collections.abc import Iterator
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from pathlib import Path
 
 import pytest
@@ -16,8 +17,8 @@ from usher_client.testing import FakeUsher, eventually
 from llm_abstractions.conversation import UserTurn
 from orchestration.places import sessions_folder
 from orchestration.seat_keeper import SeatKeeper
-from orchestration.state_manager import StateManager, read
-from orchestration.sync import versions, webdav
+from orchestration.state_manager import Journal, StateManager, append, read
+from orchestration.sync import exchange, versions, webdav
 from orchestration.sync.background import Sync
 from orchestration.sync.identity import identify
 from orchestration.terminal.session import TerminalSession
@@ -165,6 +166,31 @@ def test_an_open_session_is_not_changed(laptop: Computer, desktop: Computer) -> 
     journal.close()
     laptop.sync()
     assert laptop.talks() == {name: ["One", "Two"]}
+
+
+@pytest.mark.parametrize("how", ["by name", "the last"])
+def test_a_session_that_is_being_received_can_be_resumed(
+    laptop: Computer, desktop: Computer, monkeypatch: pytest.MonkeyPatch, how: str
+) -> None:
+    name = laptop.say("One")
+    laptop.sync()
+    desktop.sync()
+    desktop.say("Two", name)
+    desktop.sync()
+    with ThreadPoolExecutor() as user:
+        resumed: list[Future[Journal | None]] = []
+
+        def append_while_the_user_resumes(file: Path, project: str, lines: bytes) -> None:
+            resumed.append(user.submit(laptop.state.load, name if how == "by name" else ""))
+            wait(resumed, 0.2)
+            append(file, project, lines)
+
+        monkeypatch.setattr(exchange, "append", append_while_the_user_resumes)
+        laptop.sync()
+        journal = resumed[0].result()
+    assert journal is not None
+    journal.close()
+    assert [turn.text for turn in journal.session.turns] == ["One", "Two"]
 
 
 def test_start_and_exit_do_not_wait_for_a_hanging_server(

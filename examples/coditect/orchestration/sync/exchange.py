@@ -93,7 +93,8 @@ class Exchange:
             return
         behind = next((file for file in files if export.startswith(_export(file))), None)
         if behind is not None:
-            self._extend(behind, export)
+            with self._state.marking:
+                self._extend(behind, export)
             return
         file = self._create(version.session, export)
         if files:
