@@ -6,11 +6,11 @@ user's keys to another server with it.
 
 from __future__ import annotations
 
-import os
 import threading
 from collections.abc import Mapping, MutableMapping
 from io import StringIO
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from .folders import shipped
 from .places import private_folder, settings_home
@@ -64,11 +64,13 @@ def keep(environment: Mapping[str, str], values: Mapping[str, str]) -> Path:
     from dotenv import set_key
 
     path = private_folder(settings_home(environment)) / ".env"
-    os.close(os.open(path, os.O_CREAT | os.O_WRONLY, 0o600))
-    before = path.read_bytes()
-    if (text := decoded(before)[0]).encode() != before:
-        path.write_text(text, "utf-8")  # The next lines can only change a file in UTF-8.
-    for name, value in values.items():
-        set_key(path, name, value, quote_mode="always")
-    path.chmod(0o600)
+    target = path.resolve()
+    # In one step: a running program reads the file at any time, and would send a new key to the old server.
+    with TemporaryDirectory(dir=target.parent) as folder:
+        draft = Path(folder) / ".env"
+        draft.write_bytes(decoded(target.read_bytes())[0].encode() if target.exists() else b"")
+        for name, value in values.items():
+            set_key(draft, name, value, quote_mode="always")
+        draft.chmod(0o600)
+        draft.replace(target)
     return path

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import dotenv
 import pytest
 
 from orchestration import settings
@@ -28,3 +29,19 @@ def test_the_environment_goes_before_the_file(tmp_path: Path) -> None:
     environment = {"CODITECT_CONFIG_DIR": str(tmp_path), "OPENAI_API_KEY": "from-the-shell"}
     settings.load(environment)
     assert environment["OPENAI_API_KEY"] == "from-the-shell"
+
+
+def test_values_are_stored_all_at_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    environment = {"CODITECT_CONFIG_DIR": str(tmp_path)}
+    path = settings.keep(environment, {"CODITECT_LICENSE_KEY": "old", "CODITECT_LICENSE_API_URL": "old"})
+    before, set_key = path.read_text(), dotenv.set_key
+
+    def disk_is_full_at_the_address(file: Path, name: str, value: str, quote_mode: str) -> None:
+        if name.endswith("URL"):
+            raise OSError(28, "No space left on device")
+        set_key(file, name, value, quote_mode)
+
+    monkeypatch.setattr(dotenv, "set_key", disk_is_full_at_the_address)
+    with pytest.raises(OSError, match="No space"):
+        settings.keep(environment, {"CODITECT_LICENSE_KEY": "new", "CODITECT_LICENSE_API_URL": "new"})
+    assert (path.read_text(), list(tmp_path.iterdir())) == (before, [path])
