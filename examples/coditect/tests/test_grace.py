@@ -6,6 +6,7 @@ import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 import usher_client
@@ -209,7 +210,7 @@ def test_a_question_without_a_seat_gets_one_line_and_can_be_sent_later(
         def typed(*_: object) -> str:
             if (line := next(lines)) == "One":
                 usher.revoke_sessions()
-                eventually(lambda: not app.seat.entitled)
+                eventually(lambda: terminal._seat_news)
             return line
 
         monkeypatch.setattr(terminal._prompt, "prompt", typed)
@@ -217,6 +218,17 @@ def test_a_question_without_a_seat_gets_one_line_and_can_be_sent_later(
         said = " ".join(capsys.readouterr().out.split())
         # Once for the question, and once for the first /retry.
         assert said.count("seat was lost") == said.count("Your question was not sent. /retry sends it.") == 2
+        assert "One" in str(model.questions)
+
+
+def test_an_unsent_question_survives_a_mistyped_command_and_ctrl_c(make: Make) -> None:
+    with StandIn([Reply("Done.")]) as model:
+        app = make(model)
+        terminal = TerminalSession(app)
+        with patch.object(app.seat, "require", side_effect=KeyboardInterrupt):
+            terminal._work("One")
+        terminal._work("/lisence")
+        terminal._work("/retry")
         assert "One" in str(model.questions)
 
 

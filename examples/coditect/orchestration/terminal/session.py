@@ -149,20 +149,25 @@ class TerminalSession:
 
     def _ask(self, request: Callable[[], str]) -> None:
         """Send a question, or keep it for /retry."""
-        self._builtins.unsent = lambda: self._ask(request)
+        earlier, self._builtins.unsent = self._builtins.unsent, lambda: self._ask(request)
         if self._show_sync_news():
             self._painter.notice(_NOT_SENT)
             return
-        again, self._builtins.unsent = self._builtins.unsent, None
-        turns = len(self._orchestrator.journal.session.turns)
+        turns = self._orchestrator.journal.session.turns
+        before = len(turns)
         self._painter.wait()
         try:
             request()
+        except UnknownCommand:
+            self._builtins.unsent = earlier
+            raise
         except NoSeat as error:
-            if len(self._orchestrator.journal.session.turns) > turns:
+            if len(turns) > before:
                 raise
-            self._builtins.unsent = again
             raise NoSeat(f"{error} {_NOT_SENT}") from None
+        finally:
+            if len(turns) > before:
+                self._builtins.unsent = None
 
     def _show_sync_news(self) -> bool:
         """Show what sync has reported since the prompt; whether another computer has continued an open session."""
