@@ -25,7 +25,11 @@ def upload(session: Session, url: str, environment: Mapping[str, str]) -> str:
     url = url or environment.get("CODITECT_UPLOAD_URL", "")
     if not url:
         raise UploadError("Give an address: /upload https://archive.example/sessions, or set CODITECT_UPLOAD_URL.")
-    parts = urlsplit(url)
+    try:
+        parts = urlsplit(url)
+        _ = parts.port
+    except ValueError:
+        raise UploadError("The address cannot be read. In a password, write / as %2F, ? as %3F and # as %23.") from None
     if parts.scheme != "https" and not (parts.scheme == "http" and _is_local(parts.hostname or "")):
         raise UploadError("Sessions contain your code, so the address must begin with https://.")
     if not session.turns:

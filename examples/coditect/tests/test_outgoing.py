@@ -139,3 +139,12 @@ def test_an_upload_does_not_show_the_password_in_its_address(web: Web, journal: 
     with pytest.raises(UploadError, match="answered 403") as refused:
         upload(journal.session, f"{url}/full", {})
     assert "hidden" not in str(refused.value)
+
+
+@pytest.mark.parametrize(
+    "url", ["https://ada:hidden/x@127.0.0.1:1", "https://ada:hidden#@127.0.0.1:1", "https://[hidden"]
+)
+def test_an_upload_does_not_repeat_an_address_that_it_cannot_read(journal: Journal, url: str) -> None:
+    with pytest.raises(UploadError, match="address cannot be read") as refused:
+        upload(journal.session, url, {})
+    assert "hidden" not in str(refused.value)
