@@ -48,7 +48,7 @@ class SharedSeat(SeatKeeper):
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         super().__init__(environment)
-        self.way_on = "To request a new one, call POST /api/v1/license or restart the server."
+        self.way_on = "To request a new one, call POST /api/v1/license, or restart the server with `coditect serve`."
         folder = private_folder(state_home(environment) / "servers")
         self._lock = FileLock(folder / f"{server()}.lock")
         self._starting = FileLock(folder / "start.lock")

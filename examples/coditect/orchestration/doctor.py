@@ -134,7 +134,7 @@ def _user_token(environment: Mapping[str, str]) -> Iterator[usher_client.Finding
     if ends > datetime.now(UTC):
         yield usher_client.Finding("user token", "ok", f"{name} expires on {ends:%d %B %Y, %H:%M}")
         return
-    remedy = "If your license counts people, a start fails until you run `coditect login` or put a new token there."
+    remedy = "If your license counts people, it needs the sign-in of `coditect login`, or a new token there."
     yield usher_client.Finding("user token", "warn", f"{name} expired on {ends:%d %B %Y, %H:%M}", remedy)
 
 

@@ -204,9 +204,9 @@ def ours() -> Library:
 
 
 def test_the_shipped_library_has_what_the_draft_names(ours: Library) -> None:
-    assert len(ours.agents) >= 12
-    assert len(ours.commands) >= 20
-    assert len(ours.skills) >= 8
+    commands = len(list((shipped() / "commands").glob("*.md")))
+    claim = f"| {len(ours.agents)}, {commands} and {len(ours.skills)} are shipped"
+    assert claim in (Path(__file__).parents[1] / "docs/INTEGRATION.md").read_text("utf-8")
     assert {"business-intelligence-analyst", "rust-expert-developer", "security-specialist"} <= set(ours.agents.names())
     assert {"new-project", "analyze-hooks", "web-search-hooks"} <= set(ours.commands.names())
     assert {"git-workflow-automation", "code-editor"} <= {skill.name for skill in ours.skills.all()}
