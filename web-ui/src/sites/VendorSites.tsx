@@ -26,14 +26,17 @@ const COLUMNS: Column<Site>[] = [
   {
     label: 'Licenses',
     wrap: true,
-    cell: ({ grant }) =>
-      grant.licenses.map(({ id, name, terms }) => (
-        <div key={id}>
-          <Link to="/licenses/$id" params={{ id }}>
-            {name}, {seatCount(terms.seats)}
-          </Link>
-        </div>
-      )),
+    cell: ({ grant }) => (
+      <div>
+        {grant.licenses.map(({ id, name, terms }) => (
+          <div key={id}>
+            <Link to="/licenses/$id" params={{ id }}>
+              {name}, {seatCount(terms.seats)}
+            </Link>
+          </div>
+        ))}
+      </div>
+    ),
   },
   { label: 'Serial', align: 'right', cell: ({ grant }) => grant.serial },
   { label: 'Expires', cell: ({ grant }) => <EndDate time={grant.expires_at} zone={UTC} /> },
@@ -44,7 +47,7 @@ const COLUMNS: Column<Site>[] = [
 /** The customer, with links that save the site's refused requests. */
 function customer({ id, grant, refusals }: Site) {
   return (
-    <>
+    <div>
       <b>{grant.customer}</b>
       {refusals.map(({ reason, at, file }) => (
         <div key={reason}>
@@ -53,7 +56,7 @@ function customer({ id, grant, refusals }: Site) {
           </Anchor>
         </div>
       ))}
-    </>
+    </div>
   );
 }
 
@@ -104,13 +107,9 @@ export function VendorSites({ mayIssue }: { mayIssue: boolean }) {
         </Callout>
       )}
       {sites.map((site) => site.refused && <Decision key={site.id} site={site} refused={site.refused} />)}
-      {sites
-        .filter((site) => site.notices.length > 0)
-        .map((site) => (
-          <Callout key={site.id} title={`The grant of ${site.grant.customer} differs from its licenses`}>
-            {site.notices.join(' ')}
-          </Callout>
-        ))}
+      {sites.map((site) => (
+        <Notices key={site.id} customer={site.grant.customer} notices={site.notices} />
+      ))}
       <Panel flush>
         <QueryResult query={query}>
           {() =>
@@ -134,6 +133,20 @@ export function VendorSites({ mayIssue }: { mayIssue: boolean }) {
       {dialog === 'import' && <ImportForm onClose={close} />}
       {removed && <RemoveForm site={removed} onClose={close} />}
     </PageLayout>
+  );
+}
+
+/** A node of the previous release sends no notices. */
+function Notices({ customer, notices }: { customer: string; notices?: string[] }) {
+  if (!notices?.length) return null;
+  return (
+    <Callout tone="warn" title={`The grant of ${customer} differs from its licenses`}>
+      <ul>
+        {[...new Set(notices)].map((notice) => (
+          <li key={notice}>{notice}</li>
+        ))}
+      </ul>
+    </Callout>
   );
 }
 

@@ -184,3 +184,31 @@ test('a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_after_
   await click(atVendor.getByRole('dialog'), 'Remove');
   await atVendor.getByText('No sites yet').waitFor();
 });
+
+test('a_vendor_sees_each_setting_that_a_grant_lacks', async ({ another, after }) => {
+  const { vendor, site } = await clusters(after);
+  vendor.run('plan create cad solo --name Solo --seats 1');
+  vendor.run('plan create cad team --name Team --seats 5');
+  const license = (plan) => `--license ${vendor.run(`license create --plan ${plan} --customer acme`).id}`;
+  site.run('grant request --out request');
+  vendor.run(`grant issue request ${license('solo')} ${license('team')} --out grant`);
+  for (const plan of ['solo', 'team']) vendor.run(`plan update cad:${plan} --offline-start`);
+
+  const page = await another({ viewport: { width: 390, height: 800 } });
+  await signIn(page, vendor.url, vendor.env.USHER_TOKEN, '/sites');
+  await shows(page, 'The grant of Acme differs', 'notices');
+  assert.equal(await page.getByRole('listitem').filter({ hasText: 'lacks the offline start' }).count(), 2);
+  const [first, second] = await Promise.all(
+    [/CAD Solo/, /CAD Team/].map((name) => page.getByRole('link', { name }).boundingBox()),
+  );
+  assert.notEqual(first.y, second.y, 'each license has its own line');
+
+  // A node of the previous release sends no notices.
+  await page.route(/api\/v1\/sites/, async (route) => {
+    const json = await (await route.fetch()).json();
+    for (const item of json.items) delete item.notices;
+    await route.fulfill({ json });
+  });
+  await page.reload();
+  await page.getByRole('link', { name: /CAD Solo/ }).waitFor();
+});
