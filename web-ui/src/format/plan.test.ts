@@ -67,7 +67,7 @@ test('fewer seats than in use or assigned are explained', () => {
 test('a plan says what happens to an app without a connection', () => {
   expect(offlineText({ offline: 'strict', grace_seconds: 0, offline_start: false })).toBe('App stops');
   expect(offlineText({ offline: 'lenient', grace_seconds: 86_400, offline_start: true })).toBe(
-    'App runs on and starts for 1 day, seat is free for others',
+    'App runs and starts offline for 1 day, seat is free for others',
   );
   expect(offlineText({ offline: 'lenient', grace_seconds: 86_400, offline_start: false })).toBe(
     'App runs on for 1 day, seat is free for others',

@@ -75,7 +75,7 @@ export function offlineText(plan: Pick<Plan, 'offline' | 'grace_seconds' | 'offl
   const seconds = activation?.offline_for_seconds;
   if (activation) return seconds ? `App runs on for ${durationText(seconds)}` : 'App runs on forever';
   const [app, seat] = termText('offline', offline).split(', ');
-  if (offline_start) return `App runs on and starts for ${durationText(grace_seconds)}, ${seat}`;
+  if (offline_start) return `App runs and starts offline for ${durationText(grace_seconds)}, ${seat}`;
   return seat ? `${app} for ${durationText(grace_seconds)}, ${seat}` : `${app}`;
 }
 
@@ -154,7 +154,7 @@ export function planChangeEffects(before: Plan['holder'], after: Plan['holder'],
 export const offlineStartEffect = (isOn: boolean) =>
   isOn
     ? 'A computer can start offline once it has had a seat under the new terms.'
-    : 'A computer on which the app is closed now can still start offline until its time ends.';
+    : 'A computer on which the app is closed now can still start it offline until its offline time ends.';
 
 /** The effects of changed terms on a plan with activations. */
 export const activationChangeEffects = ({ licenses, more }: Affected) => [
