@@ -9,6 +9,7 @@ import sys
 from dataclasses import asdict, replace
 from random import Random
 from typing import Any, Optional
+from unittest import mock
 
 from usher_client import _messages as messages
 from usher_client._allowance import BORROWED, Allowance
@@ -213,6 +214,15 @@ def _action(action: Action) -> list[object]:
     return [type(action).__name__.lower()]
 
 
+def _released_reached_by(mark: Mark, now: Reading) -> float:
+    is_same_boot = mark.at.boot_id == now.boot_id and now.boot >= mark.at.boot
+    since_boot = now.boot - mark.at.boot if is_same_boot else now.boot + mark.unsaved
+    return mark.reached + max(now.wall - mark.at.wall, since_boot, 0.0)
+
+
+# Equal decisions need an equal count of time, so these are the marks of release 0.3.0.
+@mock.patch.object(Mark, "reached_by", _released_reached_by)
+@mock.patch.object(Mark, "advanced", lambda mark, now: Mark(mark.reached_by(now), now))
 def decisions(seeds: range) -> str:
     """Return a digest of what the client does on plans that are strict or reserved, or have units. Texts are left out."""
     digest = hashlib.sha256()

@@ -157,7 +157,7 @@ def test_the_loan_ends_on_its_date_and_a_clock_that_is_set_back_gains_nothing(la
     with laptop.offline(clock=clock, on_lost=lost.append):
         clock.advance(hours=1)
         eventually(lambda: len(lost) == 1)
-    with pytest.raises(ConnectionFailed, match="borrowed seat was valid until"):
+    with pytest.raises(ClockTampered, match="borrowed seat was valid until"):
         laptop.offline(clock=clock).acquire()
 
 

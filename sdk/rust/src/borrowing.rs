@@ -305,10 +305,8 @@ impl Borrowing {
             ));
         }
         let loan = Loan::of_permit(&permit);
-        let held = HeldPermit {
-            mark: Mark::new(now.wall.max(permit.issued_at()), now),
-            permit: Arc::new(permit),
-        };
+        let mut held = HeldPermit::carried(permit, now);
+        held.mark = held.mark.advanced(now);
         permits.store(held, &self.identity.license, codes.requested.take()).1?;
         loans.set_codes(&codes)?;
         Ok(loan)

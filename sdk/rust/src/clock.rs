@@ -22,7 +22,7 @@ pub(crate) struct Reading {
     pub(crate) wall: f64,
     /// Since the machine started, suspend included.
     pub(crate) boot: f64,
-    /// Different after each start, so that readings of two starts are never subtracted.
+    /// Different after each start of the machine or of a container.
     pub(crate) boot_id: Arc<str>,
 }
 

@@ -217,8 +217,8 @@ impl Engine {
     /// Returns how the seat has ended, or why the acquire has failed.
     fn work(mut self, kept: Kept) -> Result<Ending, Error> {
         if let Some(stored) = self.start.permit.take() {
-            let mut keeper = Keeper::resumed(stored, self.start.timeout, &self.exchange);
-            match keeper.start(self.start.released, &mut self.exchange, &self.shared) {
+            let mut keeper = Keeper::resumed(stored, &self.start, &self.exchange);
+            match keeper.start(&self.start, &mut self.exchange, &self.shared) {
                 Ok(()) => return Ok(self.hold(keeper)),
                 Err(NotStarted { may_acquire: true, .. }) if !self.start.license.key.is_empty() => {}
                 Err(NotStarted { error, .. }) => return Err(error),
@@ -256,6 +256,10 @@ impl Engine {
 
     /// An acquire was answered with a permit.
     fn activated(&mut self, held: HeldPermit) -> Result<Ending, Error> {
+        let replayed = || Error::signature("The permit is not newer than the stored one: it was replayed.");
+        if self.start.files.iter().any(|files| files.has_ended(&held.permit)) {
+            return Err(replayed());
+        }
         self.shared.file().store.forget(None);
         let (held, file) = match &self.start.files {
             Some(files) => {
@@ -270,12 +274,10 @@ impl Engine {
         if self.protocol.standing().phase == Phase::Starting {
             held.permit.cover(self.start.released)?;
             if held.has_run_out(&now) {
-                return Err(Error::signature(
-                    "The permit has run out, and the server's is not newer: it was replayed.",
-                ));
+                return Err(replayed());
             }
         }
-        Ok(self.hold(Keeper::new(held, file, self.start.timeout).after(self.protocol.announced(), &now)))
+        Ok(self.hold(Keeper::new(held, file, &self.start).after(self.protocol.announced(), &now)))
     }
 
     /// The first acquire has failed.
@@ -288,7 +290,7 @@ impl Engine {
         };
         // No server has confirmed the entered key.
         self.start.kept_key = None;
-        Ok(self.hold(Keeper::resumed(spare, self.start.timeout, &self.exchange)))
+        Ok(self.hold(Keeper::resumed(spare, &self.start, &self.exchange)))
     }
 
     fn hold(&mut self, keeper: Keeper) -> Ending {
@@ -300,7 +302,7 @@ impl Engine {
 
     fn keep_key(&mut self) {
         if let Some(kept) = self.start.kept_key.take() {
-            kept.keep(&self.start.license.key);
+            kept.keep(&self.start.license.key, &self.exchange.verifier.parts.header());
         }
     }
 

@@ -30,9 +30,13 @@ impl Identity {
         if source == KeySource::Missing && (license.product.is_none() || settings.signers().is_err()) {
             return Ok(None);
         }
-        let found = Self::of(settings, license, source)?;
+        let mut found = Self::of(settings, license, source)?;
+        if found.has_key_of_other_hardware(settings)? {
+            let (license, source) = settings.license_without_kept_key()?;
+            found = Self::of(settings, license, source)?;
+        }
         let prefix = found.bought().next().map(|bought| bought.prefix.clone());
-        match (source, prefix) {
+        match (found.source, prefix) {
             (KeySource::Trial | KeySource::Missing, Some(prefix)) => {
                 let license = found.license.without_key(&prefix);
                 Self::of(settings, license, KeySource::Missing).map(Some)
@@ -40,6 +44,17 @@ impl Identity {
             (KeySource::Missing, None) => Ok(None),
             _ => Ok(Some(found)),
         }
+    }
+
+    /// Whether the key is a kept one that has activated only other hardware, and was not entered on this one.
+    fn has_key_of_other_hardware(&self, settings: &Settings<'_>) -> Result<bool, Error> {
+        let (KeySource::Kept, None, Some(files)) = (self.source, self.permit(), &self.files) else {
+            return Ok(false);
+        };
+        let is_agreed = settings
+            .kept_key()?
+            .is_some_and(|kept| kept.was_entered_on(&self.verifier.parts.header()));
+        Ok(!is_agreed && files.is_of_other_hardware(&self.license.key))
     }
 
     fn of(settings: &Settings<'_>, license: License, source: KeySource) -> Result<Self, Error> {
@@ -70,7 +85,7 @@ impl Identity {
     pub(crate) fn permit(&self) -> Option<&StoredPermit> {
         match self.source {
             KeySource::Missing => self.bought().next(),
-            _ => self.permits.iter().find(|stored| stored.is_of(&self.license)),
+            _ => self.permits.iter().find(|stored| stored.is_of(&self.license.key)),
         }
     }
 

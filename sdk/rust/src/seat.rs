@@ -204,7 +204,7 @@ fn close_permit(shared: &Shared, timeout: Duration) {
             .standing
             .permit
             .iter()
-            .any(|held| held.age(&now) >= 2.0 * held.permit.check_every());
+            .any(|held| held.stopped.is_none() && held.age(&now) >= 2.0 * held.permit.check_every());
         let is_running = progress.release_within.is_none() && !progress.has_ended();
         progress.permit_file.clone().filter(|_| is_overdue && is_running)
     };

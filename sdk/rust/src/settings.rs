@@ -56,6 +56,19 @@ impl<'a> Settings<'a> {
 
     /// The entered key, or else the trial's key, or else none.
     pub(crate) fn license(&self) -> Result<(License, KeySource), Error> {
+        self.license_with(if self.options.keeps_key {
+            self.kept_key()
+        } else {
+            Ok(None)
+        })
+    }
+
+    /// The same as if no key were kept.
+    pub(crate) fn license_without_kept_key(&self) -> Result<(License, KeySource), Error> {
+        self.license_with(Ok(None))
+    }
+
+    fn license_with(&self, kept: Result<Option<KeptKey>, Error>) -> Result<(License, KeySource), Error> {
         let normal = |Given { source, text }: Given| match pasted::license_key(&text) {
             Ok(key) => Ok((key, text)),
             Err(fault) => Err(Error::configuration(format!("The license key ({source}) {fault}."))),
@@ -67,8 +80,7 @@ impl<'a> Settings<'a> {
         let trial = Given::option("trial_key", self.options.trial_key.as_deref())
             .map(normal)
             .transpose()?;
-        let kept = if self.options.keeps_key { self.kept_key()? } else { None };
-        let ((key, typed), source) = match (given, kept.and_then(|kept| kept.read()), trial) {
+        let ((key, typed), source) = match (given, kept?.and_then(|kept| kept.read()), trial) {
             (Some(given), ..) => (normal(given)?, KeySource::Given),
             (_, Some(kept), _) => ((kept.clone(), kept), KeySource::Kept),
             (.., Some(trial)) => (trial, KeySource::Trial),

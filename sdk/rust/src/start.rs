@@ -34,6 +34,9 @@ pub(crate) struct Start {
     pub(crate) uncovered: Option<Error>,
     /// Where to keep the key after the start.
     pub(crate) kept_key: Option<KeptKey>,
+    /// The files of the kept key, whichever program of this product has written them.
+    pub(crate) key_files: Option<KeptKey>,
+    pub(crate) source: KeySource,
 }
 
 pub(crate) fn prepare(settings: &Settings<'_>) -> Result<(Engine, Kept), Error> {
@@ -80,6 +83,8 @@ pub(crate) fn prepare(settings: &Settings<'_>) -> Result<(Engine, Kept), Error> 
         spare,
         uncovered: uncovered.as_ref().and_then(cover),
         kept_key: if keeps_key { settings.kept_key()? } else { None },
+        key_files: settings.kept_key().ok().flatten(),
+        source: identity.source,
         files: identity.files,
         license: identity.license,
     };

@@ -19,7 +19,7 @@ from .machine import CHECK, DAY, HOUR, Machine, bodies
 from .program import ONE_ROUND, Program, Sdk
 
 TABLE = re.findall(
-    r"^\| `(\w+)` \| (stop|leave) \|$",
+    r"^\| `(\w+)` \| (end|stop|leave) \|$",
     Path(__file__).parents[1].joinpath("permits.md").read_text("utf-8"),
     re.MULTILINE,
 )
@@ -72,7 +72,8 @@ def test_a_clock_that_is_set_back_gains_no_days(sdk: Sdk, machine: Machine, acti
         # A short run counts too.
         machine.run(sdk).acquire().release(ONE_ROUND)
         machine.crash()
-        machine.set_back(29 * DAY)
+        # A return to where the clock was would be forgiven once.
+        machine.set_back(40 * DAY)
         machine.reboot(0)
         program = machine.run(sdk).acquire()
         machine.advance(DAY)
@@ -228,10 +229,10 @@ def test_only_a_recorded_end_stops_a_permit(sdk: Sdk, machine: Machine, activati
         activating.requests.clear()
         activating.refuse(code, "check", times=1, status=status)
         machine.advance(CHECK)
-        if effect == "stop":
+        if effect != "leave":
             assert program.event()["reason"]["code"] == code
             with activating.cut_off():
-                assert program.refusal() == "CONNECTION_FAILED", code
+                assert program.refusal() == ("CONNECTION_FAILED" if effect == "end" else code)
         else:
             machine.tick_until(lambda: len(bodies(activating, "check")) == 2, "another check", step=5)
             program.wait_for_contact(machine.clock.true - CHECK / 2)
@@ -246,6 +247,8 @@ def test_a_replayed_permit_gains_no_days(sdk: Sdk, machine: Machine, activating:
     assert program.refusal() == "PERMIT_EXPIRED"
     # The acquire of another key gets the replayed permit too.
     assert program.set(license_key=activating.trial_key).refusal() == "SIGNATURE_INVALID"
+    machine.set_back(30 * DAY)
+    assert program.refusal() == "CLOCK_TAMPERED"
 
 
 def test_a_close_waits_for_an_overdue_check_once_a_day(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:

@@ -20,8 +20,8 @@ Case = Callable[[Sdk, Machine, FakeUsher], None]
 BUGS = {
     "only the wall clock counts": (
         "_mark.py",
-        "max(passed, since_boot, 0.0)",
-        "max(passed, 0.0)",
+        "max(now.wall - self.at.wall, self._running(now)[1])",
+        "max(now.wall - self.at.wall, 0.0)",
         test_offline.test_a_clock_that_is_set_back_gains_nothing,
     ),
     "each attempt has a new id": (
@@ -42,9 +42,9 @@ BUGS = {
         "return held if True else",
         test_permits.test_a_clock_that_is_set_back_gains_no_days,
     ),
-    "a stopped permit stays on the disk": (
+    "an ended permit stays on the disk": (
         "_checks.py",
-        "self._files.stop(last)",
+        "self._files.end(last)",
         "pass",
         test_permits.test_only_a_recorded_end_stops_a_permit,
     ),
@@ -56,8 +56,8 @@ BUGS = {
     ),
     "a replayed permit resets the count": (
         "_permit.py",
-        "self._rank > other._rank",
-        "self._rank >= other._rank",
+        "> (other.iat, other.seq)",
+        ">= (other.iat, other.seq)",
         test_permits.test_a_replayed_permit_gains_no_days,
     ),
     "a mistyped key is kept": (

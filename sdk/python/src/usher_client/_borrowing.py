@@ -151,7 +151,7 @@ class Borrowing:
                 "The file does not answer an open request of this user on this computer. An activation that was "
                 "returned cannot be imported again: make a new request."
             )
-        self._permits.add(permit, Mark(max(now.wall, claims.iat), now), self._key, codes.requested)
+        self._permits.add(permit, permit.carried(now).advanced(now), self._key, codes.requested)
         stored = self._permits.of_license(claims.lic)
         if stored is None or permit.follows(stored.permit):
             raise ConfigurationError("The activation could not be stored. Check the free space in USHER_STATE_DIR.")

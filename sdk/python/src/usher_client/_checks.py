@@ -16,6 +16,7 @@ from ._backoff import Chance, check_pause, next_check
 from ._clock import Clock, Reading
 from ._errors import (
     ActivationEnded,
+    ConfigurationError,
     LicenseExpired,
     LicenseRevoked,
     LicenseSuspended,
@@ -23,21 +24,22 @@ from ._errors import (
     SignatureInvalid,
     UsherError,
 )
-from ._keys import Choice
+from ._keys import Choice, Keys
 from ._log import log
-from ._mark import Mark
 from ._offline import after_check, not_covered, set_back
 from ._parts import Parts
 from ._permit import HeldPermit, Permit
 from ._permit_calls import PermitCalls
-from ._permit_files import PermitFiles
+from ._permit_files import PermitFiles, key_hash
 from ._protocol import SAVE_SECONDS, UNSAVED_SECONDS
 from ._state import Phase, Standing, State
 
 CLOSE_SECONDS = 2.0
 CLOSE_INTERVAL_SECONDS = 86_400
 # Only a recorded end stops a permit. "Not found" can mean a restored backup, or another server.
-_STOPS = (ActivationEnded, LicenseExpired, LicenseRevoked, LicenseSuspended)
+_ENDS = (ActivationEnded, LicenseRevoked)
+# The vendor can undo these, so the permit stays as the credential for later checks.
+_STOPS = (LicenseExpired, LicenseSuspended)
 
 
 class Checks:
@@ -46,6 +48,7 @@ class Checks:
     def __init__(
         self,
         choice: Choice,
+        keys: Keys,
         released: Optional[date],
         parts: Parts,
         files: PermitFiles,
@@ -62,6 +65,8 @@ class Checks:
         self.is_of_key = True
         """Whether the permit belongs to the key of this start."""
         self._choice = choice
+        self._keys = keys
+        self._has_key = choice.key is not None
         self._released = released
         self._parts = parts
         self._files = files
@@ -89,10 +94,12 @@ class Checks:
             return False
         self._held, self._has_file = held, True
         if not held.can_start(self._clock.now(), self._released):
+            # A start that is refused has seen the time too.
+            self._held = self._files.update(held, self._counted)
             error = self._check(is_awaited=True)
-            may_acquire = isinstance(error, ActivationEnded) or not isinstance(error, _STOPS)
+            may_acquire = not isinstance(error, (LicenseRevoked, *_STOPS))
             if isinstance(error, Refused):
-                if may_acquire and self._choice.key is not None:
+                if may_acquire and self._has_key:
                     return False
                 raise error
             if not self._held.can_start(self._clock.now(), self._released):
@@ -111,23 +118,30 @@ class Checks:
 
     def accept(self, permit: Permit, sent: Reading, *, is_start: bool) -> None:
         """Store and hold the permit of an acquire; raise if this build cannot start from it."""
-        self._held = self._files.add(permit, Mark(float(permit.claims.iat), sent), self._choice.key or "")
+        replayed = SignatureInvalid("The permit is not newer than the stored one: it was replayed.", reason="stale")
+        if self._files.has_ended(permit):
+            raise replayed
+        last = self._files.of_license(permit.claims.lic)
+        mark = permit.answering(sent, last.permit if last else None)
+        self._held = self._files.add(permit, mark, self._choice.key or "")
         self._has_file, self._answered_at = self._files.has(self._held), self._clock.now().wall
         if is_start and not self._held.permit.claims.covers(self._released):
             raise self._why_not()
-        if self._held.mark.at != sent and self._held.seconds_left(self._clock.now()) <= 0:
-            raise SignatureInvalid("The permit is not newer than the stored one: it was replayed.", reason="stale")
+        if self._held.seconds_left(self._clock.now()) <= 0 and last is not None:
+            raise replayed
         self._begin()
 
     def _why_not(self) -> UsherError:
         held, now = self._held, self._clock.now()
         if not held.permit.claims.covers(self._released):
             return not_covered(held.permit.claims, held.permit.renewal_url)
-        error = held.permit.ran_out()
-        return set_back(error.message, held.mark) if held.mark.set_back(now) else error
+        error = held.why_invalid()
+        seems_valid = held.stopped is None and held.permit.seconds_left(now.wall) > 0
+        return set_back(error.message, held.mark) if seems_valid and held.mark.set_back(now) else error
 
     def _begin(self) -> None:
         claims, mark, now = self._held.permit.claims, self._held.mark, self._clock.now()
+        self._held = self._held.counted(now)
         self._schedule()
         has_new_part = claims.hw != self._parts.bound_to(claims.lic)
         awaits_renewal = claims.end is not None and mark.reached_by(now) >= claims.end
@@ -139,7 +153,7 @@ class Checks:
 
     @property
     def is_over(self) -> bool:
-        """Whether the permit was stopped."""
+        """Whether the permit has ended."""
         return self.standing is not None and self.standing.phase is Phase.OVER
 
     def wake_in(self, now: Reading) -> float:
@@ -159,11 +173,14 @@ class Checks:
         with self._guard:
             last, self._read_at = self._held, self._clock.now().boot
             if self._has_file and self._files.is_gone(last):
-                self._stop(ActivationEnded("This computer was deactivated."))
+                self._end(ActivationEnded("This computer was deactivated."))
                 return
             self._held = self._files.update(last, self._counted)
             if self._held.permit.follows(last.permit):
                 self._schedule()
+            is_forgiven = self._held.mark.has_forgiven and not last.mark.has_forgiven
+            if is_forgiven or (self._held.stopped and not last.stopped):
+                self._due = -math.inf
             self._publish()
             if self._held.seconds_left(self._clock.now()) > 0:
                 self.settled = State.ACTIVE
@@ -173,14 +190,14 @@ class Checks:
         now = self._clock.now()
         held = stored.joined(self._held, now)
         is_endless = held.permit.claims.exp is None
-        return held if is_endless else replace(held, mark=held.mark.advanced(now).covering(UNSAVED_SECONDS))
+        return held if is_endless else replace(held, mark=held.counted(now).mark.covering(UNSAVED_SECONDS))
 
     def _renew(self) -> None:
         error = self._check(is_awaited=False)
         with self._guard:
             self._owes_check, self._failure = False, error
-            if isinstance(error, _STOPS):
-                self._stop(error)
+            if isinstance(error, _ENDS):
+                self._end(error)
                 return
             if self._held.seconds_left(self._clock.now()) <= 0:
                 self._share()
@@ -202,17 +219,43 @@ class Checks:
         try:
             permit, mark = self._calls.check(last.permit, self._client, is_awaited=is_awaited)
         except UsherError as error:
-            if isinstance(error, _STOPS):
-                self._files.stop(last)
+            if isinstance(error, ActivationEnded):
+                self._forget_kept_key(last)
+            if isinstance(error, _ENDS):
+                self._files.end(last)
+            elif isinstance(error, _STOPS):
+                self._stop(last.permit, error.code)
             return error
-
-        def renewed(stored: HeldPermit) -> HeldPermit:
-            return replace(stored, permit=permit, mark=mark) if permit.follows(stored.permit) else stored
-
         with self._guard:
-            self._held = self._files.update(self._held, renewed)
+            self._held = self._files.update(self._held, lambda stored: stored.renewed(permit, mark))
             self._answered_at = self._clock.now().wall
         return None
+
+    def _stop(self, refused: Permit, code: str) -> None:
+        def stopped(stored: HeldPermit) -> HeldPermit:
+            held = self._counted(stored)
+            return held if held.permit.follows(refused) else replace(held, stopped=code)
+
+        with self._guard:
+            self._held = self._files.update(self._held, stopped)
+
+    def _forget_kept_key(self, ended: HeldPermit) -> None:
+        """Delete the kept key if a person has ended the activation, so that the next start does not undo that."""
+        key = self._keys.kept.read()
+        if key is None or key_hash(key) != ended.key or not ended.has_time(self._clock.now()):
+            return
+        try:
+            self._calls.machines(key)
+        except UsherError as error:
+            # The license may have moved to a floating plan.
+            if error.code == "FORBIDDEN":
+                return
+        if not self._keys.is_given:
+            self._has_key = False
+        try:
+            self._keys.kept.forget()
+        except ConfigurationError as error:
+            log.warning("%s", error)
 
     def _schedule(self) -> None:
         permit = self._held.permit
@@ -222,13 +265,19 @@ class Checks:
 
     def _publish(self) -> None:
         if not self.is_over:
-            permit, mark = self._held.permit, self._held.mark
-            error = after_check(permit.ran_out(), self._failure)
+            held, failure = self._held, self._failure
+            is_told = held.stopped is not None and isinstance(failure, _STOPS)
+            error = failure if is_told else after_check(held.why_invalid(), failure)
             self.standing = Standing(
-                Phase.HOLDING, mark=mark, error=error, answered_at=self._answered_at, permit=permit
+                Phase.HOLDING,
+                mark=held.mark,
+                refusal=error if held.stopped else None,
+                error=error,
+                answered_at=self._answered_at,
+                permit=held.permit,
             )
 
-    def _stop(self, error: UsherError) -> None:
+    def _end(self, error: UsherError) -> None:
         self.standing = replace(self.standing or Standing(), phase=Phase.OVER, error=error)
         self.settled = State.LOST
 
@@ -242,7 +291,7 @@ class Checks:
             now, held = self._clock.now(), self._held
             is_overdue = held.mark.reached_by(now) - held.permit.claims.iat >= 2 * held.permit.claims.chk
             has_waited = held.waited is not None and abs(now.wall - held.waited) < CLOSE_INTERVAL_SECONDS
-            if self.is_over or not is_overdue or has_waited:
+            if self.is_over or held.stopped or not is_overdue or has_waited:
                 return 0.0
             self._held = self._files.update(held, lambda stored: replace(self._counted(stored), waited=now.wall))
             # If the wait is not stored, every close would wait.

@@ -2,7 +2,7 @@
 
 Two clocks are read together, because one alone is not reliable: the wall clock can be set, and the usual monotonic
 clock stops while the machine is suspended. ``boot`` is the seconds since the machine started, suspend included.
-``boot_id`` is different after each start, so that readings of two starts are never subtracted.
+``boot_id`` is different after each start of the machine or of a container.
 """
 
 from __future__ import annotations
@@ -27,10 +27,6 @@ class Reading:
     wall: float
     boot: float
     boot_id: str
-
-    def same_boot(self, later: Reading) -> bool:
-        """Return whether `later` was read after the same start of the machine, so that `boot` may be subtracted."""
-        return self.boot_id == later.boot_id and later.boot >= self.boot
 
 
 class Clock(Protocol):

@@ -283,7 +283,7 @@ def _permit(held: HeldPermit, released: Optional[date], found: _Found) -> Findin
     found.starts_offline = held.can_start(now, released)
     if not found.starts_offline:
         # The start's own check may still succeed. The findings about the server and the license say whether.
-        error = held.permit.ran_out() if claims.covers(released) else not_covered(claims, held.permit.renewal_url)
+        error = held.why_invalid() if claims.covers(released) else not_covered(claims, held.permit.renewal_url)
         return Finding("permit", WARN, error.message, error.remedy)
     what = "has a trial" if claims.trial else "is activated"
     left = "without an end" if claims.exp is None else f"for {held.seconds_left(now) / 86_400:.1f} more days"

@@ -237,7 +237,7 @@ class Engine:
         self._exchange.close()
         if not self.started.done():
             if checks.is_of_key and first.permit is not None and not first.permit.claims.trial:
-                self._keys.keep()
+                self._keys.keep(self._verifier.parts.header)
             self.started.set_result(None)
         while True:
             self._announce(checks.settled)
@@ -356,7 +356,7 @@ class Engine:
             allowance = self.standing.allowance
             # A loan works with any key of its product.
             if allowance is not None and allowance.session_id != BORROWED:
-                self._keys.keep()
+                self._keys.keep(self._verifier.parts.header)
             self.started.set_result(None)
         elif isinstance(action, Failed):
             self._fail(action.error)

@@ -392,10 +392,10 @@ class UpdatesEnded(Refused):
 
 
 class ActivationEnded(Refused):
-    """This machine was deactivated or replaced. The next start activates it again if a seat is free."""
+    """This machine was deactivated or replaced. A start with the key activates it again if a seat is free."""
 
     default_code = "ACTIVATION_ENDED"
-    default_remedy = "Start the application again to activate this computer."
+    default_remedy = "Enter the license key to activate this computer again."
 
 
 class MovesUsedUp(Refused):

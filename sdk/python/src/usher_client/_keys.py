@@ -6,14 +6,14 @@ import contextlib
 import json
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import List, Optional, Sequence
+from typing import List, Optional, Sequence, Tuple
 
 from . import _pasted
 from ._errors import ConfigurationError
 from ._files import BROKEN, erase, read_private, replace_private
 from ._log import log
 from ._permit import HeldPermit
-from ._permit_files import key_hash
+from ._permit_files import PermitFiles, key_hash
 from ._store import StateName
 from ._trust import Roots
 
@@ -32,15 +32,20 @@ class KeptKey:
 
     def read(self) -> Optional[str]:
         """Return the key; None if there is none or its file is damaged."""
-        return next(filter(None, map(_read, self._paths)), None)
+        return next((kept[0] for kept in map(_read, self._paths) if kept), None)
 
-    def write(self, key: str) -> None:
-        """Keep a key. A failure is logged."""
+    def read_for(self, hardware: str, permits: PermitFiles) -> Optional[str]:
+        """Return the key, unless it has activated only other hardware and was not entered on this one."""
+        key, entered_on = next(filter(None, map(_read, self._paths)), (None, None))
+        return None if key and entered_on != hardware and permits.is_of_other_hardware(key) else key
+
+    def write(self, key: str, hardware: str) -> None:
+        """Keep a key that was entered on this hardware. A failure is logged."""
         try:
             for path in self._paths:
-                if _read(path) != key:
+                if _read(path) != (key, hardware):
                     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-                    replace_private(path, json.dumps({"v": 1, "key": key}))
+                    replace_private(path, json.dumps({"v": 1, "key": key, "hardware": hardware}))
         except (OSError, ValueError) as error:
             log.warning("The license key cannot be kept (%s): the user may have to enter it again", error)
 
@@ -54,11 +59,11 @@ class KeptKey:
                 raise ConfigurationError(f"The license key in {path} cannot be deleted: {error}.") from error
 
 
-def _read(path: Path) -> Optional[str]:
+def _read(path: Path) -> Optional[Tuple[str, object]]:
     with contextlib.suppress(ConfigurationError, *BROKEN):
         kept = json.loads(read_private(path))
         if kept["v"] == 1:
-            return _pasted.license_key(kept["key"], "The kept key")
+            return _pasted.license_key(kept["key"], "The kept key"), kept.get("hardware")
     return None
 
 
@@ -93,7 +98,7 @@ class Keys:
         own = next((held for held in permits if key and held.key == key_hash(key)), None)
         return Choice(key, own, () if own else paid)
 
-    def keep(self) -> None:
+    def keep(self, hardware: str) -> None:
         """Keep the entered key, with which a start has succeeded."""
         if self.is_kept and self.is_given and self.entered is not None:
-            self.kept.write(self.entered)
+            self.kept.write(self.entered, hardware)

@@ -11,7 +11,7 @@ from ._allowance import Display, Verifier, read_chain, read_display
 from ._claims import EPOCH_SHIFT, PermitClaims
 from ._clock import Reading
 from ._dates import utc
-from ._errors import LicenseExpired, PermitExpired, SignatureInvalid, UsherError
+from ._errors import LicenseExpired, LicenseSuspended, PermitExpired, SignatureInvalid, UsherError
 from ._mark import Mark
 from ._problems import web_address
 
@@ -25,12 +25,13 @@ class Issue:
     iat: int
 
     def follows(self, other: Issue) -> bool:
-        """Return whether this permit is newer. A recovery begins a new epoch, and may correct the cluster's clock."""
-        return self.iss != other.iss or self._rank > other._rank
+        """Return whether this permit is newer.
 
-    @property
-    def _rank(self) -> Tuple[int, int, int]:
-        return self.seq >> EPOCH_SHIFT, self.iat, self.seq
+        A recovery begins a higher epoch, and may correct the cluster's clock. A restore can return to a lower epoch.
+        So each of two permits can follow the other.
+        """
+        is_later = (self.iat, self.seq) > (other.iat, other.seq)
+        return self.iss != other.iss or is_later or self.seq >> EPOCH_SHIFT > other.seq >> EPOCH_SHIFT
 
 
 @dataclass(frozen=True)
@@ -62,6 +63,17 @@ class Permit:
         """Return whether this permit is newer."""
         return self.issue.follows(other.issue)
 
+    def answering(self, sent: Reading, last: Optional[Permit]) -> Mark:
+        """Return the mark of an answer that replaces `last`. If their order is in doubt, it may be a replayed one."""
+        mark = self.carried(sent)
+        is_in_doubt = last is not None and last.follows(self)
+        # A clock that is slow at the answer may be corrected later.
+        return mark if is_in_doubt or sent.wall < mark.reached else replace(mark, at=sent)
+
+    def carried(self, now: Reading) -> Mark:
+        """Return the mark of a permit that was issued at some earlier time: the wall clock says how much is used."""
+        return Mark(float(self.claims.iat), replace(now, wall=float(self.claims.iat)))
+
     def seconds_left(self, reached: float) -> float:
         """Return how long it is still valid when the cluster's clock shows `reached`."""
         return math.inf if self.claims.exp is None else self.claims.exp - reached
@@ -71,10 +83,14 @@ class Permit:
         claims = self.claims
         if claims.end is None or claims.exp is None or claims.end > claims.exp:
             return PermitExpired("The license could not be checked for too long.")
-        what, verb = ("trial", "Buy a license") if claims.trial else ("license", "Renew the license")
+        return self.ended(f"ended on {utc(claims.end):%Y-%m-%d}")
+
+    def ended(self, when: str) -> UsherError:
+        """Return the error for a license or a trial that has ended."""
+        what, verb = ("trial", "Buy a license") if self.claims.trial else ("license", "Renew the license")
         remedy = f"{verb} at {self.renewal_url}." if self.renewal_url else f"{verb}."
         return LicenseExpired(
-            f"The {what} ended on {utc(claims.end):%Y-%m-%d}.",
+            f"The {what} {when}.",
             renewal_url=self.renewal_url,
             remedy=f"{remedy} If you have already done so, connect this computer to the internet.",
         )
@@ -85,17 +101,41 @@ class HeldPermit:
     """The content of a permit's file; sdk/spec/permits.md explains each member."""
 
     name: str
-    """The file's name without its suffix."""
+    """The stem that the names of its files have."""
     permit: Permit
     mark: Mark
     key: str = field(repr=False)
     prefix: str
     waited: Optional[float] = None
     return_codes: Tuple[str, ...] = field(default=(), repr=False)
+    stopped: Optional[str] = None
+    """The code with which the server has stopped the permit. It then serves only for a check."""
+
+    def counted(self, now: Reading) -> HeldPermit:
+        """Return it with its time at `now`. A jump of the clock is forgiven only when that keeps the permit valid."""
+        mark = self.mark.advanced(now)
+        if self.permit.seconds_left(mark.reached) <= 0 and not self.permit.claims.trial:
+            earlier = mark.without_jump(now)
+            if earlier is not None and self.permit.seconds_left(earlier.reached) > 0:
+                mark = earlier
+        return replace(self, mark=mark)
+
+    def has_time(self, now: Reading) -> bool:
+        """Return whether its offline time still runs. Until that ends, its activation cannot have freed itself."""
+        return self.permit.seconds_left(self.counted(now).mark.reached) > 0
+
+    def why_invalid(self) -> UsherError:
+        """Return the error for a permit that was stopped or has run out."""
+        if self.stopped is None:
+            return self.permit.ran_out()
+        if self.stopped == LicenseSuspended.default_code:
+            remedy = "If the vendor has reinstated it, connect this computer to the internet."
+            return LicenseSuspended("The license is suspended.", remedy=remedy)
+        return self.permit.ended("has ended")
 
     def seconds_left(self, now: Reading) -> float:
         """Return how long the permit is still valid."""
-        return self.permit.seconds_left(self.mark.reached_by(now))
+        return 0.0 if self.stopped else self.permit.seconds_left(self.counted(now).mark.reached)
 
     def can_start(self, now: Reading, released: Optional[date]) -> bool:
         """Return whether a build of this date can start without a server."""
@@ -106,5 +146,10 @@ class HeldPermit:
         if self.permit.follows(other.permit):
             return self
         if other.permit.follows(self.permit):
-            return replace(self, permit=other.permit, mark=other.mark)
-        return replace(self, mark=max(self.mark, other.mark, key=lambda mark: mark.reached_by(now)))
+            return replace(self, permit=other.permit, mark=other.mark, stopped=other.stopped)
+        mark = max(self.mark, other.mark, key=lambda mark: (mark.has_forgiven, mark.reached_by(now)))
+        return replace(self, mark=mark, stopped=self.stopped or other.stopped)
+
+    def renewed(self, permit: Permit, mark: Mark) -> HeldPermit:
+        """Take a permit that the server has issued, if it is newer."""
+        return replace(self, permit=permit, mark=mark, stopped=None) if permit.follows(self.permit) else self

@@ -38,7 +38,7 @@ class PermitCalls:
                 raise SignatureInvalid(
                     "The permit is not a newer one of this license: it was replayed.", reason="stale"
                 )
-            return permit, Mark(float(permit.claims.iat), sent)
+            return permit, permit.answering(sent, last)
 
         return self._round("check", {**self._presented(last), "client": dict(client)}, read, is_awaited=is_awaited)
 

@@ -12,7 +12,7 @@ import os
 import time
 from dataclasses import asdict, replace
 from pathlib import Path
-from typing import Any, Callable, Dict, Iterator, List, Optional
+from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional
 
 from ._allowance import Display, Verifier
 from ._ed25519 import decode
@@ -20,13 +20,14 @@ from ._errors import ConfigurationError
 from ._files import BROKEN, erase, read_private, replace_private
 from ._log import log
 from ._machine import prefix
-from ._mark import Mark
+from ._mark import Jump, Mark
 from ._parts import is_same_machine
 from ._permit import HeldPermit, Issue, Permit
 from ._store import StateName, _decoded, _encoded, _FileLock, _mark_from_json, _mark_to_json, is_empty
 
 LOCK_SECONDS = 1.0
-_CHECKSUM = StateName("permit", "", "", "")
+# The kinds of file that one permit can have. Release 0.3.0 knows only the first, so it cannot use a stopped permit.
+_VALID, _STOPPED, _JUMP = "permit", "stopped", "jump"
 
 
 def key_hash(key: str) -> str:
@@ -51,10 +52,21 @@ class PermitFiles:
         """Return the permit of a license."""
         return next((held for held in self._all() if held.permit.claims.lic == license_id), None)
 
+    def is_of_other_hardware(self, key: str) -> bool:
+        """Return whether this key has permits here, all of which are for other machines."""
+        found = []
+        for name in self._names():
+            for kind in (_VALID, _STOPPED):
+                with contextlib.suppress(*BROKEN, IndexError):
+                    body = self._body(kind, name)
+                    if body["key"] == key_hash(key):
+                        found.append(self._is_for_this_machine(_unverified(body["permit"])))
+        return bool(found) and not any(found)
+
     def add(self, permit: Permit, mark: Mark, key: str, code: Optional[str] = None) -> HeldPermit:
         """Store a permit that a key has acquired or imported, and return what its file has then."""
         known = self.of_license(permit.claims.lic)
-        name = known.name if known else f"permit-{StateName('permit', permit.claims.lic, permit.claims.act, '').stem}"
+        name = known.name if known else StateName("permit", permit.claims.lic, permit.claims.act, "").stem
         held = HeldPermit(name, permit, mark, key_hash(key), prefix(key))
         if self._directory is not None:
             with contextlib.suppress(OSError, ValueError):
@@ -62,8 +74,7 @@ class PermitFiles:
         with self._locked(name):
             stored = self._read(name)
             if stored is not None:
-                newest = held if permit.follows(stored.permit) else stored
-                held = replace(stored, permit=newest.permit, mark=newest.mark, key=held.key, prefix=held.prefix)
+                held = replace(stored.renewed(permit, mark), key=held.key, prefix=held.prefix)
             if code is not None and code not in held.return_codes:
                 held = replace(held, return_codes=(*held.return_codes, code))
             self._write(held)
@@ -82,16 +93,10 @@ class PermitFiles:
 
     def has(self, held: HeldPermit) -> bool:
         """Return whether its file exists. A failed attempt to find out is not a deletion."""
-        if self._directory is None:
-            return False
-        path = self._directory / f"{held.name}.json"
-        try:
-            path.stat()
-        except (FileNotFoundError, NotADirectoryError, ValueError):
-            return False
-        except OSError:
-            return True
-        return not is_empty(path)
+        # Another program may be moving the permit between the two files.
+        return self._directory is not None and any(
+            _exists(self._path(kind, held.name)) for kind in (_VALID, _STOPPED, _VALID)
+        )
 
     def is_gone(self, held: HeldPermit) -> bool:
         """Return whether its file was deleted. In a directory that is missing too, it may only be out of reach."""
@@ -105,14 +110,17 @@ class PermitFiles:
         stored = self._read(held.name)
         return stored is not None and stored.waited == held.waited
 
-    def stop(self, held: HeldPermit) -> None:
-        """Delete a permit that the server has stopped, unless another program has stored a newer one."""
+    def end(self, held: HeldPermit) -> None:
+        """Delete a permit that the server has ended, unless another program has stored a newer one."""
         if self._directory is None:
             return
-        with self._locked(held.name), self._quietly():
+        with self._locked(held.name):
             stored = self._read(held.name)
             if stored is not None and not stored.permit.follows(held.permit):
-                erase(self._directory / f"{held.name}.json")
+                with self._quietly():
+                    self._record_end(held.permit, held.permit.claims.act)
+                with self._quietly():
+                    self._erase(held.name, _VALID, _STOPPED, _JUMP)
 
     def give_up(self, held: HeldPermit) -> None:
         """Delete a permit, so that it cannot be imported again. Raise `ConfigurationError` if that fails."""
@@ -121,53 +129,105 @@ class PermitFiles:
         with self._locked(held.name):
             permit = (self._read(held.name) or held).permit
             try:
-                replace_private(self._directory / _returned(permit), json.dumps(asdict(permit.issue)))
-                with contextlib.suppress(FileNotFoundError):
-                    erase(self._directory / f"{held.name}.json")
+                self._record_end(permit, "")
+                self._record_end(permit, permit.claims.act)
+                self._erase(held.name, _VALID, _STOPPED, _JUMP)
             except OSError as error:
                 raise ConfigurationError(f"The activation in {self._directory} cannot be deleted: {error}.") from error
 
     def was_given_up(self, permit: Permit) -> bool:
         """Return whether this machine has returned this permit, or a later one of its license."""
-        with contextlib.suppress(*BROKEN):
-            if self._directory is not None:
-                return not permit.issue.follows(Issue(**json.loads(read_private(self._directory / _returned(permit)))))
-        return False
+        last = self._last_ended(permit, "")
+        return self.has_ended(permit) or (last is not None and not permit.issue.follows(last))
 
-    def _all(self) -> List[HeldPermit]:
+    def has_ended(self, permit: Permit) -> bool:
+        """Return whether this permit, or a later one of its activation, was given up or ended by the server."""
+        last = self._last_ended(permit, permit.claims.act)
+        # The record of the license may be that of another machine, which shares the directory.
+        return permit.issue == self._last_ended(permit, "") or (last is not None and not permit.issue.follows(last))
+
+    def _last_ended(self, permit: Permit, activation: str) -> Optional[Issue]:
+        with contextlib.suppress(*BROKEN):
+            last = json.loads(read_private(self._returned(permit, activation)))
+            return Issue(str(last["iss"]), int(last["seq"]), int(last["iat"]))
+        return None
+
+    def _record_end(self, permit: Permit, activation: str) -> None:
+        replace_private(self._returned(permit, activation), json.dumps(asdict(permit.issue)))
+
+    def _returned(self, permit: Permit, activation: str) -> Path:
+        return self._path("returned", StateName("returned", permit.claims.lic, activation, "").stem)
+
+    def _path(self, kind: str, name: str) -> Path:
+        if self._directory is None:
+            raise FileNotFoundError("there is no state directory")
+        return self._directory / f"{kind}-{name}.json"
+
+    def _body(self, kind: str, name: str) -> Dict[str, Any]:
+        return _decoded(self._path(kind, name), StateName(kind, "", "", ""))
+
+    def _write_body(self, kind: str, name: str, body: Mapping[str, Any]) -> None:
+        replace_private(self._path(kind, name), _encoded(body, StateName(kind, "", "", "")))
+
+    def _erase(self, name: str, *kinds: str) -> None:
+        for kind in kinds:
+            with contextlib.suppress(FileNotFoundError):
+                erase(self._path(kind, name))
+
+    def _names(self) -> List[str]:
         try:
-            names = [] if self._directory is None else os.listdir(self._directory)  # noqa: PTH208 - it is faster
+            files = [] if self._directory is None else os.listdir(self._directory)  # noqa: PTH208 - it is faster
         except (OSError, ValueError):
             return []
-        stems = sorted(name[:-5] for name in names if name.startswith("permit-") and name.endswith(".json"))
-        return sorted(filter(None, map(self._read, stems)), key=lambda held: -held.permit.claims.iat)
+        split = (file[:-5].partition("-") for file in files if file.endswith(".json"))
+        return sorted({name for kind, _, name in split if kind in (_VALID, _STOPPED)})
+
+    def _all(self) -> List[HeldPermit]:
+        found = (held for held in map(self._read, self._names()) if held and not self.has_ended(held.permit))
+        return sorted(found, key=lambda held: (held.stopped is not None, -held.permit.claims.iat))
 
     def _read(self, name: str) -> Optional[HeldPermit]:
-        if self._directory is None:
-            return None
+        valid, stopped = self._read_as(_VALID, name), self._read_as(_STOPPED, name)
+        return valid if stopped is None or (valid and valid.permit.follows(stopped.permit)) else stopped
+
+    def _read_as(self, kind: str, name: str) -> Optional[HeldPermit]:
         try:
-            return self._held(name, _decoded(self._directory / f"{name}.json", _CHECKSUM))
+            return self._held(name, self._body(kind, name))
+        except FileNotFoundError:
+            return None
         except (*BROKEN, IndexError) as error:
             # Files of other vendors and products are usual here.
-            log.debug("The file %s is not used: %s", name, error)
+            log.debug("The file %s-%s is not used: %s", kind, name, error)
             return None
+
+    def _is_for_this_machine(self, said: Mapping[str, Any]) -> bool:
+        return is_same_machine(said["hw"], self._verifier.parts.bound_to(said["lic"]))
+
+    def _jump(self, name: str, issue: Issue) -> Optional[Jump]:
+        with contextlib.suppress(*BROKEN):
+            body = self._body(_JUMP, name)
+            if body["permit"] == asdict(issue):
+                return Jump(float(body["before"]), float(body["seconds"]), bool(body["is_forgiven"]))
+        return None
 
     def _held(self, name: str, body: Dict[str, Any]) -> Optional[HeldPermit]:
         token, chain = str(body["permit"]), tuple(map(str, body["chain"]))
         # A home directory that many machines share has many permits, and signatures take the most time.
-        said = json.loads(decode(token.split(".")[1]) or b"")
-        if not is_same_machine(said["hw"], self._verifier.parts.bound_to(said["lic"])):
+        said = _unverified(token)
+        if not self._is_for_this_machine(said):
             return None
         claims, shown = self._verifier.verify_permit(token, chain, said["iat"]), body["display"]
         display = Display(**{member: shown.get(member) for member in Display.__dataclass_fields__})
+        permit = Permit(claims, token, chain, display, shown.get("renewal_url"))
         return HeldPermit(
             name,
-            Permit(claims, token, chain, display, shown.get("renewal_url")),
-            _mark_from_json(body["mark"]),
+            permit,
+            replace(_mark_from_json(body["mark"]), jump=self._jump(name, permit.issue)),
             str(body["key"]),
             str(body["prefix"]),
             None if body["waited"] is None else float(body["waited"]),
             tuple(map(str, body["return_codes"])),
+            body.get("stopped"),
         )
 
     def _write(self, held: HeldPermit) -> None:
@@ -182,9 +242,21 @@ class PermitFiles:
             "waited": held.waited,
             "return_codes": list(held.return_codes),
         }
-        if self._directory is not None:
-            with self._quietly():
-                replace_private(self._directory / f"{held.name}.json", _encoded(body, _CHECKSUM))
+        if self._directory is None:
+            return
+        jump = held.mark.jump
+        with self._quietly():
+            if jump is not None and jump != self._jump(held.name, permit.issue):
+                self._write_body(_JUMP, held.name, {"permit": asdict(permit.issue), **asdict(jump)})
+        with self._quietly():
+            if held.stopped is None:
+                self._write_body(_VALID, held.name, body)
+                self._erase(held.name, _STOPPED)
+                return
+            try:
+                self._write_body(_STOPPED, held.name, {**body, "stopped": held.stopped})
+            finally:
+                self._erase(held.name, _VALID)
 
     @contextlib.contextmanager
     def _locked(self, name: str) -> Iterator[None]:
@@ -192,7 +264,7 @@ class PermitFiles:
         lock, deadline = None, time.monotonic() + LOCK_SECONDS
         with contextlib.suppress(OSError, ValueError):
             while self._directory is not None and time.monotonic() < deadline:
-                lock = _FileLock.take(self._directory / f"{name}.lock")
+                lock = _FileLock.take(self._directory / f"{_VALID}-{name}.lock")
                 if lock is not None:
                     break
                 time.sleep(0.005)
@@ -212,5 +284,15 @@ class PermitFiles:
             self._has_warned = True
 
 
-def _returned(permit: Permit) -> str:
-    return f"returned-{StateName('returned', permit.claims.lic, '', '').stem}.json"
+def _unverified(token: str) -> Any:
+    return json.loads(decode(token.split(".")[1]) or b"")
+
+
+def _exists(path: Path) -> bool:
+    try:
+        path.stat()
+    except (FileNotFoundError, NotADirectoryError, ValueError):
+        return False
+    except OSError:
+        return True
+    return not is_empty(path)

@@ -325,7 +325,9 @@ class _Seat:
             instance,
             loans,
             verifier,
-            Checks(choice, settings.released, verifier.parts, files, calls, facts, self._clock, chance()),
+            Checks(
+                choice, settings.keys, settings.released, verifier.parts, files, calls, facts, self._clock, chance()
+            ),
             settings.keys,
             settings.use,
         )

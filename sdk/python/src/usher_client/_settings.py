@@ -109,7 +109,8 @@ class Settings:
         """Read the kept key again, because it may have been deleted or replaced."""
         if self.keys.is_given or not self.keys.is_kept:
             return self
-        keys = dataclasses.replace(self.keys, entered=self.keys.kept.read())
+        entered = self.keys.kept.read_for(self.machine.parts.header, self.permit_files())
+        keys = dataclasses.replace(self.keys, entered=entered)
         license_ = license_of(keys, None, self.license.product, self.license.instance, {})
         return dataclasses.replace(self, keys=keys, license=license_)
 

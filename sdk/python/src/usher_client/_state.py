@@ -66,7 +66,7 @@ class Standing:
     failing: bool = False
     """Whether the last round of calls ended without an answer."""
     refusal: Optional[UsherError] = None
-    """Why the server refused a new seat after the session had ended."""
+    """Why the server refused a new seat after the session had ended, or has stopped the permit."""
     error: Optional[UsherError] = None
     """The last error."""
     answered_at: Optional[float] = None
@@ -104,7 +104,8 @@ class Standing:
         if self.phase is not Phase.HOLDING:
             return State.IDLE
         if self.permit is not None:
-            return State.ACTIVE if self.permit.seconds_left(self._reached(now)) > 0 else State.LOST
+            is_valid = self.refusal is None and self.permit.seconds_left(self._reached(now)) > 0
+            return State.ACTIVE if is_valid else State.LOST
         if self.refusal is None and self.life_left(now) > 0:
             return State.DEGRADED if self.failing else State.ACTIVE
         if self._may_use_grace() and self.grace_left(now) > 0:

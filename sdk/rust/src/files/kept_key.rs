@@ -13,6 +13,7 @@ use crate::error::Error;
 const VERSION: u32 = 1;
 
 /// One file for each pinned root, so that two vendors with the same product code never read each other's key.
+#[derive(Clone)]
 pub(crate) struct KeptKey(Vec<PathBuf>);
 
 impl KeptKey {
@@ -25,13 +26,22 @@ impl KeptKey {
     }
 
     pub(crate) fn read(&self) -> Option<Zeroizing<String>> {
-        self.0.iter().find_map(|path| read(path))
+        self.0.iter().find_map(|path| read(path)).map(|(key, _)| key)
     }
 
-    /// A key that cannot be kept must not stop the application.
-    pub(crate) fn keep(&self, key: &str) {
-        for path in self.0.iter().filter(|path| read(path).is_none_or(|kept| *kept != key)) {
-            if let Err(error) = private::write(path, &json!({"v": VERSION, "key": key})) {
+    pub(crate) fn was_entered_on(&self, hardware: &str) -> bool {
+        self.0
+            .iter()
+            .find_map(|path| read(path))
+            .is_some_and(|(_, entered_on)| entered_on == hardware)
+    }
+
+    /// Keeps a key that was entered on this hardware. A key that cannot be kept must not stop the application.
+    pub(crate) fn keep(&self, key: &str, hardware: &str) {
+        let differs =
+            |path: &&PathBuf| read(path).is_none_or(|(kept, entered_on)| *kept != key || entered_on != hardware);
+        for path in self.0.iter().filter(differs) {
+            if let Err(error) = private::write(path, &json!({"v": VERSION, "key": key, "hardware": hardware})) {
                 log::warn!("The license key cannot be kept in {}: {error}", path.display());
             }
         }
@@ -46,7 +56,11 @@ impl KeptKey {
     }
 }
 
-fn read(path: &Path) -> Option<Zeroizing<String>> {
+/// The key, and the hardware on which it was entered.
+fn read(path: &Path) -> Option<(Zeroizing<String>, Value)> {
     let file = private::read::<Value>(path).ok().filter(|file| file["v"] == VERSION)?;
-    pasted::license_key(file["key"].as_str()?).ok()
+    Some((
+        pasted::license_key(file["key"].as_str()?).ok()?,
+        file["hardware"].clone(),
+    ))
 }

@@ -1,10 +1,12 @@
 //! The files of permits. Every process of an application reads and writes them, each change under a short lock.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::value::to_raw_value;
 
@@ -14,10 +16,16 @@ use crate::allowance::{Display, Verifier};
 use crate::clock::Reading;
 use crate::error::Error;
 use crate::machine::License;
-use crate::permit::{HeldPermit, Permit, Rank};
+use crate::permit::{HeldPermit, Permit, Rank, Stop};
+use crate::protocol::{Jump, Mark};
 
 /// A close waits for a check at most once in this time.
 const WAIT_EVERY_SECONDS: f64 = 86_400.0;
+
+/// The kinds of file that one permit can have. Release 0.3.0 knows only the first, so it cannot use a stopped permit.
+const VALID: &str = "permit";
+const STOPPED: &str = "stopped";
+const JUMP: &str = "jump";
 
 #[derive(Serialize, Deserialize)]
 struct Body {
@@ -29,6 +37,16 @@ struct Body {
     prefix: String,
     waited: Option<f64>,
     return_codes: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    stopped: Option<Stop>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct JumpBody {
+    permit: Rank,
+    before: f64,
+    seconds: f64,
+    is_forgiven: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -48,7 +66,7 @@ pub(crate) struct PermitFiles {
 /// The file of one license's permit.
 #[derive(Clone)]
 pub(crate) struct PermitFile {
-    path: PathBuf,
+    stem: String,
     files: PermitFiles,
 }
 
@@ -66,13 +84,8 @@ pub(crate) struct StoredPermit {
     pub(crate) return_codes: Vec<String>,
 }
 
-/// The name whose key makes the checksum of every permit's file.
-fn checksum_name() -> StateName {
-    StateName::new(["permit", "", "", ""])
-}
-
-fn key_hash(license: &License) -> String {
-    StateName::new(["permit key", &license.key, "", ""]).stem
+fn key_hash(key: &str) -> String {
+    StateName::new(["permit key", key, "", ""]).stem
 }
 
 impl PermitFiles {
@@ -83,19 +96,36 @@ impl PermitFiles {
         }
     }
 
-    /// The permits that verify, starting with the one that was issued last.
+    /// The permits that verify and have not ended, starting with the one that was issued last. Stopped ones come last.
     pub(crate) fn all(&self) -> Vec<StoredPermit> {
-        let entries = fs::read_dir(&self.directory).into_iter().flatten().flatten();
-        let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
-        let stems = names.filter_map(|name| Some(name.strip_prefix("permit-")?.strip_suffix(".json")?.to_owned()));
-        let mut permits: Vec<_> = stems.filter_map(|stem| self.file(&stem).read().ok()).collect();
-        permits.sort_by_key(|stored| {
-            (
-                std::cmp::Reverse(stored.held.permit.claims.issued_at),
-                stored.file.path.clone(),
-            )
+        let mut permits: Vec<_> = self.files().filter_map(|file| file.read().ok()).collect();
+        permits.retain(|stored| !self.has_ended(&stored.held.permit));
+        permits.sort_by_key(|StoredPermit { held, .. }| {
+            (held.stopped.is_some(), std::cmp::Reverse(held.permit.claims.issued_at))
         });
         permits
+    }
+
+    /// Whether this key has permits here, all of which are for other machines.
+    pub(crate) fn is_of_other_hardware(&self, key: &str) -> bool {
+        let (key, parts) = (key_hash(key), self.verifier.parts.each());
+        let found: Vec<bool> = self
+            .files()
+            .flat_map(|file| [VALID, STOPPED].map(|kind| file.body::<Body>(kind)))
+            .filter_map(|body| trust::read_permit_unverified(&body.ok().filter(|body| body.key == key)?.permit).ok())
+            .map(|said| trust::is_same_machine(&said.hardware, &trust::bound_hardware(said.license.as_str(), parts)))
+            .collect();
+        !found.is_empty() && !found.contains(&true)
+    }
+
+    fn files(&self) -> impl Iterator<Item = PermitFile> {
+        let entries = fs::read_dir(&self.directory).into_iter().flatten().flatten();
+        let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
+        let stems = names.filter_map(|name| {
+            let (kind, stem) = name.strip_suffix(".json")?.split_once('-')?;
+            [VALID, STOPPED].contains(&kind).then(|| stem.to_owned())
+        });
+        stems.collect::<BTreeSet<_>>().into_iter().map(|stem| self.file(&stem))
     }
 
     /// The stored permit of the same license.
@@ -118,7 +148,7 @@ impl PermitFiles {
             || self.file(&StateName::new(["permit", claims.license.as_str(), claims.activation.as_str(), ""]).stem);
         let file = self.find(&held.permit).map_or_else(named, |stored| stored.file);
         // The lock needs the directory. If it cannot be created, the write says why.
-        let _ = private::make_parent(&file.path);
+        let _ = private::make_parent(&file.path(VALID));
         file.locked(|found| {
             let mut stored = found.unwrap_or_else(|_| StoredPermit {
                 file: file.clone(),
@@ -129,30 +159,52 @@ impl PermitFiles {
                 return_codes: Vec::new(),
             });
             if held.permit.is_newer_than(&stored.held.permit) {
-                stored.held = held;
+                stored.held = held.replacing(&stored.held.permit);
             }
             if !license.key.is_empty() {
-                (stored.key, stored.prefix) = (key_hash(license), license.prefix().to_owned());
+                (stored.key, stored.prefix) = (key_hash(&license.key), license.prefix().to_owned());
             }
             stored.return_codes = latest_codes(stored.return_codes.into_iter().chain(code).collect());
-            let written = stored.write().map_err(|error| private::unwritable(&file.path, &error));
+            let written = stored
+                .write()
+                .map_err(|error| private::unwritable(&file.path(VALID), &error));
             (stored, written)
         })
     }
 
     /// Whether this machine has returned or deactivated this permit, or a newer one of its license.
     pub(crate) fn was_returned(&self, permit: &Permit) -> bool {
-        private::read::<Rank>(&self.returned_path(permit)).is_ok_and(|returned| !permit.rank().is_newer_than(&returned))
+        let last = self.last_ended(permit, "");
+        self.has_ended(permit) || last.is_some_and(|last| !permit.rank().is_newer_than(&last))
     }
 
-    fn returned_path(&self, permit: &Permit) -> PathBuf {
-        let name = StateName::new(["returned", permit.claims.license.as_str(), "", ""]);
+    /// Whether this permit, or a later one of its activation, was given up or ended by the server.
+    pub(crate) fn has_ended(&self, permit: &Permit) -> bool {
+        let (rank, last) = (
+            permit.rank(),
+            self.last_ended(permit, permit.claims.activation.as_str()),
+        );
+        // The record of the license may be that of another machine, which shares the directory.
+        last.is_some_and(|last| !rank.is_newer_than(&last)) || self.last_ended(permit, "") == Some(rank)
+    }
+
+    fn last_ended(&self, permit: &Permit, activation: &str) -> Option<Rank> {
+        private::read(&self.returned_path(permit, activation)).ok()
+    }
+
+    fn record_end(&self, permit: &Permit, activation: &str) -> Result<(), Error> {
+        let path = self.returned_path(permit, activation);
+        private::write(&path, &permit.rank()).map_err(|error| private::unwritable(&path, &error))
+    }
+
+    fn returned_path(&self, permit: &Permit, activation: &str) -> PathBuf {
+        let name = StateName::new(["returned", permit.claims.license.as_str(), activation, ""]);
         self.directory.join(format!("returned-{}.json", name.stem))
     }
 
     fn file(&self, stem: &str) -> PermitFile {
         PermitFile {
-            path: self.directory.join(format!("permit-{stem}.json")),
+            stem: stem.to_owned(),
             files: self.clone(),
         }
     }
@@ -161,7 +213,7 @@ impl PermitFiles {
 impl PermitFile {
     /// Calls `change` with the file's content while no other process changes it. A deleted file is `NotFound`.
     pub(crate) fn locked<T>(&self, change: impl FnOnce(io::Result<StoredPermit>) -> T) -> T {
-        lock_briefly(&self.path, || change(self.read()))
+        lock_briefly(&self.path(VALID), || change(self.read()))
     }
 
     /// Whether the file was deleted. In a directory that is missing too, it may only be out of reach.
@@ -172,10 +224,11 @@ impl PermitFile {
     /// Deletes the file after the server has ended this permit.
     pub(crate) fn delete_unless_newer(&self, ended: &Permit) {
         self.locked(|found| {
-            if !found.is_ok_and(|stored| stored.held.permit.is_newer_than(ended))
-                && let Err(error) = private::erase(&self.path)
-            {
-                log::warn!("The permit {} cannot be deleted: {error}", self.path.display());
+            if !found.is_ok_and(|stored| stored.held.permit.is_newer_than(ended)) {
+                let recorded = self.files.record_end(ended, ended.claims.activation.as_str());
+                if let Err(error) = self.erase().and(recorded) {
+                    log::warn!("The permit cannot be deleted: {error}");
+                }
             }
         });
     }
@@ -201,13 +254,74 @@ impl PermitFile {
         })
     }
 
-    fn read(&self) -> io::Result<StoredPermit> {
+    fn path(&self, kind: &str) -> PathBuf {
+        self.files.directory.join(format!("{kind}-{}.json", self.stem))
+    }
+
+    fn body<T: DeserializeOwned>(&self, kind: &str) -> io::Result<T> {
+        let path = self.path(kind);
         // A file that cannot be deleted is emptied.
-        let is_emptied = || fs::metadata(&self.path).is_ok_and(|file| file.len() == 0);
-        let body: Body = match checksum_name().read_at(&self.path) {
-            Err(_) if is_emptied() => return Err(ErrorKind::NotFound.into()),
-            body => serde_json::from_str(body?.get())?,
+        let is_emptied = || fs::metadata(&path).is_ok_and(|file| file.len() == 0);
+        match StateName::new([kind, "", "", ""]).read_at(&path) {
+            Err(_) if is_emptied() => Err(ErrorKind::NotFound.into()),
+            body => Ok(serde_json::from_str(body?.get())?),
+        }
+    }
+
+    fn write_body(&self, kind: &str, body: &impl Serialize) -> io::Result<()> {
+        StateName::new([kind, "", "", ""]).write_at(&self.path(kind), to_raw_value(body)?)
+    }
+
+    fn erase(&self) -> Result<(), Error> {
+        [VALID, STOPPED, JUMP].into_iter().try_for_each(|kind| {
+            let path = self.path(kind);
+            private::erase(&path)
+                .map(drop)
+                .map_err(|error| private::unwritable(&path, &error))
+        })
+    }
+
+    fn jump(&self, permit: &Permit) -> Option<Jump> {
+        let body = self
+            .body::<JumpBody>(JUMP)
+            .ok()
+            .filter(|body| body.permit == permit.rank())?;
+        Some(Jump {
+            before: body.before,
+            seconds: body.seconds,
+            is_forgiven: body.is_forgiven,
+        })
+    }
+
+    fn write_jump(&self, held: &HeldPermit) -> io::Result<()> {
+        let rounded = held.mark.jump.map(|jump| Jump {
+            before: canonical::seconds(jump.before),
+            seconds: canonical::seconds(jump.seconds),
+            ..jump
+        });
+        let Some(jump) = rounded.filter(|_| rounded != self.jump(&held.permit)) else {
+            return Ok(());
         };
+        let body = JumpBody {
+            permit: held.permit.rank(),
+            before: jump.before,
+            seconds: jump.seconds,
+            is_forgiven: jump.is_forgiven,
+        };
+        self.write_body(JUMP, &body)
+    }
+
+    fn read(&self) -> io::Result<StoredPermit> {
+        match (self.read_as(VALID), self.read_as(STOPPED)) {
+            (Ok(valid), Ok(stopped)) if valid.held.permit.is_newer_than(&stopped.held.permit) => Ok(valid),
+            (_, Ok(stopped)) => Ok(stopped),
+            (Err(missing), damaged) if missing.kind() == ErrorKind::NotFound => damaged,
+            (valid, _) => valid,
+        }
+    }
+
+    fn read_as(&self, kind: &str) -> io::Result<StoredPermit> {
+        let body: Body = self.body(kind)?;
         let issued_at = trust::read_permit_unverified(&body.permit)
             .map_err(io::Error::other)?
             .issued_at;
@@ -216,11 +330,17 @@ impl PermitFile {
             ..body.display.common
         };
         let permit = Permit::verify(body.permit, body.chain, display, &self.files.verifier, issued_at);
+        let permit = Arc::new(permit.map_err(io::Error::other)?);
+        let mark = Mark {
+            jump: self.jump(&permit),
+            ..body.mark.into()
+        };
         Ok(StoredPermit {
             file: self.clone(),
             held: HeldPermit {
-                permit: Arc::new(permit.map_err(io::Error::other)?),
-                mark: body.mark.into(),
+                permit,
+                mark,
+                stopped: body.stopped,
             },
             key: body.key,
             prefix: body.prefix,
@@ -231,8 +351,8 @@ impl PermitFile {
 }
 
 impl StoredPermit {
-    pub(crate) fn is_of(&self, license: &License) -> bool {
-        self.key == key_hash(license)
+    pub(crate) fn is_of(&self, key: &str) -> bool {
+        self.key == key_hash(key)
     }
 
     pub(crate) fn is_trial(&self) -> bool {
@@ -256,20 +376,27 @@ impl StoredPermit {
             prefix: self.prefix.clone(),
             waited: self.waited.map(canonical::seconds),
             return_codes: self.return_codes.clone(),
+            stopped: self.held.stopped,
         };
-        checksum_name().write_at(&self.file.path, to_raw_value(&body)?)
+        let file = &self.file;
+        if let Err(error) = file.write_jump(&self.held) {
+            log::debug!("The jump of the clock is not saved: {error}");
+        }
+        if self.held.stopped.is_some() {
+            let written = file.write_body(STOPPED, &body);
+            return private::erase(&file.path(VALID)).and(written);
+        }
+        file.write_body(VALID, &body)?;
+        private::erase(&file.path(STOPPED)).map(drop)
     }
 
     /// Deletes the permit for a return or a deactivation, so that its file cannot be imported again.
     pub(crate) fn give_up(&self) -> Result<(), Error> {
-        let PermitFile { path, files } = &self.file;
         self.file.locked(|found| {
             let permit = found.map_or_else(|_| self.held.permit.clone(), |stored| stored.held.permit);
-            let returned = files.returned_path(&permit);
-            private::write(&returned, &permit.rank()).map_err(|error| private::unwritable(&returned, &error))?;
-            private::erase(path)
-                .map(drop)
-                .map_err(|error| private::unwritable(path, &error))
+            self.file.files.record_end(&permit, "")?;
+            self.file.files.record_end(&permit, permit.claims.activation.as_str())?;
+            self.file.erase()
         })
     }
 }

@@ -109,7 +109,11 @@ impl From<StoredMark> for Mark {
 }
 
 impl From<&Mark> for StoredMark {
-    fn from(Mark { reached, at, unsaved }: &Mark) -> Self {
+    fn from(
+        Mark {
+            reached, at, unsaved, ..
+        }: &Mark,
+    ) -> Self {
         // Rounded down, so that no time is gained, and because a boot clock that seems to have gone back means a restart.
         let [wall, boot] = [at.wall, at.boot].map(|seconds| canonical::seconds(seconds - 0.001));
         let [reached, unsaved] = [*reached, *unsaved].map(canonical::seconds);

@@ -7,24 +7,20 @@ use std::time::Duration;
 use serde_json::json;
 use ureq_proto::http::Method;
 
-use super::{HeldPermit, Permit, schedule};
+use super::{HeldPermit, Permit, Stop, schedule};
 use crate::clock::{Clock, Reading};
 use crate::digest::chance;
 use crate::engine::{Progress, Shared};
 use crate::error::{Error, ErrorKind};
 use crate::exchange::Exchange;
-use crate::files::StoredPermit;
+use crate::files::{KeptKey, StoredPermit};
 use crate::net::{Sending, Transport};
 use crate::protocol::{Ending, PASS_OVER_SECONDS, Phase, SAVE_SECONDS, Standing, State, StateChange, UNSAVED_SECONDS};
-use crate::release_date::ReleaseDate;
+use crate::settings::KeySource;
+use crate::start::Start;
 
 /// The only refusals that end a permit.
-const STOPPING: [&str; 4] = [
-    ACTIVATION_ENDED,
-    "LICENSE_EXPIRED",
-    "LICENSE_REVOKED",
-    "LICENSE_SUSPENDED",
-];
+const ENDING: [&str; 2] = [ACTIVATION_ENDED, "LICENSE_REVOKED"];
 const ACTIVATION_ENDED: &str = "ACTIVATION_ENDED";
 
 /// Why a stored permit does not start the seat.
@@ -40,6 +36,8 @@ pub(crate) struct Keeper {
     stored: Option<StoredPermit>,
     /// The time for one attempt at one server.
     timeout: f64,
+    kept_key: Option<KeptKey>,
+    has_forgotten_key: bool,
     announced: State,
     /// The permit's age at which the next check is due, and at which the file is read again.
     check_age: f64,
@@ -55,16 +53,19 @@ pub(crate) struct Keeper {
 /// How a round of checks ended without a permit.
 enum Failure {
     /// The permit has ended, and its file is deleted.
-    Stopped(Error),
+    Ended(Error),
+    /// The permit is still the credential for the next check.
     Left(Error),
 }
 
 impl Keeper {
-    pub(crate) fn new(held: HeldPermit, stored: Option<StoredPermit>, timeout: f64) -> Self {
+    pub(crate) fn new(held: HeldPermit, stored: Option<StoredPermit>, start: &Start) -> Self {
         let mut keeper = Self {
             held,
             stored,
-            timeout,
+            timeout: start.timeout,
+            kept_key: start.key_files.clone(),
+            has_forgotten_key: false,
             announced: State::Idle,
             check_age: 0.0,
             sync_age: f64::NEG_INFINITY,
@@ -78,13 +79,13 @@ impl Keeper {
     }
 
     /// A keeper of a permit that an earlier run has stored.
-    pub(crate) fn resumed(stored: StoredPermit, timeout: f64, exchange: &Exchange) -> Self {
+    pub(crate) fn resumed(stored: StoredPermit, start: &Start, exchange: &Exchange) -> Self {
         let claims = &stored.held.permit.claims;
         let has_changed =
             claims.hardware != trust::bound_hardware(claims.license.as_str(), exchange.verifier.parts.each());
         let now = exchange.clock.now();
         let awaits_renewal = stored.held.permit.has_ended_by(stored.held.mark.reached_by(&now));
-        let mut keeper = Self::new(stored.held.clone(), Some(stored), timeout);
+        let mut keeper = Self::new(stored.held.clone(), Some(stored), start);
         if has_changed || awaits_renewal || keeper.held.mark.is_set_back(&now) {
             keeper.check_age = f64::NEG_INFINITY;
         }
@@ -105,18 +106,19 @@ impl Keeper {
     }
 
     /// Decides whether the seat starts from a stored permit. Only a permit that does not allow it is checked first.
-    pub(crate) fn start(
-        &mut self,
-        released: Option<ReleaseDate>,
-        exchange: &mut Exchange,
-        shared: &Shared,
-    ) -> Result<(), NotStarted> {
+    pub(crate) fn start(&mut self, start: &Start, exchange: &mut Exchange, shared: &Shared) -> Result<(), NotStarted> {
+        let released = start.released;
         if self.held.allow_start(released, &shared.clock.now()).is_ok() {
             return Ok(());
         }
+        // A start that is refused has seen the time too. A file that is gone leaves the decision to the server.
+        let _ = self.sync(&shared.clock);
         let (error, may_acquire) = match self.round(exchange, shared, PASS_OVER_SECONDS) {
-            Err(Failure::Stopped(error)) => (error.clone(), error.code() == ACTIVATION_ENDED),
-            Err(Failure::Left(error)) if error.is_refusal() => (error, true),
+            Err(Failure::Ended(error)) => {
+                let has_key = !self.has_forgotten_key || start.source != KeySource::Kept;
+                (error.clone(), has_key && error.code() == ACTIVATION_ENDED)
+            }
+            Err(Failure::Left(error)) if error.is_refusal() => (error.clone(), Stop::of(&error).is_none()),
             result => match (self.held.allow_start(released, &shared.clock.now()), result) {
                 (Ok(()), _) => return Ok(()),
                 (Err(error), Err(Failure::Left(failure))) => (error.after_check(&failure), false),
@@ -130,6 +132,7 @@ impl Keeper {
     pub(crate) fn run(mut self, exchange: &mut Exchange, shared: &Shared) -> Ending {
         // A permit needs no token file, so another process may own it.
         shared.close(Ending::Confirmed);
+        self.count(&shared.clock.now());
         self.publish(shared, None, &shared.clock.now());
         if let Err(error) = self.hold(exchange, shared) {
             self.publish(shared, Some(error), &shared.clock.now());
@@ -141,7 +144,7 @@ impl Keeper {
         let is_closing = |progress: &Progress| progress.release_within.is_some();
         loop {
             let mut now = shared.clock.now();
-            self.held.mark = self.held.mark.advanced(&now);
+            self.count(&now);
             let (is_last, may_check) = {
                 let progress = shared.progress();
                 (is_closing(&progress), progress.may_check())
@@ -169,6 +172,15 @@ impl Keeper {
         }
     }
 
+    /// Moves the mark to `now`. If that takes a jump back, what was planned for a later age is due at once.
+    fn count(&mut self, now: &Reading) {
+        let mark = self.held.counted(now);
+        if mark.reached < self.held.mark.reached {
+            (self.sync_age, self.check_age) = (f64::NEG_INFINITY, f64::NEG_INFINITY);
+        }
+        self.held.mark = mark;
+    }
+
     /// The seconds until the next round.
     fn check_in(&self, now: &Reading) -> f64 {
         let planned = if self.failed > 0 {
@@ -192,7 +204,7 @@ impl Keeper {
     fn check(&mut self, exchange: &mut Exchange, shared: &Shared) -> Result<(), Error> {
         let failure = match self.round(exchange, shared, self.timeout) {
             Ok(()) => None,
-            Err(Failure::Stopped(error)) => return Err(error),
+            Err(Failure::Ended(error)) => return Err(error),
             Err(Failure::Left(error)) => Some(error),
         };
         let mut now = shared.clock.now();
@@ -225,15 +237,47 @@ impl Keeper {
                 let now = shared.clock.now();
                 (self.held, self.answered_at) = (held, Some(now.wall));
                 self.schedule();
-                self.sync(&shared.clock).map_err(Failure::Stopped)
+                self.sync(&shared.clock).map_err(Failure::Ended)
             }
-            Err(error) if error.is_refusal() && STOPPING.contains(&error.code()) => {
+            Err(error) if error.is_refusal() && ENDING.contains(&error.code()) => {
+                if error.code() == ACTIVATION_ENDED {
+                    self.forget_kept_key(exchange, &shared.clock.now());
+                }
                 self.stored
                     .iter()
                     .for_each(|stored| stored.file.delete_unless_newer(&self.held.permit));
-                Err(Failure::Stopped(error))
+                Err(Failure::Ended(error))
             }
-            Err(error) => Err(Failure::Left(error)),
+            Err(error) => {
+                if let Some(stop) = Stop::of(&error) {
+                    self.held.stopped = Some(stop);
+                    self.sync(&shared.clock).map_err(Failure::Ended)?;
+                }
+                Err(Failure::Left(error))
+            }
+        }
+    }
+
+    /// Deletes the kept key if a person has ended the activation, so that the next start does not undo that.
+    fn forget_kept_key(&mut self, exchange: &mut Exchange, now: &Reading) {
+        let (Some(kept), Some(stored)) = (&self.kept_key, &self.stored) else {
+            return;
+        };
+        let Some(key) = kept.read().filter(|key| stored.is_of(key) && self.held.has_time(now)) else {
+            return;
+        };
+        let (body, timeout) = (json!({"license_key": *key}), Duration::from_secs_f64(self.timeout));
+        let sending = Sending::new(Method::POST, "/api/v1/activations/list", Some(&body), timeout);
+        let listed = exchange
+            .transport
+            .round(|transport, index, _| transport.ask(index, &sending));
+        // The license may have moved to a floating plan.
+        if listed.is_err_and(|error| error.code() == "FORBIDDEN") {
+            return;
+        }
+        self.has_forgotten_key = true;
+        if let Err(error) = kept.forget() {
+            log::warn!("{error}");
         }
     }
 
@@ -275,7 +319,7 @@ impl Keeper {
                         "The permit is not a newer one of this license: it was replayed.",
                     ));
                 }
-                Ok(HeldPermit::granted(new, &sent))
+                Ok(HeldPermit::granted(new, &sent).replacing(old))
             })
     }
 
@@ -300,7 +344,7 @@ impl Keeper {
                     ErrorKind::ActivationEnded,
                     ACTIVATION_ENDED,
                     message,
-                    "Activate it again.",
+                    "Enter the license key to activate it again.",
                 ))
             }
             Some(Err(error) | Ok(Err(error))) => {
@@ -312,22 +356,19 @@ impl Keeper {
     }
 
     fn merge(&mut self, stored: StoredPermit, now: &Reading) -> io::Result<()> {
-        self.stored = Some(stored.clone());
-        if stored.held.permit.is_newer_than(&self.held.permit) {
+        // Each of two permits can be newer than the other. The one that a check has replaced does not return.
+        let last = self.stored.replace(stored.clone());
+        let is_known = last.is_some_and(|last| last.held.permit.text == stored.held.permit.text);
+        if !is_known && stored.held.permit.is_newer_than(&self.held.permit) {
             self.held = stored.held;
             self.schedule();
             return Ok(());
         }
         if !self.held.permit.is_newer_than(&stored.held.permit) {
-            let expires_at = self.held.permit.expires_at();
-            if expires_at.is_infinite() {
-                return Ok(());
-            }
-            if stored.held.mark.reached_by(now) > self.held.mark.reached_by(now) {
-                self.held.mark = stored.held.mark.advanced(now);
-            }
-            // The file already says that all time is used.
-            if stored.held.mark.reached >= expires_at {
+            self.held.join(&stored.held, now);
+            self.count(now);
+            // An endless permit has no time to save.
+            if self.held.permit.expires_at().is_infinite() && self.held.stopped == stored.held.stopped {
                 return Ok(());
             }
         }
@@ -336,7 +377,7 @@ impl Keeper {
 
     /// Writes the held permit, with the other members of `stored`.
     fn save(&mut self, mut stored: StoredPermit, now: &Reading) -> io::Result<()> {
-        self.held.mark = self.held.mark.advanced(now);
+        self.count(now);
         stored.held = self.held.clone();
         stored.held.mark.unsaved = UNSAVED_SECONDS;
         stored.write()
@@ -346,7 +387,11 @@ impl Keeper {
     fn publish(&mut self, shared: &Shared, ended: Option<Error>, now: &Reading) {
         let phase = if ended.is_some() { Phase::Over } else { Phase::Holding };
         let failure = self.failure.as_ref().filter(|_| self.held.has_run_out(now));
-        let error = ended.or_else(|| failure.map(|failure| self.held.permit.run_out().after_check(failure)));
+        let explained = |failure: &Error| match Stop::of(failure) {
+            Some(_) => failure.clone(),
+            None => self.held.why_invalid().after_check(failure),
+        };
+        let error = ended.or_else(|| failure.map(explained));
         let standing = Standing {
             permit: Some(self.held.clone()),
             answered_at: self.answered_at,

@@ -32,10 +32,29 @@ pub(crate) struct Permit {
 pub(crate) struct HeldPermit {
     pub(crate) permit: Arc<Permit>,
     pub(crate) mark: Mark,
+    /// Why the server has stopped the permit. It then serves only for a check.
+    pub(crate) stopped: Option<Stop>,
+}
+
+/// The refusals that the vendor can undo.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Stop {
+    #[serde(rename = "LICENSE_EXPIRED")]
+    Expired,
+    #[serde(rename = "LICENSE_SUSPENDED")]
+    Suspended,
+}
+
+impl Stop {
+    pub(crate) fn of(error: &Error) -> Option<Self> {
+        serde_json::from_value(error.code().into())
+            .ok()
+            .filter(|_| error.is_refusal())
+    }
 }
 
 /// The claims by which two permits of a license are ordered.
-#[derive(Serialize, Deserialize)]
+#[derive(PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Rank {
     iss: String,
     seq: u64,
@@ -43,9 +62,11 @@ pub(crate) struct Rank {
 }
 
 impl Rank {
+    /// A recovery begins a higher epoch, and may correct the cluster's clock. A restore can return to a lower epoch. So
+    /// each of two permits can be newer than the other.
     pub(crate) fn is_newer_than(&self, other: &Self) -> bool {
-        let order = |rank: &Self| (rank.seq >> EPOCH_SHIFT, rank.iat, rank.seq);
-        self.iss != other.iss || order(self) > order(other)
+        let is_later = (self.iat, self.seq) > (other.iat, other.seq);
+        self.iss != other.iss || is_later || self.seq >> EPOCH_SHIFT > other.seq >> EPOCH_SHIFT
     }
 }
 
@@ -121,12 +142,7 @@ impl Permit {
 
     /// The error of a permit that has run out.
     pub(crate) fn run_out(&self) -> Error {
-        let PermitClaims {
-            ends_at,
-            expires_at,
-            is_trial,
-            ..
-        } = self.claims;
+        let (ends_at, expires_at) = (self.claims.ends_at, self.claims.expires_at);
         let Some(end) = ends_at.filter(|end| Some(*end) <= expires_at) else {
             let message = format!(
                 "This machine could work without the license server until {}.",
@@ -139,12 +155,17 @@ impl Permit {
                 "Connect to the license server once.",
             );
         };
-        let (what, remedy) = if is_trial {
+        self.ended(&format!("ended at {}", minute(seconds(end.get()))))
+    }
+
+    /// The error of a license or a trial that has ended.
+    fn ended(&self, when: &str) -> Error {
+        let (what, remedy) = if self.claims.is_trial {
             ("trial", "Buy a license")
         } else {
             ("license", "Renew the license")
         };
-        let message = format!("The {what} ended at {}.", minute(seconds(end.get())));
+        let message = format!("The {what} {when}.");
         Error::new(ErrorKind::LicenseRefused, "LICENSE_EXPIRED", message, "")
             .with_renewal(remedy, self.display.renewal_url.as_deref())
     }
@@ -153,9 +174,68 @@ impl Permit {
 impl HeldPermit {
     /// A permit that answers a request which was sent at `sent`.
     pub(crate) fn granted(permit: Permit, sent: &Reading) -> Self {
+        let mut held = Self::carried(permit, sent);
+        // A clock that is slow at the answer may be corrected later.
+        held.mark.at.wall = sent.wall.max(held.mark.reached);
+        held
+    }
+
+    /// A permit that was issued at some earlier time: the wall clock says how much is used.
+    pub(crate) fn carried(permit: Permit, now: &Reading) -> Self {
+        let mut mark = Mark::new(permit.issued_at(), now);
+        mark.at.wall = mark.reached;
         Self {
-            mark: Mark::new(permit.issued_at(), sent),
+            mark,
             permit: Arc::new(permit),
+            stopped: None,
+        }
+    }
+
+    /// A granted permit that replaces `last`. If their order is in doubt, it may be a replayed one.
+    pub(crate) fn replacing(mut self, last: &Permit) -> Self {
+        if last.is_newer_than(&self.permit) {
+            self.mark = Mark::new(self.permit.issued_at(), &self.mark.at);
+            self.mark.at.wall = self.mark.reached;
+        }
+        self
+    }
+
+    /// The mark at `now`. A jump of the clock is forgiven only when that keeps the permit valid.
+    pub(crate) fn counted(&self, now: &Reading) -> Mark {
+        let (mark, end) = (self.mark.advanced(now), self.permit.expires_at());
+        if mark.reached < end || self.permit.claims.is_trial {
+            return mark;
+        }
+        mark.without_jump(now)
+            .filter(|earlier| earlier.reached < end)
+            .unwrap_or(mark)
+    }
+
+    /// Takes what another program knows about the same permit.
+    pub(crate) fn join(&mut self, other: &Self, now: &Reading) {
+        let order = |mark: &Mark| (mark.has_forgiven(), mark.reached_by(now));
+        if order(&other.mark) > order(&self.mark) {
+            self.mark = other.mark.clone();
+        }
+        self.stopped = self.stopped.or(other.stopped);
+    }
+
+    /// Whether its offline time still runs. Until that ends, its activation cannot have freed itself.
+    pub(crate) fn has_time(&self, now: &Reading) -> bool {
+        self.counted(now).reached < self.permit.expires_at()
+    }
+
+    /// The error of a permit that was stopped or has run out.
+    pub(crate) fn why_invalid(&self) -> Error {
+        match self.stopped {
+            None => self.permit.run_out(),
+            Some(Stop::Expired) => self.permit.ended("has ended"),
+            Some(Stop::Suspended) => Error::new(
+                ErrorKind::LicenseRefused,
+                "LICENSE_SUSPENDED",
+                "The license is suspended.",
+                "If the vendor has reinstated it, connect to the license server once.",
+            ),
         }
     }
 
@@ -164,7 +244,10 @@ impl HeldPermit {
     }
 
     pub(crate) fn life_left(&self, now: &Reading) -> f64 {
-        self.permit.expires_at() - self.mark.reached_by(now)
+        if self.stopped.is_some() {
+            return 0.0;
+        }
+        self.permit.expires_at() - self.counted(now).reached
     }
 
     pub(crate) fn has_run_out(&self, now: &Reading) -> bool {
@@ -177,8 +260,9 @@ impl HeldPermit {
         if !self.has_run_out(now) {
             return Ok(());
         }
-        let error = self.permit.run_out();
-        if !self.mark.is_set_back(now) {
+        let error = self.why_invalid();
+        let seems_valid = self.stopped.is_none() && now.wall < self.permit.expires_at();
+        if !seems_valid || !self.mark.is_set_back(now) {
             return Err(error);
         }
         let (why, seen) = (error.message(), minute(self.mark.at.wall));

@@ -16,7 +16,7 @@ mod standing;
 mod traces;
 mod waiting;
 
-pub(crate) use mark::Mark;
+pub(crate) use mark::{Jump, Mark};
 pub(crate) use messages::{Action, Call, Deleted, Ending, HeldLoan, Kept, Missed, Outcome, Queued, Request};
 use rounds::Rounds;
 pub(crate) use standing::{Phase, Standing, Token};

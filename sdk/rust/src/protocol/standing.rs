@@ -164,7 +164,7 @@ impl Standing {
 
     /// Why the state is not `Active` at `now`.
     pub(crate) fn reason(&self, now: &Reading) -> Option<Error> {
-        let run_out = || Some(self.permit.as_ref()?.permit.run_out());
+        let run_out = || Some(self.permit.as_ref()?.why_invalid());
         (self.state(now) != State::Active).then(|| self.cause().cloned().or_else(run_out))?
     }
 

@@ -121,7 +121,9 @@ fn outcome(step: &Value) -> Outcome {
 }
 
 fn written(action: &Action) -> Value {
-    let mark = |Mark { reached, at, unsaved }: &Mark| json!([reached, unsaved, [at.wall, at.boot, *at.boot_id]]);
+    let mark = |Mark {
+                    reached, at, unsaved, ..
+                }: &Mark| json!([reached, unsaved, [at.wall, at.boot, *at.boot_id]]);
     let call = |name: &str, Call { request, url, timeout }: &Call| match request {
         Request::Acquire {
             request_id,

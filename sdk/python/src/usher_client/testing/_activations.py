@@ -6,6 +6,7 @@ import secrets
 from dataclasses import dataclass
 from typing import Any, Callable, Dict, List, Mapping, Optional
 
+from .._claims import EPOCH_SHIFT
 from .._dates import utc
 from .._parts import Parts, is_same_machine
 from ._answers import misunderstood, rfc3339
@@ -41,6 +42,7 @@ class Activations:
         self._all: List[Activation] = []
         self._by_permit: Dict[str, Activation] = {}
         self._moves = 0
+        self.epoch = 0
 
     @property
     def paid(self) -> List[Activation]:
@@ -123,7 +125,7 @@ class Activations:
             "cus": self._ledger.customer_id,
             "plan": plan.code,
             "act": activation.id,
-            "seq": len(self._by_permit) + 1,
+            "seq": (self.epoch << EPOCH_SHIFT) + len(self._by_permit) + 1,
             "iat": int(now),
             "since": int(activation.activated_at),
             **({"exp": int(min(*limits, self._vendor.certificate["exp"]))} if limits else {}),

@@ -1,0 +1,111 @@
+"""What needs the license key again after the server has stopped a permit, and what does not."""
+
+from __future__ import annotations
+
+import pytest
+from usher_client.testing import FakeUsher
+
+from .machine import CHECK, DAY, HOUR, Machine, bodies
+from .program import Sdk
+from .test_clocks import start
+from .vendor import Vendor
+
+
+def keep_key(machine: Machine, sdk: Sdk) -> None:
+    """Activates with the key. Later starts have only its kept copy."""
+    machine.options |= {"keep_key": "true"}
+    machine.options.setdefault("product", "coditect")
+    assert start(machine, sdk) == "active"
+    machine.options["license_key"] = ""
+
+
+def lose(machine: Machine, sdk: Sdk) -> str:
+    """Runs the application until its next check stops it, and returns the code."""
+    program = machine.run(sdk).acquire()
+    machine.advance(CHECK)
+    assert program.events(2) == ["active", "lost"]
+    code = str(program.seat["reason"]["code"])
+    machine.crash()
+    return code
+
+
+@pytest.mark.parametrize("code", ["LICENSE_SUSPENDED", "LICENSE_EXPIRED"])
+def test_a_stopped_permit_is_renewed_without_the_key(
+    first: Sdk, second: Sdk, machine: Machine, activating: FakeUsher, code: str
+) -> None:
+    assert start(machine, first) == "active"
+    machine.options |= {"license_key": "", "product": "coditect", "trial_key": activating.trial_key}
+    (file,) = (machine.folder / "state").glob("permit-*.json")
+    copy = file.read_bytes()
+    activating.refuse(code)
+    assert lose(machine, first) == start(machine, second) == code
+    # Release 0.3.0 would start from such a file.
+    assert list(file.parent.glob("permit-*.json")) == []
+    file.write_bytes(copy)
+    with activating.cut_off():
+        assert start(machine, second) == code
+    activating.allow()
+    assert start(machine, second) == "active"
+    with activating.cut_off():
+        assert start(machine, first) == "active"
+    assert len(bodies(activating, "acquire")) == 1
+
+
+def test_a_running_program_returns_after_a_suspension(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    activating.plan.offline_for_seconds = None
+    program = machine.run(sdk).acquire()
+    activating.refuse("LICENSE_SUSPENDED")
+    machine.advance(CHECK)
+    assert (program.events(2), program.state()) == (["active", "lost"], "lost")
+    activating.allow()
+    machine.advance(HOUR)
+    assert program.events(1) == ["active"]
+
+
+@pytest.mark.parametrize("code", ["LICENSE_SUSPENDED", "LICENSE_REVOKED"])
+def test_a_replayed_answer_does_not_undo_a_stop(sdk: Sdk, machine: Machine, activating: FakeUsher, code: str) -> None:
+    activating.replay_answers()
+    assert start(machine, sdk) == "active"
+    activating.refuse(code, "check", times=1)
+    assert lose(machine, sdk) == code
+    assert start(machine, sdk) in (code, "SIGNATURE_INVALID")
+
+
+def test_a_kept_key_does_not_undo_a_deactivation(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    keep_key(machine, sdk)
+    activating.end_activations()
+    assert lose(machine, sdk) == "ACTIVATION_ENDED"
+    assert (start(machine, sdk), activating.activations) == ("KEY_REQUIRED", [])
+    assert start(machine, sdk, license_key=activating.license_key) == "active"
+
+
+def test_an_activation_that_freed_itself_returns(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    keep_key(machine, sdk)
+    machine.reboot(91 * DAY)
+    activating.end_activations()
+    assert start(machine, sdk) == "active"
+
+
+def test_a_kept_key_activates_no_other_hardware(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    activating.plan.seats = 2
+    keep_key(machine, sdk)
+    machine.hardware = ("system", "board-2", "adapter-2")
+    assert (start(machine, sdk), len(activating.activations)) == ("KEY_REQUIRED", 1)
+    assert start(machine, sdk, license_key=activating.license_key) == "active"
+
+    # The user has agreed for this hardware, also when its permit is gone.
+    program = machine.run(sdk).acquire()
+    activating.end_activations()
+    machine.advance(91 * DAY)
+    machine.tick_until(lambda: (program.seat["reason"] or {}).get("code") == "ACTIVATION_ENDED", "the end", step=60)
+    assert start(machine, sdk) == "active"
+
+
+def test_a_kept_key_survives_a_move_to_a_floating_plan(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    floating = vendor.sell(machine)["plan"]["id"]
+    sold = vendor.sell_activations(machine)
+    machine.options["product"] = "conformance"
+    keep_key(machine, sdk)
+    vendor.cluster.must("PATCH", f"/licenses/{sold['id']}", {"plan": floating})
+    assert lose(machine, sdk) == "ACTIVATION_ENDED"
+    assert machine.run(sdk).acquire().seat["session"] is not None
