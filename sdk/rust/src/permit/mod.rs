@@ -4,6 +4,8 @@
 //! the place of the session protocol.
 
 mod keeper;
+#[cfg(test)]
+mod lives;
 mod schedule;
 
 use std::sync::Arc;

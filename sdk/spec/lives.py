@@ -1,0 +1,286 @@
+"""Models of an honest buyer and of a cheat, on the pure functions of permits. See traces.md."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import math
+import sys
+from collections.abc import Callable
+from dataclasses import replace
+from random import Random
+
+from usher_client._allowance import Display
+from usher_client._claims import EPOCH_SHIFT, PermitClaims
+from usher_client._clock import Reading
+from usher_client._keys import KeptKey, Keys
+from usher_client._permit import HeldPermit, Permit
+from usher_client._permit_files import key_hash
+from usher_client._protocol import SAVE_SECONDS, UNSAVED_SECONDS
+from usher_client._trust import Roots
+
+HOUR = 3600
+DAY = 24 * HOUR
+YEAR = 365 * DAY
+EVENTS = 60
+STOPS = ("LICENSE_EXPIRED", "LICENSE_SUSPENDED")
+
+
+class BrokenLaw(Exception):
+    """A life has shown what must not happen."""
+
+
+class Server:
+    """One license. Its answers are a permit or the code of a refusal."""
+
+    def __init__(self, offline_for: int | None, *, is_trial: bool) -> None:
+        self.offline_for, self.is_trial = offline_for, is_trial
+        self.key, self.epoch, self.seq = "KEY-0", 0, 0
+        self.refusal: str | None = None
+        self.activations: list[str] = []
+
+    def acquire(self, key: str, now: int) -> Permit | str:
+        if key != self.key or self.refusal:
+            return self.refusal or "LICENSE_NOT_FOUND"
+        self.activations.append(f"act_{self.seq}")
+        return self._permit(self.activations[-1], now)
+
+    def check(self, permit: Permit, now: int) -> Permit | str:
+        if self.refusal or permit.claims.act not in self.activations:
+            return self.refusal or "ACTIVATION_ENDED"
+        return self._permit(permit.claims.act, now)
+
+    def _permit(self, activation: str, now: int) -> Permit:
+        self.seq += 1
+        seq, exp = (self.epoch << EPOCH_SHIFT) + self.seq, self.offline_for and now + self.offline_for
+        end = exp if self.is_trial else None
+        names = ("clu_a", "p", "lic_a", "cus_a", "p", activation)
+        claims = PermitClaims(*names, seq, now, now, exp, DAY, ("", "", ""), "", end, None, self.is_trial, {})
+        return Permit(claims, "", (), Display(), None)
+
+
+class Computer:
+    """The clocks and the permit's file. Each change of the file is recorded as a step."""
+
+    def __init__(self, uptime: int) -> None:
+        self.true, self.error, self.boot, self.boots = 1_800_000_000, 0, uptime, 0
+        self.file: HeldPermit | None = None
+        self.steps: list[dict[str, object]] = []
+
+    @property
+    def now(self) -> Reading:
+        return Reading(float(self.true + self.error), float(self.boot), str(self.boots))
+
+    def wait(self, seconds: int) -> None:
+        self.true, self.boot = self.true + seconds, self.boot + seconds
+
+    def reboot(self, off_seconds: int) -> None:
+        self.true, self.boot, self.boots = self.true + off_seconds, 0, self.boots + 1
+
+    def restart_container(self) -> None:
+        self.boots += 1
+
+    def store(self, permit: Permit, key: str) -> None:
+        mark = permit.answering(self.now, self.file.permit if self.file else None)
+        self.file = self.file.renewed(permit, mark) if self.file else HeldPermit("", permit, mark, key_hash(key), "")
+        self._record("granted", {name: getattr(permit.claims, name) for name in ("seq", "iat", "exp", "trial")})
+
+    def stop(self, code: str) -> None:
+        self.file = self.file and replace(self.file, stopped=code)
+        self._record("stopped", code)
+
+    def delete(self) -> None:
+        self.file = None
+        self._record("deleted", True)
+
+    def save(self) -> float:
+        """Count the time as a running application does, and return the seconds that are left."""
+        if self.file is None:
+            return 0.0
+        self.file = replace(self.file, mark=self.file.counted(self.now).mark.covering(UNSAVED_SECONDS))
+        self._record("saved", True)
+        return self.file.seconds_left(self.now)
+
+    def _record(self, event: str, value: object) -> None:
+        held, now = self.file, self.now
+        then = held and [held.mark.reached, held.mark.at.wall, held.seconds_left(now) > 0, held.has_time(now)]
+        self.steps.append({event: value, "now": [now.wall, now.boot, now.boot_id], "then": then})
+
+
+class Buyer:
+    """She enters her key once. To add a kind of event, add a method to `events`."""
+
+    def __init__(self, random: Random) -> None:
+        self.random = random
+        self.server = Server(random.choice([7 * DAY, 30 * DAY, 30 * DAY, YEAR, None]), is_trial=False)
+        self.computer = Computer(random.choice([60, DAY, 400 * DAY]))
+        self.kept = self.server.key if random.random() < 0.5 else None
+        self.server.epoch = random.randrange(4)
+        self.is_in_container = random.random() < 0.25
+        self.is_online, self.has_jumped = random.random() < 0.5, False
+        # Until when the plan lets her work offline.
+        self.promised = 0.0
+
+    def live(self) -> None:
+        self.computer.error = self.random.choice([0, 0, 0, -8 * HOUR, -12 * YEAR, YEAR])
+        self._take(self.server.acquire(self.server.key, self.computer.true))
+        for _ in range(EVENTS):
+            self.random.choice(self.events())()
+
+    def events(self) -> list[Callable[[], None]]:
+        usual = [self.work, self.work, self.restart_container if self.is_in_container else self.reboot, self.set_clock]
+        return [*usual, *usual, self.idle, self.reboot, self.travel, self.change_license, self.stay_away]
+
+    def idle(self) -> None:
+        self.computer.wait(self._span())
+
+    def reboot(self) -> None:
+        self.computer.reboot(self._span())
+        self.computer.wait(self.random.choice([20, HOUR]))
+        self.promised -= UNSAVED_SECONDS
+
+    def restart_container(self) -> None:
+        self.computer.restart_container()
+        self.promised -= UNSAVED_SECONDS
+
+    def set_clock(self) -> None:
+        error = self.random.choice([0] * 6 + [-8 * HOUR, -30 * DAY, -12 * YEAR, 8 * HOUR, 20 * DAY, 3 * YEAR])
+        is_jump = error > max(self.computer.error, 0)
+        if not (is_jump and self.has_jumped):
+            self.computer.error, self.has_jumped = error, self.has_jumped or is_jump
+
+    def travel(self) -> None:
+        self.is_online = not self.is_online
+
+    def change_license(self) -> None:
+        server, what = self.server, self.random.choice(["stop", "key", "restore"])
+        if server.refusal or what == "stop":
+            server.refusal = None if server.refusal else self.random.choice(STOPS)
+        elif what == "key":
+            server.key += "0"
+        else:
+            server.epoch = self.random.randrange(4)
+
+    def stay_away(self) -> None:
+        """Her activation frees itself. A kept key brings it back."""
+        server, computer = self.server, self.computer
+        if server.offline_for and self.kept == server.key and computer.error == 0 and self.random.random() < 0.2:
+            computer.reboot(server.offline_for + 4 * YEAR)
+            server.activations.clear()
+            self.is_online, server.refusal = True, None
+            self.work()
+
+    def work(self) -> None:
+        computer = self.computer
+        computer.wait(1)
+        computer.save()
+        if self.is_online:
+            self._connect()
+        self._judge()
+        computer.wait(self.random.choice([5, HOUR, 2 * DAY]))
+        self._judge()
+
+    def _connect(self) -> None:
+        computer = self.computer
+        keys = Keys(self.kept, None, KeptKey(None, None, Roots()), is_kept=self.kept is not None, is_given=False)
+        choice = keys.choose([computer.file] if computer.file else [])
+        if choice.permit is None:
+            raise BrokenLaw("she has lost her permit")
+        answer = self.server.check(choice.permit.permit, computer.true)
+        if answer == "ACTIVATION_ENDED":
+            if choice.key is None or choice.permit.has_time(computer.now):
+                raise BrokenLaw("she needs her key again")
+            computer.delete()
+            answer = self.server.acquire(choice.key, computer.true)
+        self._take(answer)
+
+    def _take(self, answer: Permit | str) -> None:
+        computer = self.computer
+        if isinstance(answer, Permit):
+            last = computer.file
+            computer.store(answer, self.server.key)
+            self.promised = answer.claims.exp or math.inf
+            # The first permit after a restore counts a clock that is ahead as a jump.
+            self.has_jumped = computer.error > 0 and last is not None and last.permit.follows(answer)
+        elif answer in STOPS:
+            computer.stop(answer)
+            self.promised = 0.0
+        else:
+            raise BrokenLaw(f"she is refused with {answer}")
+
+    def _judge(self) -> None:
+        computer = self.computer
+        may_run = computer.save() > 0
+        if computer.error == 0 and computer.true < self.promised and not may_run:
+            raise BrokenLaw("she is refused within her offline time")
+        if self.promised == 0 and may_run:
+            raise BrokenLaw("a stopped permit runs")
+        if len(self.server.activations) > 1:
+            raise BrokenLaw("she takes a second seat")
+
+    def _span(self) -> int:
+        return self.random.choice([10, HOUR, 10 * HOUR, 3 * DAY, 6 * DAY])
+
+
+class Cheat:
+    """He stays offline, and does anything with clocks and restarts."""
+
+    def __init__(self, random: Random) -> None:
+        self.random, self.life = random, random.choice([HOUR, 30 * DAY])
+        self.server = Server(self.life, is_trial=random.random() < 0.3)
+        self.computer = Computer(random.choice([60, 400 * DAY]))
+
+    def live(self) -> None:
+        computer, random, used, has_ended = self.computer, self.random, 0, False
+        computer.error = random.choice([0, -YEAR, YEAR])
+        permit = self.server.acquire(self.server.key, computer.true)
+        assert isinstance(permit, Permit)
+        computer.store(permit, self.server.key)
+        shown = [computer.true + computer.error]
+        for _ in range(EVENTS):
+            self._tamper(shown)
+            left = computer.save()
+            if has_ended and left > 0:
+                raise BrokenLaw("an ended trial runs again")
+            has_ended = self.server.is_trial and left <= 0
+            seconds = int(max(min(left, self.life * random.choice([0, 0.02, 0.2])), 0))
+            computer.wait(seconds)
+            # He ends the process just before its next save.
+            unsaved = int(max(min(computer.save(), SAVE_SECONDS), 0))
+            computer.wait(unsaved)
+            used += seconds + unsaved
+        if used > self.life:
+            raise BrokenLaw(f"he has run for {used} s of {self.life} s")
+
+    def _tamper(self, shown: list[int]) -> None:
+        computer, random, uptime = self.computer, self.random, self.computer.boot
+        if random.random() < 0.5:
+            computer.reboot(random.choice([0, self.life // 10]))
+            computer.wait(random.choice([0, 0, max(uptime - int(SAVE_SECONDS), 0)]))
+        elif random.random() < 0.3:
+            computer.restart_container()
+        wall = computer.true + computer.error
+        wall = random.choice([wall, shown[0], random.choice(shown), wall - YEAR, wall + self.life // 3, wall + YEAR])
+        computer.error = wall - computer.true
+        shown.append(wall)
+
+
+def main() -> None:
+    """Print the steps of one life a line. Exit with 1 at the first broken law."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("count", type=int)
+    parser.add_argument("--first-seed", type=int, default=0)
+    arguments = parser.parse_args()
+    for seed in range(arguments.first_seed, arguments.first_seed + arguments.count):
+        people: list[Buyer | Cheat] = [Buyer(Random(seed)), Cheat(Random(seed))]
+        for person in people:
+            try:
+                person.live()
+            except BrokenLaw as broken:
+                steps = "\n".join(map(json.dumps, person.computer.steps))
+                sys.exit(f"{steps}\n{broken}; repeat it with `make sdk-lives LIVES=1 SEED={seed}`")
+            sys.stdout.write(json.dumps({"seed": seed, "steps": person.computer.steps}) + "\n")
+
+
+if __name__ == "__main__":
+    main()
