@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import logging
 import queue
 import sys
 import threading
@@ -211,6 +212,7 @@ def timestamp(time: datetime | None) -> float | None:
 
 
 def main() -> None:
+    logging.basicConfig(level=logging.WARNING)
     driver = Driver()
     for line in sys.stdin.buffer:
         command, *words = line.decode().rstrip("\r\n").split("\t")

@@ -169,7 +169,24 @@ fn seconds(word: &str) -> Duration {
     Duration::from_secs_f64(number(word))
 }
 
+/// Writes the client's warnings to standard error.
+struct Warnings;
+
+impl log::Log for Warnings {
+    fn enabled(&self, _: &log::Metadata<'_>) -> bool {
+        true
+    }
+
+    fn log(&self, record: &log::Record<'_>) {
+        let _ = writeln!(io::stderr(), "{}: {}", record.level(), record.args());
+    }
+
+    fn flush(&self) {}
+}
+
 fn main() -> io::Result<()> {
+    log::set_logger(&Warnings).expect("there is no other logger");
+    log::set_max_level(log::LevelFilter::Warn);
     let mut driver = Driver {
         options: Options::new(),
         clock: ManualClock::new(),

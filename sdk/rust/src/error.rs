@@ -288,6 +288,11 @@ impl Error {
         self.0.kind == ErrorKind::LimitReached || (self.0.http_status.is_some() && self.0.kind != ErrorKind::Connection)
     }
 
+    /// Whether the server has no record of an activation, so that only the license key can make a new one.
+    pub(crate) fn is_activation_lost(&self) -> bool {
+        self.0.http_status == Some(404) && self.0.code == "NOT_FOUND" && self.0.problem["resource"] == "activation"
+    }
+
     /// Whether usher has this code. A gateway can answer in the same format.
     pub(crate) fn is_known(&self) -> bool {
         REFUSALS.iter().any(|(known, ..)| *known == self.0.code)

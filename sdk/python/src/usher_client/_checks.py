@@ -10,13 +10,14 @@ import math
 import threading
 from dataclasses import replace
 from datetime import date
-from typing import Mapping, Optional
+from typing import Mapping, Optional, Tuple
 
 from ._backoff import Chance, check_pause, next_check
 from ._clock import Clock, Reading
 from ._errors import (
     ActivationEnded,
     ConfigurationError,
+    KeyRequired,
     LicenseExpired,
     LicenseRevoked,
     LicenseSuspended,
@@ -26,12 +27,15 @@ from ._errors import (
 )
 from ._keys import Choice, Keys
 from ._log import log
+from ._mark import Mark
 from ._offline import after_check, not_covered, set_back
 from ._parts import Parts
 from ._permit import HeldPermit, Permit
 from ._permit_calls import PermitCalls
 from ._permit_files import PermitFiles, key_hash
+from ._problems import is_activation_lost
 from ._protocol import SAVE_SECONDS, UNSAVED_SECONDS
+from ._reactivation import Reactivation
 from ._state import Phase, Standing, State
 
 CLOSE_SECONDS = 2.0
@@ -40,6 +44,7 @@ CLOSE_INTERVAL_SECONDS = 86_400
 _ENDS = (ActivationEnded, LicenseRevoked)
 # The vendor can undo these, so the permit stays as the credential for later checks.
 _STOPS = (LicenseExpired, LicenseSuspended)
+_ASK_FOR_KEY = "The license server has no activation of this computer. Enter the license key to activate it again."
 
 
 class Checks:
@@ -53,6 +58,7 @@ class Checks:
         parts: Parts,
         files: PermitFiles,
         calls: PermitCalls,
+        reactivation: Reactivation,
         client: Mapping[str, str],
         clock: Clock,
         chance: Chance,
@@ -71,6 +77,7 @@ class Checks:
         self._parts = parts
         self._files = files
         self._calls = calls
+        self._reactivation = reactivation
         self._client = client
         self._clock = clock
         self._chance = chance
@@ -84,6 +91,7 @@ class Checks:
         self._failure: Optional[UsherError] = None
         self._answered_at: Optional[float] = None
         self._owes_check = False
+        self._has_asked_for_key = False
 
     # The start.
 
@@ -217,7 +225,7 @@ class Checks:
         """Make one round, and store its result. Return its error."""
         last = self._held
         try:
-            permit, mark = self._calls.check(last.permit, self._client, is_awaited=is_awaited)
+            permit, mark = self._ask(last, is_awaited=is_awaited)
         except UsherError as error:
             if isinstance(error, ActivationEnded):
                 self._forget_kept_key(last)
@@ -230,6 +238,33 @@ class Checks:
             self._held = self._files.update(self._held, lambda stored: stored.renewed(permit, mark))
             self._answered_at = self._clock.now().wall
         return None
+
+    def _ask(self, last: HeldPermit, *, is_awaited: bool) -> Tuple[Permit, Mark]:
+        """Return a newer permit, or raise the error of the check. A refused acquire must not end or stop a permit."""
+        try:
+            return self._calls.check(last.permit, self._client, is_awaited=is_awaited)
+        except UsherError as error:
+            # A start acquires by itself.
+            if is_awaited or not is_activation_lost(error):
+                raise
+            try:
+                return self._activate_again(last)
+            except UsherError as failure:
+                if not self._has_asked_for_key:
+                    self._has_asked_for_key = True
+                    log.warning("%s %s", _ASK_FOR_KEY, failure.message)
+            raise
+
+    def _activate_again(self, last: HeldPermit) -> Tuple[Permit, Mark]:
+        key = self._choice.key
+        is_gone = self._has_file and self._files.is_gone(last)
+        if key is None or key_hash(key) != last.key or not self._keys.still_has(key) or is_gone:
+            raise KeyRequired("The application does not have the key.")
+        permit, sent = self._reactivation.acquire()
+        is_newer = permit.claims.lic == last.permit.claims.lic and permit.follows(last.permit)
+        if not is_newer or self._files.has_ended(permit):
+            raise SignatureInvalid("The permit is not a newer one of this license: it was replayed.", reason="stale")
+        return permit, permit.answering(sent, last.permit)
 
     def _stop(self, refused: Permit, code: str) -> None:
         def stopped(stored: HeldPermit) -> HeldPermit:
@@ -261,7 +296,7 @@ class Checks:
         permit = self._held.permit
         life = permit.seconds_left(permit.claims.iat)
         self._due, self._rounds = permit.claims.iat + next_check(permit.claims.chk, life, self._chance), 0
-        self._failure = None
+        self._failure, self._has_asked_for_key = None, False
 
     def _publish(self) -> None:
         if not self.is_over:

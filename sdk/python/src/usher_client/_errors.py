@@ -166,6 +166,8 @@ class Refused(UsherError):
     """The server has refused the request."""
 
     default_code = "REFUSED"
+    # The kind of resource that the server has not found.
+    _resource: Optional[str] = None
 
 
 class InvalidRequest(Refused):

@@ -98,6 +98,10 @@ class Keys:
         own = next((held for held in permits if key and held.key == key_hash(key)), None)
         return Choice(key, own, () if own else paid)
 
+    def still_has(self, key: str) -> bool:
+        """Return whether the key of a start may still be used. A kept key can be deleted while the application runs."""
+        return self.is_given or key != self.entered or self.kept.read() == key
+
     def keep(self, hardware: str) -> None:
         """Keep the entered key, with which a start has succeeded."""
         if self.is_kept and self.is_given and self.entered is not None:

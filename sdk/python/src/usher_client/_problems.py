@@ -90,11 +90,17 @@ _BY_CODE: Mapping[str, Type[UsherError]] = {
 
 # Request Timeout, Too Early, Too Many Requests.
 _LATER = frozenset({408, 425, 429})
+_LOST_ACTIVATION = (404, "NOT_FOUND", "activation")
 
 
 def is_known(error: UsherError) -> bool:
     """Return whether usher has this code. A gateway can answer in the same format."""
     return error.code in _BY_CODE
+
+
+def is_activation_lost(error: UsherError) -> bool:
+    """Return whether the server has no record of an activation, so that only the license key can make a new one."""
+    return isinstance(error, Refused) and (error.http_status, error.code, error._resource) == _LOST_ACTIVATION
 
 
 def from_problem(status: int, problem: Mapping[str, object], retry_after: Optional[float]) -> UsherError:
@@ -135,6 +141,8 @@ def from_problem(status: int, problem: Mapping[str, object], retry_after: Option
 
 
 def _add_details(error: UsherError, problem: Mapping[str, object]) -> None:
+    if isinstance(error, Refused):
+        error._resource = _text(problem.get("resource"))
     if isinstance(error, Explained):
         error.unit = _text(problem.get("unit"))
         error.wanted, error.rule = _whole(problem.get("wanted")), _whole(problem.get("rule"))

@@ -27,6 +27,7 @@ from ._log import log, redacted
 from ._messages import Ending, Kept
 from ._permit_calls import PermitCalls
 from ._protocol import PASS_OVER_SECONDS, Pace, Protocol
+from ._reactivation import Reactivation
 from ._settings import Day, Settings, new_instance, read_day
 from ._slots import own_slot
 from ._state import Phase, Standing, State
@@ -315,6 +316,9 @@ class _Seat:
         )
         transport = Transport(settings.servers, settings.authorities, settings.machine.mark)
         files, calls = settings.permit_files(), self._permit_calls()
+        headers = {name: value for name, value in identity.headers.items() if name != "Usher-Replace"}
+        again = Exchange(transport, replace(identity, headers=headers), verifier, self._clock)
+        reactivation = Reactivation(again, pace, self._clock, new_request_id)
         return Engine(
             Protocol(pace, chance=chance(), new_id=new_request_id),
             Exchange(transport, identity, verifier, self._clock),
@@ -326,7 +330,16 @@ class _Seat:
             loans,
             verifier,
             Checks(
-                choice, settings.keys, settings.released, verifier.parts, files, calls, facts, self._clock, chance()
+                choice,
+                settings.keys,
+                settings.released,
+                verifier.parts,
+                files,
+                calls,
+                reactivation,
+                facts,
+                self._clock,
+                chance(),
             ),
             settings.keys,
             settings.use,

@@ -7,13 +7,13 @@ use std::time::Duration;
 use serde_json::json;
 use ureq_proto::http::Method;
 
-use super::{HeldPermit, Permit, Stop, schedule};
+use super::{HeldPermit, Permit, Stop, reactivation, schedule};
 use crate::clock::{Clock, Reading};
 use crate::digest::chance;
 use crate::engine::{Progress, Shared};
 use crate::error::{Error, ErrorKind};
 use crate::exchange::Exchange;
-use crate::files::{KeptKey, StoredPermit};
+use crate::files::{KeptKey, PermitFiles, StoredPermit};
 use crate::net::{Sending, Transport};
 use crate::protocol::{Ending, PASS_OVER_SECONDS, Phase, SAVE_SECONDS, Standing, State, StateChange, UNSAVED_SECONDS};
 use crate::settings::KeySource;
@@ -22,6 +22,9 @@ use crate::start::Start;
 /// The only refusals that end a permit.
 const ENDING: [&str; 2] = [ACTIVATION_ENDED, "LICENSE_REVOKED"];
 const ACTIVATION_ENDED: &str = "ACTIVATION_ENDED";
+const NOT_NEWER: &str = "The permit is not a newer one of this license: it was replayed.";
+const ASK_FOR_KEY: &str =
+    "The license server has no activation of this computer. Enter the license key to activate it again.";
 
 /// Why a stored permit does not start the seat.
 pub(crate) struct NotStarted {
@@ -36,8 +39,11 @@ pub(crate) struct Keeper {
     stored: Option<StoredPermit>,
     /// The time for one attempt at one server.
     timeout: f64,
+    files: Option<PermitFiles>,
+    source: KeySource,
     kept_key: Option<KeptKey>,
     has_forgotten_key: bool,
+    has_asked_for_key: bool,
     announced: State,
     /// The permit's age at which the next check is due, and at which the file is read again.
     check_age: f64,
@@ -64,8 +70,11 @@ impl Keeper {
             held,
             stored,
             timeout: start.timeout,
+            files: start.files.clone(),
+            source: start.source,
             kept_key: start.key_files.clone(),
             has_forgotten_key: false,
+            has_asked_for_key: false,
             announced: State::Idle,
             check_age: 0.0,
             sync_age: f64::NEG_INFINITY,
@@ -115,7 +124,7 @@ impl Keeper {
         let _ = self.sync(&shared.clock);
         let (error, may_acquire) = match self.round(exchange, shared, PASS_OVER_SECONDS) {
             Err(Failure::Ended(error)) => {
-                let has_key = !self.has_forgotten_key || start.source != KeySource::Kept;
+                let has_key = !self.has_forgotten_key || self.source != KeySource::Kept;
                 (error.clone(), has_key && error.code() == ACTIVATION_ENDED)
             }
             Err(Failure::Left(error)) if error.is_refusal() => (error.clone(), Stop::of(&error).is_none()),
@@ -198,7 +207,7 @@ impl Keeper {
     fn schedule(&mut self) {
         let permit = &self.held.permit;
         self.check_age = schedule::check_age(permit.check_every(), permit.expires_at() - permit.issued_at(), chance());
-        (self.failed, self.failure) = (0, None);
+        (self.failed, self.failure, self.has_asked_for_key) = (0, None, false);
     }
 
     fn check(&mut self, exchange: &mut Exchange, shared: &Shared) -> Result<(), Error> {
@@ -230,7 +239,18 @@ impl Keeper {
     /// Asks each server once, and stores the result. A server is skipped after `pass_over` seconds if there are others.
     fn round(&mut self, exchange: &mut Exchange, shared: &Shared, pass_over: f64) -> Result<(), Failure> {
         shared.change(|progress| progress.is_checking = true);
-        let answer = self.ask(exchange, shared, pass_over);
+        let answer = match self.ask(exchange, shared, pass_over) {
+            // A start acquires by itself. A refused acquire must not end or stop the permit, so the check's error stays.
+            Err(error) if error.is_activation_lost() && self.announced != State::Idle => {
+                self.activate_again(exchange, shared).map_err(|failure| {
+                    if shared.progress().may_check() && !std::mem::replace(&mut self.has_asked_for_key, true) {
+                        log::warn!("{ASK_FOR_KEY} {}", failure.message());
+                    }
+                    error
+                })
+            }
+            answer => answer,
+        };
         shared.change(|progress| (progress.is_checking, progress.heartbeat) = (false, None));
         match answer {
             Ok(held) => {
@@ -256,6 +276,39 @@ impl Keeper {
                 Err(Failure::Left(error))
             }
         }
+    }
+
+    fn activate_again(&self, exchange: &mut Exchange, shared: &Shared) -> Result<HeldPermit, Error> {
+        if !self.may_use(&exchange.license_key) {
+            return Err(Error::configuration("The application does not have the key."));
+        }
+        let (held, old) = (
+            reactivation::acquire(exchange, shared, self.timeout)?,
+            &self.held.permit,
+        );
+        let has_ended = self.files.iter().any(|files| files.has_ended(&held.permit));
+        if has_ended || held.permit.claims.license != old.claims.license || !held.permit.is_newer_than(old) {
+            return Err(Error::signature(NOT_NEWER));
+        }
+        Ok(held.replacing(old))
+    }
+
+    /// Whether the key of the start is that of the permit, and neither has been deleted since.
+    fn may_use(&self, key: &str) -> bool {
+        let has_key = match self.source {
+            KeySource::Given | KeySource::Trial => true,
+            KeySource::Kept => self
+                .kept_key
+                .as_ref()
+                .and_then(KeptKey::read)
+                .is_some_and(|kept| *kept == key),
+            KeySource::Missing => false,
+        };
+        has_key
+            && self
+                .stored
+                .iter()
+                .all(|stored| stored.is_of(key) && !stored.file.is_gone())
     }
 
     /// Deletes the kept key if a person has ended the activation, so that the next start does not undo that.
@@ -315,9 +368,7 @@ impl Keeper {
                 let answer = transport.ask(index, &sending).map_err(Error::about_permit)?;
                 let new = Permit::from_answer(&answer, verifier, shared.clock.now().wall)?;
                 if new.claims.license != old.claims.license || !new.is_newer_than(old) {
-                    return Err(Error::signature(
-                        "The permit is not a newer one of this license: it was replayed.",
-                    ));
+                    return Err(Error::signature(NOT_NEWER));
                 }
                 Ok(HeldPermit::granted(new, &sent).replacing(old))
             })

@@ -6,6 +6,7 @@
 mod keeper;
 #[cfg(test)]
 mod lives;
+mod reactivation;
 mod schedule;
 
 use std::sync::Arc;

@@ -27,6 +27,7 @@ class Activation:
     last_seen_at: float
     is_trial: bool
     has_ended: bool = False
+    is_lost: bool = False
 
 
 class Activations:
@@ -49,6 +50,12 @@ class Activations:
         """The machines that hold a seat of the license."""
         return [one for one in self._all if not one.is_trial and not one.has_ended]
 
+    def lose(self) -> None:
+        """Forget every machine, as a backup from before its activation does."""
+        for activation in self._all:
+            activation.is_lost = not activation.has_ended
+        self._all.clear()
+
     def serve(self, call: str, request: Request, *, is_trial: bool) -> Dict[str, Any]:
         """Answer `acquire`, `check`, `deactivate` or `list`. `is_trial` says whether the key is the trial's."""
         if call == "acquire":
@@ -62,7 +69,10 @@ class Activations:
             raise Problem("LICENSE_NOT_FOUND", 404, "This server has not issued the permit")
         is_same = is_same_machine(activation.parts.hashes, self._parts(request).hashes)
         if call == "deactivate":
-            return {"deactivated": is_same and self._move(activation)}
+            return {"deactivated": is_same and not activation.is_lost and self._move(activation)}
+        if activation.is_lost:
+            title = "The server's keys were replaced, and it has no activation of this computer"
+            raise Problem("NOT_FOUND", 404, title, resource="activation")
         if activation.has_ended or not is_same:
             raise Problem("ACTIVATION_ENDED", 410, "This computer was deactivated")
         return self._permit(activation, request)

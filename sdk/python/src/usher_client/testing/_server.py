@@ -266,6 +266,12 @@ class FakeUsher:
             for activation in self._activations.paid:
                 activation.has_ended = True
 
+    def replace_keys(self) -> None:
+        """Move to new cluster keys, from a backup that has no activations. The root and the license key stay."""
+        with self._guard:
+            self._vendor.replace_cluster()
+            self._activations.lose()
+
     @contextlib.contextmanager
     def cut_off(self) -> Iterator[None]:
         """Make all nodes unreachable inside the block."""

@@ -58,6 +58,12 @@ class Vendor:
         }
         self.chain: List[str] = [self._root.sign(ISSUER_TYP, self.certificate)]
 
+    def replace_cluster(self) -> None:
+        """Certify a new cluster with a new key, under the same root."""
+        self._cluster, self.cluster_id = Key(), new_id("clu_")
+        self.certificate |= {"sub": self.cluster_id, "key": self._cluster.jwk}
+        self.chain = [self._root.sign(ISSUER_TYP, self.certificate)]
+
     @property
     def root(self) -> Dict[str, Any]:
         """The root file's content."""

@@ -1,0 +1,43 @@
+"""Activates a machine again while its application runs, after the server has lost the activation."""
+
+from __future__ import annotations
+
+from typing import Callable, Tuple
+
+from ._clock import Clock, Reading
+from ._errors import Refused
+from ._exchange import Exchange
+from ._messages import Call, Denied, Granted, Kind, Missed, Permitted
+from ._permit import Permit
+from ._protocol import Pace
+
+
+class Reactivation:
+    """Acquires with the key of the start. Belongs to one thread."""
+
+    def __init__(self, exchange: Exchange, pace: Pace, clock: Clock, new_id: Callable[[], str]) -> None:
+        """`exchange` must not send `Usher-Replace`: only a person may take the seat of another machine."""
+        self._exchange = exchange
+        self._pace = pace
+        self._clock = clock
+        self._new_id = new_id
+
+    def acquire(self) -> Tuple[Permit, Reading]:
+        """Make one round. Return the permit and when it was requested; raise a refusal or the last server's error."""
+        request_id, timeout = self._new_id(), self._pace.timeout
+        try:
+            for url in range(self._pace.urls):
+                sent = self._clock.now()
+                outcome = self._exchange.make(Call(Kind.ACQUIRE, url, timeout, request_id), lambda: True)
+                if isinstance(outcome, Permitted):
+                    return outcome.permit, sent
+                if isinstance(outcome, Granted):
+                    release = Call(Kind.RELEASE, url, timeout, session_id=outcome.allowance.session_id)
+                    self._exchange.make(release, lambda: True)
+                if not isinstance(outcome, Missed):
+                    break
+        finally:
+            self._exchange.close()
+        if isinstance(outcome, (Denied, Missed)):
+            raise outcome.error
+        raise Refused("The license no longer activates computers.", remedy="Start the application again.")
