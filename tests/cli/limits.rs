@@ -39,7 +39,7 @@ fn the_trials_of_a_flood_are_deleted_and_earlier_ones_and_paid_computers_stay() 
             list.expect_code(0).json()["items"].as_array().unwrap().clone()
         };
         let start = |machine: &str| {
-            let body = json!({"license_key": license["key"], "hardware_id": machine});
+            let body = json!({"license_key": license["license_key"], "hardware_id": machine});
             post(dev.fact("url"), "/api/v1/licenses/acquire", &body);
         };
         start("an-honest-machine");

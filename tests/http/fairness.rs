@@ -205,7 +205,8 @@ async fn a_license_cannot_fill_the_nodes_room_and_long_texts_count_more() {
     server.public("POST", "/licenses/acquire", &body).await.expect(200);
     assert_eq!(server.metric("usher_sessions_stored").await, Some(4.0));
     let sessions = server.churn(&sold.key, 0..).await;
-    assert!((140..=155).contains(&sessions), "{sessions}");
+    // An ended session takes about a third of the memory of a live one.
+    assert!((450..=530).contains(&sessions), "{sessions}");
     let warnings = server.get("/cluster/limits").await.expect(200)["warnings"].to_string();
     assert!(warnings.contains("has room for 180"), "{warnings}");
     let other = server.sell_to_another().await;

@@ -94,7 +94,7 @@ impl Demand {
     const ROW_BYTES: u64 = 640;
 
     /// A charge with its name, and its part of the tallies.
-    const CHARGE_BYTES: u64 = 256;
+    const CHARGE_BYTES: u64 = 272;
 
     /// The memory of a holding or a ticket with this demand.
     pub(crate) fn bytes(&self) -> u64 {

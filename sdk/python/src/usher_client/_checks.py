@@ -244,7 +244,7 @@ class Checks:
         try:
             return self._calls.check(last.permit, self._client, is_awaited=is_awaited)
         except UsherError as error:
-            # A start acquires by itself.
+            # A start acquires anyway.
             if is_awaited or not is_activation_lost(error):
                 raise
             try:

@@ -240,7 +240,7 @@ impl Keeper {
     fn round(&mut self, exchange: &mut Exchange, shared: &Shared, pass_over: f64) -> Result<(), Failure> {
         shared.change(|progress| progress.is_checking = true);
         let answer = match self.ask(exchange, shared, pass_over) {
-            // A start acquires by itself. A refused acquire must not end or stop the permit, so the check's error stays.
+            // A start acquires anyway. A refused acquire must not end or stop the permit, so the check's error stays.
             Err(error) if error.is_activation_lost() && self.announced != State::Idle => {
                 self.activate_again(exchange, shared).map_err(|failure| {
                     if shared.progress().may_check() && !std::mem::replace(&mut self.has_asked_for_key, true) {
