@@ -19,6 +19,7 @@ import sys
 import suites
 from sources import ROOT, cargo_environment, copy_tree, planted_sources, read_bugs
 
+LEDGER_TESTS = ["the_laws_of_sharing_hold", "running_permits_never_exceed"]
 SWITCH_FILE = "licensing/src/lib.rs"
 SWITCH = """
 /// Whether the bug of this name is enabled. Only copies of the sources with planted bugs have this function.
@@ -76,7 +77,7 @@ def run_ledger_tests(tests: pathlib.Path, bug: str | None, seeds: int) -> tuple[
     environment = dict(os.environ, RUST_BACKTRACE="0", PROPTEST_CASES=str(seeds), PROPTEST_MAX_SHRINK_ITERS="0")
     if bug is not None:
         environment["USHER_PLANTED"] = bug
-    ran = subprocess.run([tests, "the_laws_of_sharing_hold"], env=environment, capture_output=True, text=True)
+    ran = subprocess.run([tests, *LEDGER_TESTS], env=environment, capture_output=True, text=True)
     if ran.returncode == 0:
         return seeds, []
     counted, named = re.search(r"successes: (\d+)", ran.stdout), re.search(r'law: "(\w+)"', ran.stdout)
