@@ -32,7 +32,18 @@ CONNECTIONS = 16
 # A flood ends after this many limited calls in a row.
 LIMITED_TIMES = 200
 LIMITS = ("RATE_LIMITED", "QUEUE_FULL", "MEMORY_FULL")
-FIGURES = ["peaks", "heat-map", "duration-curve", "idle", "what-if", "forecast", "activations", "versions", "units", "waiting"]
+FIGURES = [
+    "peaks",
+    "heat-map",
+    "duration-curve",
+    "idle",
+    "what-if",
+    "forecast",
+    "activations",
+    "versions",
+    "units",
+    "waiting",
+]
 LISTS = ["queue", "rules", "ghosts", "usage", "units", "activations", "assignments", "loans"]
 TOO_LARGE = "choose a shorter period"
 MIB = 2**20
