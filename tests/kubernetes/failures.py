@@ -26,7 +26,8 @@ def kill_each(usher: Installation) -> None:
 def move_each(usher: Installation) -> None:
     for name in PODS:
         address = usher.kubelet.pods[name].address
-        usher.shell(f"kubectl -n usher delete pod {name}")
+        with usher.replacing(name):
+            usher.shell(f"kubectl -n usher delete --wait=false pod {name}")
         usher.wait_until_whole()
         expect(usher.kubelet.pods[name].address != address, f"{name} has a new address")
 
@@ -34,7 +35,8 @@ def move_each(usher: Installation) -> None:
 def lose_each_volume(usher: Installation) -> None:
     for name in PODS:
         number = usher.cluster(name)["node"]
-        usher.follow("One volume is lost", {"usher-1": name})
+        with usher.replacing(name):
+            usher.follow("One volume is lost", {"usher-1": name})
         usher.wait_until_whole()
         expect(usher.cluster(name)["node"] != number, f"{name} is a new node")
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
+from collections.abc import Iterator
 from pathlib import Path
 
 import yaml
@@ -62,6 +64,18 @@ class Installation:
         # `kubectl exec` needs a real kubelet.
         commands = re.sub(r"kubectl -n usher exec (\S+) --", r"podman exec \1", commands)
         return run("bash", "-euo", "pipefail", "-c", commands, cwd=self.home)
+
+    @contextlib.contextmanager
+    def replacing(self, *names: str) -> Iterator[None]:
+        """Afterwards, waits until these pods are new ones. kubectl's wait can miss that."""
+
+        def ids() -> list[str | None]:
+            pods = self.kubelet.kubernetes.all("pods")
+            return [pods[name]["metadata"]["uid"] if name in pods else None for name in names]
+
+        before = ids()
+        yield
+        until(lambda: all(uid and uid not in before for uid in ids()), f"new pods for {', '.join(names)}")
 
     def is_refused(self, commands: str, reason: str) -> None:
         printed = self.shell(f"! {commands} 2>&1")

@@ -67,7 +67,8 @@ def renew_signing_certificate(usher: Installation) -> None:
 
 def recover(usher: Installation) -> None:
     audit = usher.audit()
-    usher.shell("kubectl -n usher delete pvc/data-usher-1 pod/usher-1 pvc/data-usher-2 pod/usher-2")
+    with usher.replacing(*PODS[1:]):
+        usher.shell("kubectl -n usher delete --wait=false pvc/data-usher-1 pod/usher-1 pvc/data-usher-2 pod/usher-2")
     until(lambda: not usher.kubelet.endpoints(), "the survivor to leave the Service")
     usher.is_refused("helm -n usher test usher", "usher-test")
     usher.follow("Two volumes are lost")

@@ -203,3 +203,11 @@ def test_the_examples_of_the_manual_render(tmp_path: Path) -> None:
     manifests = run("kubectl", "kustomize", tmp_path)
     assert "image: registry.example.com/usher:" in manifests
     assert settings(parse(manifests))["USHER_PEER__ADVERTISE"] == "usher-0.usher-peers.other.svc.cluster.local:4601"
+
+
+def test_no_advice_waits_for_a_pod_that_comes_back_under_its_name() -> None:
+    """kubectl compares an object's id only once. If the StatefulSet replaces it just after that, the wait never ends."""
+    files = [*(ROOT / "docs").rglob("*.md"), CHART / "templates/NOTES.txt"]
+    deletions = [found for file in files for found in re.findall(r"kubectl .*delete .*\bpods?\b.*", file.read_text())]
+    assert deletions
+    assert [deletion for deletion in deletions if "--wait=false" not in deletion] == []
