@@ -90,13 +90,7 @@ def flood(nodes: Sequence[Node], admin: Client, calls: Iterator[Call], seconds: 
             while not result.is_limited and time.monotonic() < end:
                 with lock:
                     call = next(calls)
-                try:
-                    code = send(connection, call)
-                except ConnectionError:
-                    # A node closes the connection if it refuses a call before it has read the body.
-                    node.check_runs()
-                    connection.close()
-                    continue
+                code = send(connection, call)
                 with lock:
                     result.answers[code] += 1
                     in_a_row = in_a_row + 1 if code in LIMITS else 0

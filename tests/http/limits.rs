@@ -43,6 +43,24 @@ async fn a_body_that_is_too_large_is_refused_before_it_is_read() {
 }
 
 #[tokio::test]
+async fn a_client_that_sends_its_whole_body_first_gets_the_refusal_and_keeps_its_connection() {
+    let server = TestServer::start().await;
+    let mut stream = connect(&server).await;
+    // More than the kernel's buffers hold.
+    let body = vec![b' '; 32 << 20];
+    for call in ["POST /api/v1/licenses/acquire", "PUT /api/v1/licenses/lic_1/rules"] {
+        let head = format!("{call} HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n");
+        let head = format!("{head}Content-Length: {}\r\n\r\n", body.len());
+        stream.write_all(&[head.as_bytes(), &body].concat()).await.unwrap();
+    }
+    let last = "GET /api/v1/licenses HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+    stream.write_all(last.as_bytes()).await.unwrap();
+    let answers = rest(&mut stream).await;
+    let statuses: Vec<&str> = answers.split("HTTP/1.1 ").skip(1).map(|rest| &rest[..3]).collect();
+    assert_eq!(statuses, ["413", "401", "401"], "{answers}");
+}
+
+#[tokio::test]
 async fn a_body_of_unknown_length_is_rejected_at_the_limit() {
     let server = TestServer::start().await;
     let mut stream = connect(&server).await;

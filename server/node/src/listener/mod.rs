@@ -6,6 +6,7 @@ mod activity;
 pub(crate) mod connection_limits;
 pub mod descriptors;
 mod proxies;
+mod unread;
 
 use std::convert::Infallible;
 use std::future::{Future, poll_fn};
@@ -287,7 +288,7 @@ impl Shared {
 
 fn with_peer(mut request: Request<Incoming>, from: SocketAddr) -> Request<Body> {
     request.extensions_mut().insert(Peer(from));
-    request.map(Body::new)
+    unread::discarded_if_unread(request)
 }
 
 /// Waits until the connection has timed out. The timer is reset only if it fired too early or would fire too late, so
