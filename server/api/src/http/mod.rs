@@ -29,3 +29,4 @@ pub mod sorted_page;
 pub mod text;
 pub mod time;
 pub(crate) mod trace;
+mod unavailable;

@@ -1,4 +1,4 @@
-//! Converts rejections by the ledger, and failed proposals, into the problem that the client receives.
+//! Converts rejections by the ledger into the problem that the client receives.
 
 use std::fmt::Write as _;
 
@@ -7,7 +7,6 @@ use jiff::tz::TimeZone;
 use licensing::outcome::{Kind, Rejection};
 use licensing::seat::UNASSIGNED;
 use licensing::time::Span;
-use raft::ProposeError;
 use usher_node::documents::CommitError;
 
 use super::activation_refusals as wording;
@@ -16,9 +15,6 @@ use super::problem::ApiError;
 use super::sharing_refusals as sharing;
 use super::time::Timestamp;
 use crate::time_zone::day;
-
-/// `Retry-After` when the cluster has no leader or the node is busy.
-const SOON: Span = Span::from_secs(1);
 
 impl From<Rejection> for ApiError {
     fn from(rejection: Rejection) -> Self {
@@ -228,44 +224,6 @@ impl From<CommitError> for ApiError {
         match error {
             CommitError::Rejected(rejection) => rejection.into(),
             CommitError::Unavailable(error) => error.into(),
-        }
-    }
-}
-
-impl From<ProposeError> for ApiError {
-    fn from(error: ProposeError) -> Self {
-        match error {
-            ProposeError::NotUpgraded => Self::new(
-                Code::Conflict,
-                "This is available after the upgrade is finished; see `usher cluster upgrade status`.",
-            ),
-            ProposeError::NoLeader => Self::new(
-                Code::NoLeader,
-                "The cluster currently has no leader. Nothing was changed. Retry in a second, on this or another node.",
-            )
-            .retry_after(SOON),
-            ProposeError::OutcomeUnknown => Self::new(
-                Code::OutcomeUnknown,
-                "The outcome of the request is unknown. Repeat it with the same request_id or Idempotency-Key: this is \
-                 safe and returns the outcome.",
-            )
-            .retry_after(SOON),
-            ProposeError::Overloaded => Self::new(
-                Code::Overloaded,
-                "This node is overloaded. Nothing was changed. Retry in a second, on this or another node.",
-            )
-            .retry_after(SOON),
-            ProposeError::MemoryFull => Self::new(
-                Code::MemoryFull,
-                "The license server's memory is nearly full, so it stores nothing new. Try again later, or ask its \
-                 operator to give it more memory.",
-            )
-            .retry_after(Span::from_secs(30)),
-            ProposeError::ShuttingDown => Self::new(
-                Code::Overloaded,
-                "This node is shutting down. Nothing was changed. Send the request to another node.",
-            )
-            .retry_after(SOON),
         }
     }
 }
@@ -534,19 +492,5 @@ mod tests {
             problem.detail,
             "The license expired on 1970-01-01. Renew it at https://vendor.example/renew."
         );
-    }
-
-    #[test]
-    fn a_failed_proposal_asks_the_client_to_retry() {
-        use ProposeError::{NoLeader, OutcomeUnknown, Overloaded, ShuttingDown};
-        for (error, status) in [
-            (NoLeader, 503),
-            (Overloaded, 503),
-            (ShuttingDown, 503),
-            (OutcomeUnknown, 504),
-        ] {
-            let problem = ApiError::from(error).problem("r");
-            assert_eq!((problem.status, problem.retry_after), (status, Some(1)), "{error:?}");
-        }
     }
 }
