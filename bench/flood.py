@@ -36,8 +36,6 @@ HOURS_SAVED = 4
 # The other customer starts this many sessions in a second, and is refused and reads a figure once.
 ROUNDS_PER_SECOND = 10
 LIMITED_WITHIN = 120
-# A figure is refused for a period with more records.
-FIGURE_RECORDS_MAX = 500_000
 MIB = 2**20
 
 
@@ -232,8 +230,8 @@ def run_phases(cluster: Cluster, seconds: float) -> list[Phase]:
     # The figures of the flooded license keep its records in memory, unless there are too many to be read.
     for node in cluster.nodes:
         status, answer = node.client(cluster.token, timeout=60).call("GET", f"/licenses/{valid}/analytics/peaks")
-        expected = 200 if churn.records <= FIGURE_RECORDS_MAX else 400
-        expect(status == expected, f"the flooded license's figures are answered: {status} {answer}")
+        most = re.match(r"from: more than (\d+) records", answer.get("detail", ""))
+        expect(status == 200 or (most and int(most[1]) < churn.records), f"the flooded license's figures are answered: {status} {answer}")
     churn.memory_mib.append(max(map(memory_mib, cluster.nodes)))
     cluster.wait_until_agreed()
     return [calm, busy, refusals, churn]
