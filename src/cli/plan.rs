@@ -193,9 +193,11 @@ const KIND: Kind = Kind {
             Cell::new(if item["offline_start"] == true { "allowed" } else { "" })
         }),
         ("offline apps", |item| {
-            let most = item["ghosts_max"]
-                .as_u64()
-                .map_or_else(|| "any number".to_owned(), |most| most.to_string());
+            let most = match item["ghosts_max"].as_u64() {
+                Some(most) => most.to_string(),
+                None if item["offline"] == "reserved" => "one for each seat".to_owned(),
+                None => "any number".to_owned(),
+            };
             of_sessions(item, Cell::new(most))
         }),
         ("sessions per holder", |item| {

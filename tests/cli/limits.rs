@@ -56,5 +56,7 @@ fn the_trials_of_a_flood_are_deleted_and_earlier_ones_and_paid_computers_stay() 
         assert_eq!(dev.usher(&delete).expect_code(0).json()["deleted"], 4 - left);
         assert_eq!(computers().len(), left);
         assert!(computers().iter().any(|it| it["id"] == honest["id"]));
+        start("flooding-one");
+        assert_eq!(computers().len(), left.max(2), "a deleted trial can begin again");
     }
 }

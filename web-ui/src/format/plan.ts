@@ -37,7 +37,7 @@ export function planKind({ activation, holder }: Pick<Plan, 'activation' | 'hold
 
 /** What a term without a value means. */
 const ABSENT: { [field: string]: string } = {
-  ghosts_max: 'any number',
+  ghosts_max: 'any number, or one for each reserved seat',
   offline_for_seconds: 'forever',
   free_after_seconds: 'never',
   moves: '5, or the seats if more',

@@ -56,11 +56,11 @@ macro_rules! plan_fields {
                 "Let an application that was closed start without a connection during its grace [default: false]";
 
             /// The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no
-            /// limit, and is the default for a new plan.
+            /// limit, or one for each seat of a `reserved` plan. It is the default for a new plan.
             #[serde(default)]
             #[schema(value_type = Option<u32>, maximum = 10_000_000)]
             ghosts_max: Edit<u32> => TERMS, "offline-apps-max" Syntax::CountOr("any"),
-                "Maximum number of offline apps beyond the seats, or `any` [default: any]";
+                "Maximum number of offline apps beyond the seats, or `any` [default: any, which is one for each seat with --offline reserved]";
 
             /// The maximum number of live sessions per holder. Default for a new plan: 10,000.
             #[schema(minimum = 1, maximum = 10_000)]

@@ -97,7 +97,8 @@ pub struct Terms {
     pub offline: OfflineModeName,
     /// How long a disconnected client may continue. Ignored in `strict` mode.
     pub grace_seconds: u64,
-    /// The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no limit.
+    /// The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no limit,
+    /// or one for each seat of a `reserved` plan.
     pub ghosts_max: Option<u32>,
     /// The maximum number of live sessions per holder.
     pub sessions_per_holder_max: u32,

@@ -85,7 +85,9 @@ pub(super) fn next_for_operators(rejection: &Rejection, now: Option<UnitNow>) ->
                 Some(now) if now.free >= *wanted => {
                     format!("Enough {counter} are free now: the application gets them when it tries again.")
                 }
-                _ => format!("End a session that is no longer used; its {counter} are then free immediately."),
+                _ => format!(
+                    "End a session that is not used. Its {counter} are free once its application cannot run on offline."
+                ),
             };
             let kept = (*kept > 0)
                 .then(|| format!("Check the license's reservations and its queue, which kept {kept} for others."));

@@ -267,7 +267,7 @@ fn next_for_operators(
         }
         Rejection::SeatLimitReached { .. } if now.limit == 0 => next.push("The license has no seats. Give it some."),
         Rejection::SeatLimitReached { .. } => {
-            next.push("End a session that is no longer used; its seat is then free immediately.");
+            next.push("End a session that is not used. The seat is free at once, unless the limit of offline apps is reached.");
             next.push("Check the license's usage, which shows how many refusals more seats would have avoided.");
             next.push("Give the license more seats, or allow seats over the limit in its plan.");
         }

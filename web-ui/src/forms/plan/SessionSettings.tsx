@@ -81,7 +81,7 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
           <NumberInput
             label="Limit of offline apps"
             description="How many may run beyond the seats"
-            placeholder="No limit"
+            placeholder={form.values.offline === 'reserved' ? 'One for each seat' : 'No limit'}
             min={0}
             {...form.getInputProps('ghosts_max')}
           />

@@ -11,12 +11,12 @@ const REFUSALS: { code: string; title: string; text: string }[] = [
   {
     code: 'SEAT_LIMIT_REACHED',
     title: 'All seats are in use',
-    text: 'Close the application where it is not needed. The seat of a device that crashed or went to sleep is freed automatically after a while. A team admin can free it immediately, or add seats, on the page of the license.',
+    text: 'Close the application where it is not needed. The seat of a device that crashed or went to sleep is freed automatically after a while. A team admin can end its session, or add seats, on the page of the license.',
   },
   {
     code: 'GHOST_LIMIT_REACHED',
     title: 'Too many devices are offline',
-    text: 'Devices that lost their connection may run on for a while, and still count. Reconnect one of them and close the application there, or wait for the time in the message.',
+    text: 'Devices that lost their connection may run on for a while, and still count, also after you have ended their sessions. Reconnect one of them and close the application there, or wait for the time in the message.',
   },
   {
     code: 'HOLDER_LIMIT_REACHED',
