@@ -76,6 +76,13 @@ fn staff_free_it_immediately() {
 }
 
 #[test]
+fn staff_free_what_the_customer_has_ended_before() {
+    let again = |actor| move |world: &mut World, session| drop(world.apply_as(actor, ENDS[0](world, session)));
+    assert_eq!(is_free_after(ADMIN, again(ADMIN)), [false; 4]);
+    assert_eq!(is_free_after(ADMIN, again(Actor::System)), [true; 4]);
+}
+
+#[test]
 fn a_customer_can_free_each_reserved_seat_once_during_a_grace() {
     for (offline, granted, ghosts) in [
         (OfflineMode::Reserved, 4, 4),

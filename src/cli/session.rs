@@ -49,7 +49,7 @@ Example:
         /// The session's public id
         session: String,
     },
-    /// End a session and free its seat; its client is notified at its next heartbeat
+    /// End a session; its client is notified at its next heartbeat. Staff free its seat at once, also after a customer ended it
     #[command(after_help = "\
 Example:
   usher session revoke ses_… --reason 'the laptop was stolen'")]

@@ -169,6 +169,21 @@ async fn a_slow_head_times_out() {
 }
 
 #[tokio::test]
+async fn a_refused_body_that_never_ends_is_cut_off() {
+    let server = TestServer::with(impatient()).await;
+    let mut stream = connect(&server).await;
+    let head = "POST /api/v1/licenses/acquire HTTP/1.1\r\nHost: a\r\nContent-Length: 1073741824\r\n\r\n";
+    let trickle = async {
+        let mut next = head.as_bytes();
+        while stream.write_all(next).await.is_ok() {
+            next = b" ";
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    timeout(SOON, trickle).await.expect("the server closes the connection");
+}
+
+#[tokio::test]
 async fn a_silent_connection_is_closed() {
     let server = TestServer::with(impatient()).await;
     let mut stream = connect(&server).await;

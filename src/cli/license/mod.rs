@@ -190,7 +190,7 @@ Examples:
   usher license chargeback lic_… --from 2026-11-01 --to 2026-11-30 --out november.csv
   usher license chargeback lic_… --by user")]
     Chargeback(chargeback::Chargeback),
-    /// Unassign a seat; it is free immediately, and applications that are using it are notified
+    /// Unassign a seat and end its sessions; their applications are notified
     #[command(after_help = "\
 Example:
   usher license unassign lic_… ann@example.com")]

@@ -7,8 +7,9 @@ use crate::catalogue::rules::usable::check_usable;
 use crate::id::{SessionHash, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
-use crate::seat::{EndCause, SessionState};
+use crate::seat::{EndCause, EndedSession, SessionState};
 use crate::validate;
+use crate::version::Feature;
 
 impl Ledger {
     /// Ends a session for its client. Releasing it again changes nothing and is not an error.
@@ -27,7 +28,7 @@ impl Ledger {
         }
     }
 
-    /// Ends a session for an operator.
+    /// Ends a session for an operator. Staff can also stop the counting of one that a customer has ended.
     pub(crate) fn revoke_session(
         &mut self,
         actor: Actor,
@@ -48,8 +49,19 @@ impl Ledger {
                 );
                 Ok(Outcome::Done)
             }
+            SessionState::Ended(ended) if self.is_staff(actor) && self.counts_after_revocation(ended) => {
+                self.end_grace(ended.license, ended.holder, no);
+                Ok(Outcome::Done)
+            }
             SessionState::Ended(ended) => Err(self.why_ended(ended)),
         }
+    }
+
+    /// Whether a customer has ended this session, and it still counts as an offline app or keeps units.
+    pub fn counts_after_revocation(&self, ended: &EndedSession) -> bool {
+        let ghost = self.ghosts.get(ended.license, ended.holder);
+        let counts = ghost.is_some_and(|ghost| ghost.session == ended.no) || self.holding(ended.no).is_some();
+        counts && matches!(ended.cause, EndCause::Revoked { .. }) && self.supports(Feature::CountedRevocations)
     }
 
     /// The refusal that a session would get instead of its next token, if no acquire could help: a person has ended it, or its

@@ -23,6 +23,8 @@ pub(crate) struct Ghost {
     holder: id::HolderKey,
     /// The host name that its client reported; `null` if it is not recorded.
     host: Option<String>,
+    /// Its session, if a customer has ended that. Your staff can revoke it again, so that it does not count.
+    revoked_session: Option<id::SessionName>,
     /// When its offline grace ends.
     grace_until: Timestamp,
 }
@@ -66,6 +68,10 @@ pub(crate) async fn list_ghosts(
     let items = page.items.iter().map(|row| Ghost {
         holder: Id(row.holder),
         host: hosts.remove(&row.holder),
+        revoked_session: api.cluster().ledger(|ledger| {
+            let ended = ledger.ended_session(row.session)?;
+            ledger.counts_after_revocation(ended).then(|| Id(ended.hash.public()))
+        }),
         grace_until: Timestamp(row.grace_until),
     });
     Ok(Answer(Page {

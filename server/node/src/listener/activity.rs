@@ -74,6 +74,11 @@ impl Activity {
         Answering(Arc::clone(self))
     }
 
+    /// The bytes since the last answer were the rest of its request, and began no new one.
+    pub(crate) fn body_ended(&self) {
+        self.state().head_since = None;
+    }
+
     fn bytes_came(&self) {
         let mut state = self.state();
         if (state.requests, state.bodies) == (0, 0) && !state.multiplexed && state.head_since.is_none() {

@@ -34,6 +34,7 @@ use crate::metrics::Metrics;
 use crate::tls::ApiTls;
 use activity::{Activity, Watched};
 use connection_limits::{Place, Places};
+use unread::discarded_if_unread;
 
 pub use connection_limits::{network_of, source_of};
 pub use proxies::TrustedProxies;
@@ -238,7 +239,9 @@ impl Shared {
         let watched = Arc::clone(&activity);
         let service = service_fn(|request: Request<Incoming>| {
             let answering = watched.request(&request);
-            let answer = self.routes.answer(with_peer(request, from));
+            let answer = self
+                .routes
+                .answer(with_peer(discarded_if_unread(request, &watched), from));
             answer.map(|response| Ok::<_, Infallible>(response.map(|body| answering.sending(body))))
         });
         let mut connection = pin!(self.builder.serve_connection(io, service));
@@ -286,9 +289,9 @@ impl Shared {
     }
 }
 
-fn with_peer(mut request: Request<Incoming>, from: SocketAddr) -> Request<Body> {
+fn with_peer(mut request: Request<Body>, from: SocketAddr) -> Request<Body> {
     request.extensions_mut().insert(Peer(from));
-    unread::discarded_if_unread(request)
+    request
 }
 
 /// Waits until the connection has timed out. The timer is reset only if it fired too early or would fire too late, so

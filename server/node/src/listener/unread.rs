@@ -5,6 +5,7 @@
 
 use std::future::poll_fn;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -16,20 +17,22 @@ use hyper::body::Incoming;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 
+use super::activity::Activity;
+
 /// The connection is closed if the client pauses this long. In all, it has as much time as for the head of a request.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
 /// The request with a body that is discarded if its handler drops it.
-pub(super) fn discarded_if_unread(request: Request<Incoming>) -> Request<Body> {
+pub(super) fn discarded_if_unread(request: Request<Incoming>, activity: &Arc<Activity>) -> Request<Body> {
     // HTTP/2 resets only the stream, and a client that expects `100 Continue` waits for the answer.
     if request.version() == Version::HTTP_2 || request.headers().contains_key(EXPECT) {
         return request.map(Body::new);
     }
-    request.map(|body| Body::new(Discarded(Some(body))))
+    request.map(|body| Body::new(Discarded(Some(body), Arc::clone(activity))))
 }
 
-/// It is `None` only while it is dropped.
-struct Discarded(Option<Incoming>);
+/// The body is `None` only while it is dropped.
+struct Discarded(Option<Incoming>, Arc<Activity>);
 
 impl http_body::Body for Discarded {
     type Data = Bytes;
@@ -54,11 +57,12 @@ impl Drop for Discarded {
         if let Some(body) = self.0.take_if(|body| !body.is_end_stream())
             && let Ok(runtime) = Handle::try_current()
         {
-            runtime.spawn(discard(body));
+            runtime.spawn(discard(body, Arc::clone(&self.1)));
         }
     }
 }
 
-async fn discard(mut body: Incoming) {
+async fn discard(mut body: Incoming, activity: Arc<Activity>) {
     while let Ok(Some(Ok(_))) = timeout(PAUSE_MAX, poll_fn(|cx| Pin::new(&mut body).poll_frame(cx))).await {}
+    activity.body_ended();
 }

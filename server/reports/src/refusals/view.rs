@@ -273,6 +273,7 @@ fn next_for_operators(
         }
         Rejection::GhostLimitReached { .. } => {
             next.push("Ask a user to reconnect one of the offline machines, or wait until its grace ends.");
+            next.push("Staff can stop counting one whose session the customer has ended, under Offline apps.");
             next.push("Or allow more offline apps in the plan (`--offline-apps-max`).");
         }
         Rejection::HolderLimitReached { .. } if is_person(terms.holder) => {
