@@ -16,7 +16,7 @@ use usher_node::private_files::{self, Reserved};
 
 use super::node::{Settings, quoted};
 use super::output::{Cell, Output, Style};
-use super::{Answered, Failure, parse, pem, seal};
+use super::{Answered, Failure, parse, seal};
 
 /// Create a cluster by hand: its keys, first node, admin token and set-up link
 ///
@@ -207,7 +207,7 @@ pub(super) fn already(data: &Path) -> anyhow::Error {
 /// Writes the cluster's CA certificate to the data directory.
 pub(super) fn write_ca_file(data: &Path, identity: &Identity) -> anyhow::Result<PathBuf> {
     let path = data.join(CA_FILE);
-    let written = std::fs::write(&path, pem::certificate(&identity.authority.certificate));
+    let written = std::fs::write(&path, usher_node::pem::certificate(&identity.authority.certificate));
     written.with_context(|| format!("{} cannot be written", path.display()))?;
     Ok(path)
 }

@@ -18,7 +18,7 @@ use super::endless;
 use super::node::Settings;
 use super::output::{Cell, Output, remark, write_new, write_out};
 use super::verify::standard_input;
-use super::{Answered, certificate_limits, hints, parse, pem};
+use super::{Answered, certificate_limits, hints, parse};
 
 /// Manage the vendor's root key, and the certificates that it signs for clusters
 #[derive(Debug, Args)]
@@ -183,7 +183,7 @@ impl Noun {
                 Ok(write_out(&format!("{}\n", roots.trim_end()))?)
             }
             Verb::Ca(data) => {
-                let ca = pem::certificate(&KeyFile::load(&data.path()?)?.identity.authority.certificate);
+                let ca = usher_node::pem::certificate(&KeyFile::load(&data.path()?)?.identity.authority.certificate);
                 Ok(output.answer(&json!({"certificate": ca}), |_| ca)?)
             }
             Verb::InstallEndless(install) => install.run(output).await,

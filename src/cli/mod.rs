@@ -38,7 +38,6 @@ mod offer;
 pub(crate) mod output;
 mod own_node;
 mod parse;
-mod pem;
 mod person;
 mod plan;
 mod plan_flags;

@@ -25,6 +25,7 @@ pub mod lost_access;
 pub mod metrics;
 pub mod networks;
 pub mod outbox;
+pub mod pem;
 pub mod private_files;
 pub mod sealing;
 pub mod signer;

@@ -21,7 +21,7 @@ use usher_node::{founding, private_files, vendor_root};
 use super::node::Settings;
 use super::output::{Cell, Output, remark};
 use super::secret::{Secret, as_given};
-use super::{Answered, health, init, own_node, parse, pem};
+use super::{Answered, health, init, own_node, parse};
 use crate::client::{Call, Client};
 use plan::Plan;
 
@@ -275,7 +275,10 @@ async fn is_complete(config: &Config, is_site: bool) -> Result<bool, super::Fail
 fn hand_over(config: &Config, keys: &KeyFile, key_file: Option<&Path>, output: Output) -> Result<()> {
     let root_file = vendor_root::write(Path::new(FOLDER), &keys.roots, None)?.public;
     let ca_file = Path::new(FOLDER).join(init::CA_FILE);
-    publish(&ca_file, &pem::certificate(&keys.identity.authority.certificate))?;
+    publish(
+        &ca_file,
+        &usher_node::pem::certificate(&keys.identity.authority.certificate),
+    )?;
     fs::set_permissions(FOLDER, fs::Permissions::from_mode(0o755))?;
     let (cluster, url) = (keys.identity.cluster.to_string(), config.api_url().to_string());
     let answer = json!({"cluster": cluster, "api_url": url, "root_file": root_file, "ca_file": ca_file, "root_key_file": key_file});

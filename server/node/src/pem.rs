@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 const LINE_CHARS: usize = 64;
 
 /// The certificate in PEM.
-pub(super) fn certificate(der: &[u8]) -> String {
+pub fn certificate(der: &[u8]) -> String {
     let body = STANDARD.encode(der);
     let lines = body
         .as_bytes()
