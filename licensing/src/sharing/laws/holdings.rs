@@ -57,7 +57,7 @@ pub(crate) fn refusal_changes_no_count(step: Step<'_>) -> Verdict {
 
 /// GhostsKeepTheirUnits: a session keeps its units while it lives, and after its expiry until its grace period ends.
 /// Only its release, a grant that replaces it, or a site's smaller grant ends that early. A revoked session may keep them
-/// too, until its next heartbeat. No other session leaves any.
+/// too, until its next heartbeat or until staff revoke it. No other session leaves any.
 pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
     let Step { before, after, .. } = step;
     for (no, one) in before.shares.values().flat_map(|shares| &shares.uses) {
@@ -72,6 +72,9 @@ pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
         let is_ended_early = match &step.proposal.command {
             Command::Release { session } => session == no,
             Command::Heartbeat { sessions } => is_revoked && sessions.contains(no),
+            Command::RevokeSession { session, .. } => {
+                is_revoked && session == no && after.is_staff(step.proposal.actor)
+            }
             command if command.installs_grant() => true,
             _ => replaced(step) == Some(*no),
         };
