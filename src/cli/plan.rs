@@ -182,6 +182,9 @@ const KIND: Kind = Kind {
         ("free after", |item| setting(item, "free_after_seconds", "never")),
         ("moves", seat_kind::moves),
         ("chosen fingerprints", |item| {
+            if item["activation"].is_null() && item["allow_chosen_fingerprints"] == false {
+                return Cell::new("no");
+            }
             setting(item, "allow_chosen_fingerprints", "")
         }),
         ("list machines", |item| setting(item, "list_machines", "up to 10 seats")),

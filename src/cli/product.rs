@@ -1,12 +1,15 @@
 //! `usher product`: manages products.
 
+use anyhow::anyhow;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
+use trust::RootSet;
 
 use super::Answered;
 use super::connection::Connection;
-use super::output::Output;
+use super::output::{Output, json_text, remark, write_out};
 use super::resource::{Kind, Paging, cell, clear, minute, set, text};
+use crate::client::{Call, Client, segment};
 
 /// Manage the products that you license
 #[derive(Debug, Args)]
@@ -50,6 +53,14 @@ Example:
         /// The product's id or code
         product: String,
     },
+    /// Print the file that your application embeds: addresses, root, CA and product
+    #[command(after_help = "\
+Examples:
+  usher product file studio > studio.usher.json
+  usher product file studio --trial-key STUDIO-… --app-url https://license.example > studio.usher.json
+
+Pass the file's text to an SDK as `product_file`. Nothing in it is secret.")]
+    File(File),
     /// Change a product
     #[command(after_help = "\
 Examples:
@@ -78,6 +89,66 @@ struct Create {
 
     #[command(flatten)]
     activation: Activation,
+}
+
+#[derive(Debug, Args)]
+struct File {
+    /// The product's id or code
+    product: String,
+
+    /// The key of the product's trial
+    #[arg(long, value_name = "KEY")]
+    trial_key: Option<String>,
+
+    /// The root file to embed, as after `usher key withdraw` [default: that of the server]
+    #[arg(long, value_name = "FILE")]
+    root: Option<String>,
+
+    /// The addresses at which applications reach the server [default: its public address, or those of its nodes]
+    #[arg(long, value_name = "URL,…")]
+    app_url: Option<String>,
+
+    /// The application reads PREFIX_USHER_URL and so on; 1 to 32 of A-Z 0-9 _ [default: the prefix of its keys]
+    #[arg(long, value_name = "PREFIX", value_parser = variable_prefix)]
+    variable_prefix: Option<String>,
+}
+
+fn variable_prefix(text: &str) -> Result<String, &'static str> {
+    let is_plain = |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'_';
+    let fits = (1..=32).contains(&text.len()) && text.bytes().all(is_plain);
+    fits.then(|| text.to_owned())
+        .ok_or("expected 1 to 32 of A-Z, 0-9 and _")
+}
+
+impl File {
+    async fn print(self, client: &Client) -> Answered {
+        let path = format!("/products/{}/file", segment(&self.product));
+        let mut file = client.call(Call::get(&path)).await?;
+        if let Some(text) = &self.app_url {
+            let urls = pasted::addresses(text).map_err(|fault| anyhow!("--app-url: the address {fault}"))?;
+            file["urls"] = urls.into();
+        }
+        if let Some(path) = &self.root {
+            let text = pasted::read_file(&pasted::path(path)).map_err(|error| anyhow!("--root: {error}"))?;
+            let roots = RootSet::parse(&pasted::document(&text)).map_err(|error| anyhow!("--root: {error}"))?;
+            file["root"] = serde_json::from_str(&roots.to_json()).map_err(anyhow::Error::from)?;
+        }
+        set(&mut file, "variable_prefix", self.variable_prefix);
+        if let Some(text) = &self.trial_key {
+            let key = pasted::license_key(text).map_err(|fault| anyhow!("--trial-key: the key {fault}"))?;
+            let body = json!({"license_key": *key});
+            let found = client.call(Call::post("/licenses/check", &body).reading()).await?;
+            // The file is public, so a paid key in it would be a gift to everybody.
+            if found["trial"] != true || found["product"] != file["product"] {
+                return Err(anyhow!("--trial-key: this is not the key of a trial of {}", self.product).into());
+            }
+            file["trial_key"] = key.as_str().into();
+        }
+        if file["urls"].to_string().contains("://127.") || file["urls"].to_string().contains("://localhost") {
+            remark("warning: the file names this machine's own address. For a build that you ship, pass --app-url.");
+        }
+        Ok(write_out(&json_text(&file))?)
+    }
 }
 
 /// What customers see next to their key.
@@ -159,6 +230,7 @@ impl Noun {
             Verb::List { search, paging } => {
                 return KIND.list(&client, output, &paging, &[("search", search)]).await;
             }
+            Verb::File(file) => return file.print(&client).await,
             Verb::Show { product } => KIND.get(&client, &product).await?,
             Verb::Create(create) => {
                 let prefix: String = create

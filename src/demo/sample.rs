@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 use crate::client::{Call, CallError, Client};
 
 /// The product's code, and the prefix of its license keys.
-pub(super) const PRODUCT: &str = "coditect";
-const KEY_PREFIX: &str = "CODITECT";
+pub(crate) const PRODUCT: &str = "coditect";
+pub(crate) const KEY_PREFIX: &str = "CODITECT";
 
 /// Creates the product, its plans and a customer. Returns the key of a license with this number of seats of the plan
 /// `pro`.

@@ -276,7 +276,9 @@ fn valid_for_moving_in(schema: &str) -> Option<Value> {
 fn valid_for_activations(schema: &str) -> Option<Value> {
     let activation = "act_0000000000000001";
     Some(match schema {
-        "PermitRequest" => json!({"permit": "a.b.c", "hardware_id": "other-fingerprint", "client": {"instance": "1"}}),
+        "PermitRequest" => {
+            json!({"permit": "a.b.c", "hardware_id": "other-fingerprint", "client": {"instance": "1"}, "license_key": "imported-key"})
+        }
         "ActivateRequest" => json!({"request": "borrow_0"}),
         "DeactivateRequest" => json!({"activation": activation, "return_code": "return_0"}),
         "TrialExtension" => json!({"activation": activation, "ends_at": "2999-01-01"}),

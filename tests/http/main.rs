@@ -19,6 +19,7 @@ mod cluster;
 mod console;
 mod customer_providers;
 mod dates;
+mod desktop;
 mod edge;
 mod fairness;
 mod gate;

@@ -64,7 +64,10 @@ async fn acquire_returns_exactly_the_documented_fields() {
     );
     assert_eq!(seat["seats"], json!({"limit": 10, "in_use": 1}));
     assert_eq!(seat["plan"], json!({"code": "pro", "name": "Pro"}));
-    assert_eq!(seat["license"], json!({"id": sold.license, "expires_at": null}));
+    assert_eq!(
+        seat["license"],
+        json!({"id": sold.license, "expires_at": null, "licensee": "Acme", "key_hint": sold.key.rsplit('-').next()})
+    );
     assert_eq!(
         (&seat["offline"]["mode"], &seat["offline"]["grace_seconds"]),
         (&json!("lenient"), &json!(86_400))

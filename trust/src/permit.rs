@@ -61,6 +61,12 @@ pub struct PermitClaims {
     /// `trial`: whether this is a trial. Left out if it is not.
     #[serde(rename = "trial", skip_serializing_if = "std::ops::Not::not")]
     pub is_trial: bool,
+    /// `all`: whether every account of the machine may read it. It then cannot end its activation alone.
+    #[serde(rename = "all", skip_serializing_if = "std::ops::Not::not")]
+    pub is_for_all_accounts: bool,
+    /// `non`: the `Usher-Nonce` of the request, or empty if it had none. Servers before 0.4.0 leave it out.
+    #[serde(rename = "non", skip_serializing_if = "Option::is_none")]
+    pub nonce: Option<String>,
     /// `ent`: the license's entitlements by name.
     #[serde(rename = "ent")]
     pub entitlements: BTreeMap<String, EntitlementValue>,
@@ -197,6 +203,10 @@ impl PermitClaims {
             is_trial: claims
                 .optional("trial", "`true`", |value| (value == Json::Bool(true)).then_some(()))?
                 .is_some(),
+            is_for_all_accounts: claims.flag("all")?,
+            nonce: claims.optional("non", "empty or 32 hex digits", |nonce| {
+                nonce.text().filter(|nonce| nonce.is_empty() || is_short_hash(nonce))
+            })?,
             entitlements: read_entitlements(&mut claims)?,
         })
     }

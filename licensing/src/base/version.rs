@@ -113,6 +113,9 @@ features! {
     V4 SettingLists "licenses": "one change of a plan can set both its kind of seat and its units";
     V4 KeyCheck "seats": "an acquire whose key is replaced at the same moment is refused, instead of granted and taken back";
     V4 OfflineStart "seats": "the offline start";
+    V4 MeasuredOnly "seats": "a floating plan can refuse fingerprints and instances from variables";
+    V4 HardwareCandidates "seats": "a computer that has gained parts finds its activation without its permit";
+    V4 AllAccounts "seats": "an activation for all accounts ends only with the key";
     V4 EndsInSteps "limits": "`license end-sessions`; thousands of sessions end in steps, and a job takes its turn without a look at the whole queue";
     V4 CountedPermits "limits": "a customer's new key spends moves, and returned permits are counted";
     V4 CountedRevocations "limits": "a session that a customer ends counts as an offline app until its application knows";

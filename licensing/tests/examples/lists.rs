@@ -23,6 +23,7 @@ pub(crate) fn plan_settings() -> Vec<PlanSetting> {
         PlanSetting::Units(Some(sharing::unit_terms())),
         PlanSetting::UpdatesUntil(Some(LATER)),
         PlanSetting::OfflineStart(true),
+        PlanSetting::RefusesChosenFingerprints(true),
     ]
 }
 

@@ -15,7 +15,7 @@ use raft::ProposeError;
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
-use usher_api::http::activation_refusals::client_too_old;
+use usher_api::http::activation_refusals::{client_too_old, variables_not_allowed, wrong_product};
 use usher_api::http::code::Code;
 use usher_api::http::extract::Json;
 use usher_api::http::problem::ApiError;
@@ -25,15 +25,15 @@ use usher_api::http::sharing_refusals::for_released_client;
 use usher_licenses::refusal_link::explanation_url;
 use utoipa::ToSchema;
 
-use crate::activations::hardware::Parts;
-use crate::activations::permit::{Permit, permit};
+use crate::activations::hardware::{Parts, Reported};
+use crate::activations::permit::{Asked, Permit, permit};
 use crate::admission::{Admission, admit};
 use crate::after_recovery::{if_empty, soften};
 use crate::call::Call;
 use crate::headers::{ClientHeaders, Protocol};
 use crate::heartbeat::renew;
 use crate::measured::{CallKind, measured};
-use crate::refusal::{lists_machines, refused};
+use crate::refusal::{for_machine, lists_machines, refused};
 use crate::request::AcquireRequest;
 use crate::response::respond;
 use crate::state::SeatsApi;
@@ -85,6 +85,22 @@ impl From<Permit> for Answered {
         pattern = "^(chosen|[0-9a-f]{32},([0-9a-f]{32})?,([0-9a-f]{32})?|,[0-9a-f]{32},([0-9a-f]{32})?|,,[0-9a-f]{32})$",
         description = "The hashes of the machine's three parts, or `chosen`. A permit needs it.",
     ), (
+        "Usher-Hardware-Candidates" = Option<String>, Header, nullable = false,
+        pattern = "^([0-9a-f]{32}(\\.[0-9a-f]{32}){0,3})?(,([0-9a-f]{32}(\\.[0-9a-f]{32}){0,3})?){2}$",
+        description = "Up to four hashes for each part. They find an activation that the machine has already.",
+    ), (
+        "Usher-Product" = Option<String>, Header, nullable = false, pattern = "^([A-Za-z0-9._~-]|%[0-9A-Fa-f]{2})+$",
+        description = "The code of the application's product. The key of another product is refused.",
+    ), (
+        "Usher-Nonce" = Option<String>, Header, nullable = false, pattern = "^[0-9a-f]{32}$",
+        description = "Random digits that a permit repeats as `non`.",
+    ), (
+        "Usher-All-Accounts" = Option<String>, Header, nullable = false, pattern = "^(true|false)$",
+        description = "`true` if every account of the machine can read the permit.",
+    ), (
+        "Usher-From-Variables" = Option<String>, Header, nullable = false, pattern = "^(true|false)$",
+        description = "Whether a variable names the machine or the instance. A floating plan can refuse that.",
+    ), (
         "Usher-Released" = Option<String>, Header, nullable = false, format = Date,
         description = "The day on which the application's build was released.",
     ), (
@@ -112,6 +128,7 @@ impl From<Permit> for Answered {
         "REQUEST_TOO_LATE", "RATE_LIMITED", "PROVIDER_UNAVAILABLE", "CERTIFICATE_EXPIRED", "RECENTLY_RESTORED",
         "NO_LICENSES_YET", "UPDATES_ENDED", "FINGERPRINT_NOT_ALLOWED", "MOVES_USED_UP", "FORBIDDEN",
         "UNIT_LIMIT_REACHED", "RULE_LIMIT_REACHED", "QUEUE_FULL", "DENIED_BY_RULE", "USE_TOO_LARGE", "USE_REQUIRED",
+        "WRONG_PRODUCT",
     ]))),
 )]
 pub(crate) async fn acquire_seat(
@@ -160,16 +177,32 @@ async fn acquire(
         None => None,
     };
     let protocol = headers.protocol;
-    let parts = parts_for_permit(api, license, &headers, &request.hardware_id)?;
+    api.cluster().ledger(|ledger| check_client(ledger, license, &headers))?;
+    let (asked, known) = match parts_for_permit(api, license, &headers, &request.hardware_id)? {
+        Some(parts) => {
+            let (parts, known) = parts.or_known(api, license, &headers.candidates).await?;
+            let asked = Asked {
+                parts,
+                nonce: headers.nonce.clone().unwrap_or_default(),
+                is_for_all_accounts: headers.is_for_all_accounts,
+            };
+            (Some(asked), Some(known))
+        }
+        None => (None, None),
+    };
+    let marked = |error| match &known {
+        Some(known) => for_machine(api, error, license, known),
+        None => error,
+    };
     let call = Call::new(api, license, user, (address, headers), request);
     let checks_key = api.cluster().ledger(|ledger| ledger.supports(Feature::KeyCheck));
     let proposal = call.proposal(
         api,
         checks_key.then_some(key),
         call.replaced(api).await?,
-        parts.as_ref(),
+        asked.as_ref().map(|asked| &asked.parts),
     );
-    if let Some(parts) = &parts
+    if let Some(asked) = &asked
         && api.cluster().ledger(|ledger| ledger.is_activated(&proposal.command))
     {
         // Like a check, this is usually answered from a read, so that repeating it writes nothing.
@@ -179,11 +212,11 @@ async fn acquire(
             Some((ledger.permitted_without_change(&proposal)?, ledger.seq(), ledger.at()))
         };
         if let Some((permitted, seq, at)) = api.cluster().ledger(read) {
-            return permit(api, &permitted, parts, seq, at).map(Answered::from);
+            return permit(api, &permitted, asked, seq, at).map(Answered::from);
         }
     }
     let work = api.begin_work(&proposal.command).await;
-    if let Admission::Heartbeat(session) = admit(api, source, license, &proposal).await? {
+    if let Admission::Heartbeat(session) = admit(api, source, license, &proposal).await.map_err(marked)? {
         return renew(api, protocol, &call.session, session).await.map(Answered::from);
     }
     let command = proposal.command.clone();
@@ -195,12 +228,12 @@ async fn acquire(
             confirm_key(api, &key, license, &applied).await?;
         }
     }
-    match (&applied.outcome, parts) {
+    match (&applied.outcome, asked) {
         (Outcome::Granted(allowance), _) => {
             seat(api, protocol, &call.session, allowance, (applied.seq, applied.at)).map(Answered::from)
         }
-        (Outcome::Permitted(permitted), Some(parts)) => {
-            permit(api, permitted, &parts, applied.seq, applied.at).map(Answered::from)
+        (Outcome::Permitted(permitted), Some(asked)) => {
+            permit(api, permitted, &asked, applied.seq, applied.at).map(Answered::from)
         }
         (Outcome::Queued(place), _) => Ok(Answered::Queued(Queued::of(&call.session, *place))),
         (Outcome::Rejected(rejection), _) => {
@@ -211,12 +244,33 @@ async fn acquire(
                     .filter(|_| ledger.activation_terms_of(license).is_none())
             });
             let url = holder.and_then(|holder| explanation_url(api, license, holder, &applied, rejection));
-            Err(refused(api, rejection.clone(), |_| Some(license)).explanation_url(url))
+            Err(marked(refused(api, rejection.clone(), |_| Some(license))).explanation_url(url))
         }
         (other, _) => Err(ApiError::internal(format!(
             "unexpected outcome of an acquire: {other:?}"
         ))),
     }
+}
+
+/// Rejects the key of another product, and a machine or instance that a variable names if the plan refuses that.
+fn check_client(ledger: &Ledger, license: LicenseId, headers: &ClientHeaders) -> Result<(), ApiError> {
+    let Some(plan) = ledger.license(license).and_then(|license| ledger.plan(license.plan)) else {
+        return Ok(());
+    };
+    if let Some((wanted, product)) = headers.product.as_deref().zip(ledger.product(plan.product))
+        && wanted != &*product.code
+    {
+        return Err(wrong_product(&product.name));
+    }
+    // Of older clients, only those that send measured parts show that no variable names them.
+    let is_chosen = || {
+        let is_measured = matches!(headers.hardware, Some(Reported::Measured(_)));
+        headers.is_from_variables.unwrap_or(!is_measured)
+    };
+    if ledger.plan_settings(plan.id).refuses_chosen_fingerprints && is_chosen() {
+        return Err(variables_not_allowed());
+    }
+    Ok(())
 }
 
 /// The machine's parts if it is to get a permit. Rejects what the license does not allow this client.

@@ -75,6 +75,10 @@ pub(crate) struct Beat {
     put,
     path = "/licenses/heartbeats",
     tag = "seats",
+    params((
+        "Usher-Protocol" = Option<String>, Header, nullable = false, pattern = "^[0-9]{1,9}$",
+        description = "`2` if the applications accept session token 2.",
+    )),
     request_body = BatchRequest,
     responses((status = 200, description = "One result per id, in the same order.", body = BatchAnswer)),
     security(("api_token" = [])),
@@ -83,13 +87,15 @@ pub(crate) struct Beat {
 pub(crate) async fn keep_seats(
     State(api): State<SeatsApi>,
     _: Caller,
+    protocol: Protocol,
     request: Json<BatchRequest, BODY_BYTES_MAX>,
 ) -> Result<Answer<BatchAnswer>, ApiError> {
-    measured(&api, CallKind::Heartbeat, keep_all(&api, request.value)).await
+    measured(&api, CallKind::Heartbeat, keep_all(&api, protocol, request.value)).await
 }
 
 async fn keep_all(
     api: &Api,
+    protocol: Protocol,
     BatchRequest { session_ids, tokens }: BatchRequest,
 ) -> Result<Answer<BatchAnswer>, ApiError> {
     if session_ids.len() > SESSIONS_MAX {
@@ -118,7 +124,7 @@ async fn keep_all(
         let seq = tokens.then_some(beats.seq);
         let beat = answer
             .map_err(|rejection| soften(api, rejection.into()))
-            .and_then(|allowance| kept(api, &allowance, seq, beats.at));
+            .and_then(|allowance| kept(api, protocol, &allowance, seq, beats.at));
         results.push(beat.unwrap_or_else(|error| failed(api, &error)));
         if tokens && results.len().is_multiple_of(SIGNED_AT_A_TIME) {
             tokio::task::yield_now().await;
@@ -146,9 +152,16 @@ async fn find_all(api: &Api, secrets: &[SessionSecret]) -> Result<Vec<Option<Ses
 }
 
 /// The result for a renewed session. `token` is the number of the renewing command if a token was requested.
-fn kept(api: &Api, allowance: &Allowance, token: Option<Seq>, at: At) -> Result<Beat, ApiError> {
+fn kept(api: &Api, protocol: Protocol, allowance: &Allowance, token: Option<Seq>, at: At) -> Result<Beat, ApiError> {
     let signed = token
-        .map(|seq| sign(api, Protocol::First, allowance, &Extras::default(), (seq, at)))
+        .map(|seq| {
+            // Only a client that accepts the larger token can have acquired a session that needs it.
+            let is_small = api
+                .cluster()
+                .ledger(|ledger| ledger.fits_small_token(allowance.license));
+            let protocol = if is_small { protocol } else { Protocol::Second };
+            sign(api, protocol, allowance, &Extras::of(api, allowance), (seq, at))
+        })
         .transpose()?;
     api.metrics().heartbeat("renewed");
     let expires_at = signed

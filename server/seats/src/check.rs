@@ -31,6 +31,10 @@ pub(crate) struct KeyCheck {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct KeyStatus {
     status: Status,
+    /// The code of the license's product.
+    product: String,
+    /// Whether the key is that of a trial.
+    trial: bool,
     /// The operator's reason for the suspension or revocation.
     reason: Option<String>,
     starts_at: Timestamp,
@@ -63,6 +67,8 @@ pub(crate) async fn check_license_key(
         let portal = || portal_url(ledger, id).filter(|_| can_be_renewed);
         Some(KeyStatus {
             status,
+            product: product.code.to_string(),
+            trial: ledger.is_trial(id),
             reason: reason(&license.status),
             starts_at: Timestamp(license.starts_at),
             expires_at: license.expires_at.map(Timestamp),

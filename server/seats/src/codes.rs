@@ -16,6 +16,8 @@ use usher_api::http::seat_text::ClientText;
 use usher_api::http::text::{Challenge, HardwareId};
 
 const CHECKSUM_BYTES: usize = 4;
+/// How many lines of a wrapped request are read.
+const PIECES_MAX: usize = 100;
 const RETURN_CODE_BYTES: usize = "return_".len() + 32;
 
 /// A machine's request for a loan or a permit. Unknown members are ignored, so that newer clients can add some.
@@ -25,6 +27,11 @@ pub(crate) struct MachineRequest {
     hostname: Option<ClientText>,
     /// The text of the header `Usher-Hardware`, if the client knows permits.
     pub(crate) hardware: Option<String>,
+    /// The text of the header `Usher-Hardware-Candidates`.
+    pub(crate) candidates: Option<String>,
+    /// Whether the permit is for all accounts of the machine.
+    #[serde(default)]
+    pub(crate) all_accounts: bool,
     /// The number of the header `Usher-Protocol`.
     pub(crate) protocol: Option<u32>,
     return_hash: Challenge,
@@ -33,18 +40,30 @@ pub(crate) struct MachineRequest {
 impl MachineRequest {
     pub(crate) fn parse(text: &str) -> Result<Self, ApiError> {
         let invalid = |problem| ApiError::field("request", problem);
-        let text = unwrapped(text);
-        let encoded = text.strip_prefix("borrow_");
-        let encoded = encoded.ok_or_else(|| invalid("expected the machine's request, which starts with borrow_"))?;
-        Self::decode(encoded).ok_or_else(|| invalid("it is incomplete or was changed; copy it again"))
+        let (_, rest) = text
+            .split_once("borrow_")
+            .ok_or_else(|| invalid("expected the machine's request, which starts with borrow_"))?;
+        // A mail may have wrapped and quoted it, and may go on after it. The checksum shows where it ends.
+        let is_digit = |character: char| character.is_ascii_alphanumeric() || matches!(character, '-' | '_');
+        let mut encoded = String::new();
+        let mut pieces = rest
+            .split(|character| !is_digit(character))
+            .filter(|piece| !piece.is_empty())
+            .take(PIECES_MAX);
+        pieces
+            .find_map(|piece| {
+                encoded.push_str(piece);
+                Self::decode(&encoded)
+            })
+            .ok_or_else(|| invalid("it is incomplete or was changed; copy it again"))
     }
 
     fn decode(encoded: &str) -> Option<Self> {
         let bytes = URL_SAFE_NO_PAD.decode(encoded).ok()?;
         let (json, checksum) = bytes.split_last_chunk::<CHECKSUM_BYTES>()?;
-        serde_json::from_slice(json)
-            .ok()
-            .filter(|_| Sha256::digest(json).starts_with(checksum))
+        Sha256::digest(json)
+            .starts_with(checksum)
+            .then(|| serde_json::from_slice(json).ok())?
     }
 
     pub(crate) fn session(&self) -> SessionHash {

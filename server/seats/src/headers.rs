@@ -16,11 +16,16 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::time::day_begins;
 use usher_licenses::sharing::facts::fact;
 
-use crate::activations::hardware::Reported;
+use crate::activations::hardware::{Candidates, Reported};
 
 const MACHINE: HeaderName = HeaderName::from_static("usher-machine");
 const PROTOCOL: HeaderName = HeaderName::from_static("usher-protocol");
 const HARDWARE: HeaderName = HeaderName::from_static("usher-hardware");
+const CANDIDATES: HeaderName = HeaderName::from_static("usher-hardware-candidates");
+const PRODUCT: HeaderName = HeaderName::from_static("usher-product");
+const NONCE: HeaderName = HeaderName::from_static("usher-nonce");
+const ALL_ACCOUNTS: HeaderName = HeaderName::from_static("usher-all-accounts");
+const FROM_VARIABLES: HeaderName = HeaderName::from_static("usher-from-variables");
 const RELEASED: HeaderName = HeaderName::from_static("usher-released");
 const REPLACE: HeaderName = HeaderName::from_static("usher-replace");
 const WAIT: HeaderName = HeaderName::from_static("usher-wait");
@@ -68,6 +73,15 @@ pub(crate) struct ClientHeaders {
     pub(crate) mark: Option<[u8; 64]>,
     pub(crate) protocol: Protocol,
     pub(crate) hardware: Option<Reported>,
+    pub(crate) candidates: Candidates,
+    /// The code of the product that the application is.
+    pub(crate) product: Option<String>,
+    /// What a permit repeats, so that the client knows that it is new.
+    pub(crate) nonce: Option<String>,
+    /// Whether the permit is for all accounts of the machine.
+    pub(crate) is_for_all_accounts: bool,
+    /// Whether a variable names the machine or the instance; `None` if the client does not say.
+    pub(crate) is_from_variables: Option<bool>,
     /// When the application's build was released.
     pub(crate) released: Option<At>,
     /// The activation to end if no seat is free.
@@ -84,9 +98,20 @@ impl ClientHeaders {
     /// nodes of earlier releases ignore them, and all nodes must give the same answer.
     pub(crate) fn of_acquire(api: &Api, headers: &HeaderMap) -> Result<Self, ApiError> {
         let is_known = || api.cluster().ledger(|ledger| ledger.supports(Feature::RequestDetails));
-        let has_any = [MACHINE, PROTOCOL, HARDWARE, RELEASED, REPLACE, WAIT, USER, PROJECT]
-            .iter()
-            .any(|name| headers.contains_key(name));
+        let has_any = [
+            MACHINE,
+            PROTOCOL,
+            HARDWARE,
+            PRODUCT,
+            FROM_VARIABLES,
+            RELEASED,
+            REPLACE,
+            WAIT,
+            USER,
+            PROJECT,
+        ]
+        .iter()
+        .any(|name| headers.contains_key(name));
         if has_any && is_known() {
             Self::read(headers)
         } else {
@@ -106,6 +131,22 @@ impl ClientHeaders {
                 ("Usher-Hardware", Reported::EXPECTED),
                 Reported::parse,
             )?,
+            candidates: header(
+                headers,
+                &CANDIDATES,
+                ("Usher-Hardware-Candidates", Candidates::EXPECTED),
+                Candidates::parse,
+            )?
+            .unwrap_or_default(),
+            product: claimed(headers, &PRODUCT)?.map(|code| code.to_string()),
+            nonce: header(
+                headers,
+                &NONCE,
+                ("Usher-Nonce", "expected 32 lower-case hexadecimal digits"),
+                |text| (text.len() == 32 && is_hex(text)).then(|| text.to_owned()),
+            )?,
+            is_for_all_accounts: flag(headers, &ALL_ACCOUNTS, "Usher-All-Accounts")? == Some(true),
+            is_from_variables: flag(headers, &FROM_VARIABLES, "Usher-From-Variables")?,
             released: header(
                 headers,
                 &RELEASED,
@@ -118,9 +159,7 @@ impl ClientHeaders {
                 ("Usher-Replace", ActivationId::EXPECTED),
                 ActivationNo::from_name,
             )?,
-            may_wait: header(headers, &WAIT, ("Usher-Wait", "expected true or false"), |text| {
-                text.parse().ok()
-            })? == Some(true),
+            may_wait: flag(headers, &WAIT, "Usher-Wait")? == Some(true),
             system_user: claimed(headers, &USER)?,
             project: claimed(headers, &PROJECT)?,
         })
@@ -137,6 +176,12 @@ fn header<T>(
     parsed
         .map(|value| value.ok_or_else(|| ApiError::field(field, expected)))
         .transpose()
+}
+
+fn flag(headers: &HeaderMap, name: &HeaderName, field: &str) -> Result<Option<bool>, ApiError> {
+    header(headers, name, (field, "expected true or false"), |text| {
+        text.parse().ok()
+    })
 }
 
 /// A percent-encoded name that the client claims.

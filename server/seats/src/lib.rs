@@ -25,7 +25,7 @@ mod wants;
 
 use std::sync::Arc;
 
-use licensing::catalogue::{Dates, OfflineMode};
+use licensing::catalogue::{Dates, License, OfflineMode};
 use licensing::id::{Seq, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Allowance;
@@ -138,6 +138,35 @@ pub(crate) struct LicenseEnd {
     pub id: id::LicenseId,
     /// When it expires; `null` means never.
     pub expires_at: Option<Timestamp>,
+    #[serde(flatten)]
+    pub owner: Owner,
+}
+
+/// What an application shows of its license. A trial has neither.
+#[derive(Debug, Default, Serialize, ToSchema)]
+pub(crate) struct Owner {
+    /// The customer's name, unless that is an e-mail address.
+    #[schema(value_type = Option<String>)]
+    licensee: Option<Arc<str>>,
+    /// The end of the license key.
+    #[schema(value_type = Option<String>)]
+    key_hint: Option<Arc<str>>,
+}
+
+impl Owner {
+    fn of(ledger: &Ledger, license: &License) -> Self {
+        if ledger
+            .activation_terms(license.plan)
+            .is_some_and(|terms| terms.trial.is_some())
+        {
+            return Self::default();
+        }
+        let name = ledger.customer(license.customer).map(|customer| &customer.name);
+        Self {
+            licensee: name.filter(|name| !name.contains('@')).cloned(),
+            key_hint: Some(Arc::clone(&license.key_hint)).filter(|hint| !hint.is_empty()),
+        }
+    }
 }
 
 /// `Retry-After` while the certificate is expired: an operator must install a new one first.
@@ -188,27 +217,31 @@ fn seat(
         license: LicenseEnd {
             id: Id(allowance.license),
             expires_at: allowance.license_until.map(Timestamp),
+            owner: extras.owner,
         },
         server_time: Timestamp(at),
     })
 }
 
-/// What a token can state beyond its allowance.
+/// What a token and its answer can state beyond its allowance.
 #[derive(Default)]
 struct Extras {
     dates: Dates,
     /// What the session costs.
     units: Counts,
     usage: SessionUse,
+    owner: Owner,
 }
 
 impl Extras {
     /// Reads them from this node's ledger, which must have applied the session's grant.
     fn of(api: &Api, allowance: &Allowance) -> Self {
         api.cluster().ledger(|ledger| {
-            let plan = ledger.license(allowance.license).map(|license| license.plan);
+            let license = ledger.license(allowance.license);
+            let plan = license.map(|license| license.plan);
             let mut extras = Self {
                 dates: ledger.dates(allowance.license),
+                owner: license.map(|license| Owner::of(ledger, license)).unwrap_or_default(),
                 ..Self::default()
             };
             if let Some(demand) = ledger.holding(allowance.session).map(|holding| &holding.demand) {

@@ -1,15 +1,19 @@
 //! Words a rejection for its license, and adds where the user can act on it. The ledger's results are hashed, so such
 //! details are added here.
 
+use licensing::activation::Activation;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
 use usher_api::http::activation_refusals::{all_activated, trial_ended, trials_are_full};
+use usher_api::http::code::Code;
 use usher_api::http::machine::Machine;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::license_expired;
 use usher_api::{Api, time_zone};
 use usher_notices::mail::public_url;
+
+use crate::activations::hardware::Known;
 
 /// The most machines that an application is shown.
 const MACHINES_LISTED_MAX: usize = 100;
@@ -29,12 +33,17 @@ pub(crate) fn portal_url(ledger: &Ledger, license: LicenseId) -> Option<String> 
     }
 }
 
-/// The machines of a license, the longest silent first; `None` unless its key may list and replace them.
-pub(crate) fn machines(ledger: &Ledger, license: LicenseId) -> Option<Vec<Machine>> {
+/// The machines of a license: the one that probably asks, and then the longest silent. `None` unless its key may list and replace them.
+pub(crate) fn machines(ledger: &Ledger, license: LicenseId, asking: &Known) -> Option<Vec<Machine>> {
     lists_machines(ledger, license).then(|| {
         let mut rows: Vec<_> = ledger.activations_of(license, None).take(MACHINES_LISTED_MAX).collect();
-        rows.sort_by_key(|row| row.seen_at);
-        rows.into_iter().map(Machine::of).collect()
+        rows.sort_by_key(|row| (!asking.shares_a_part(row.hardware), row.seen_at));
+        let listed = |row: &Activation| {
+            let mut machine = Machine::of(row);
+            machine.probably_this = asking.shares_a_part(row.hardware);
+            machine
+        };
+        rows.into_iter().map(listed).collect()
     })
 }
 
@@ -79,6 +88,15 @@ pub(crate) fn refused(api: &Api, mut rejection: Rejection, license: impl Fn(&Led
     worded.unwrap_or_else(|| rejection.into())
 }
 
+/// Marks the machine that probably asks, in the refusal of an activation.
+pub(crate) fn for_machine(api: &Api, error: ApiError, license: LicenseId, asking: &Known) -> ApiError {
+    if error.code() != Code::SeatLimitReached {
+        return error;
+    }
+    let listed = api.cluster().ledger(|ledger| machines(ledger, license, asking));
+    error.machines(listed.unwrap_or_default())
+}
+
 fn of_activations(ledger: &Ledger, license: LicenseId, rejection: &Rejection) -> Option<ApiError> {
     let is_trial = ledger.activation_terms_of(license)?.trial.is_some();
     match *rejection {
@@ -89,7 +107,7 @@ fn of_activations(ledger: &Ledger, license: LicenseId, rejection: &Rejection) ->
             retry_after,
         } => {
             let error = all_activated(limit, in_use, retry_after, portal_url(ledger, license).as_deref());
-            Some(error.machines(machines(ledger, license).unwrap_or_default()))
+            Some(error.machines(machines(ledger, license, &Known::default()).unwrap_or_default()))
         }
         _ => None,
     }

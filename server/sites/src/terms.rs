@@ -91,6 +91,7 @@ pub(crate) fn to_claims(license: &GrantedLicense) -> Result<Claims, NameError> {
         updates_until: settings.updates_until.map(seconds),
         units: settings.units.as_ref().map(units::to_claims),
         offline_start: settings.offline_start,
+        refuses_chosen_fingerprints: settings.refuses_chosen_fingerprints,
     })
 }
 
@@ -131,6 +132,7 @@ pub(crate) fn settings(license: &Claims) -> PlanSettings {
         units: license.units.as_ref().map(units::from_claims),
         updates_until: license.updates_until.map(point),
         offline_start: license.offline_start,
+        refuses_chosen_fingerprints: license.refuses_chosen_fingerprints,
     }
 }
 

@@ -11,6 +11,7 @@ pub(crate) mod limits;
 mod logo;
 pub(crate) mod nodes;
 mod notices;
+mod product_file;
 mod room_warnings;
 pub(crate) mod root_keys;
 pub(crate) mod service_levels;
@@ -40,4 +41,5 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(branding::get_branding, branding::set_branding))
         .routes(routes!(logo::get_logo, logo::set_logo, logo::remove_logo))
         .routes(routes!(root_keys::get_root_keys))
+        .routes(routes!(product_file::get_product_file))
 }

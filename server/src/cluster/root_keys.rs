@@ -16,6 +16,15 @@ pub(crate) struct RootKeys {
     /// The keys, ordered by id.
     #[schema(value_type = Vec<Object>)]
     keys: Vec<Map<String, Value>>,
+    /// The ids of cluster keys that the vendor has withdrawn.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    withdrawn: Vec<String>,
+}
+
+impl RootKeys {
+    pub(super) fn of(api: &Api) -> Result<Self, ApiError> {
+        serde_json::from_str(&api.config().roots.to_json()).map_err(ApiError::internal)
+    }
 }
 
 /// Get the vendor's public root keys. An application must contain this file, and must not load it from the server that
@@ -29,6 +38,5 @@ pub(crate) async fn get_root_keys(
     _: Caller,
     _: NoQuery,
 ) -> Result<Resource<RootKeys>, ApiError> {
-    let keys = serde_json::from_str(&api.config().roots.to_json()).map_err(ApiError::internal)?;
-    Ok(Resource::plain(keys))
+    RootKeys::of(&api).map(Resource::plain)
 }

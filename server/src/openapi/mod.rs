@@ -11,6 +11,7 @@ use axum::body::Bytes;
 use axum::http::StatusCode;
 use usher_api::auth::access;
 use usher_api::http::code::Code;
+use usher_api::http::machine::EndReason;
 use usher_api::http::page::Limit;
 use usher_api::http::problem::{FieldError, Problem};
 use usher_api::http::return_to::ReturnTo;
@@ -145,6 +146,7 @@ pub(crate) fn complete(mut document: OpenApi) -> OpenApi {
     components.schemas.extend([
         named::<Problem>(),
         named::<FieldError>(),
+        named::<EndReason>(),
         named::<Limit>(),
         named::<Search>(),
         named::<ReturnTo>(),

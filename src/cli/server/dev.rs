@@ -39,7 +39,7 @@ struct DevSecrets {
 /// The directories of the development server.
 struct Place {
     data: Option<PathBuf>,
-    /// Contains the root file. Removed at the end, unless it is the data directory.
+    /// Contains the root file and the product file. Removed at the end, unless it is the data directory.
     files: PathBuf,
 }
 
@@ -88,18 +88,20 @@ async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals
         place.remember(&secrets)?;
         secrets
     };
+    let product_file = place.write_product_file(&url, &root_file)?;
     let ops = server.ops_address().map(|address| format!("http://{address}"));
     let answer = json!({
         "url": url,
         "ops_url": ops,
         "admin_token": secrets.admin_token,
         "license_key": secrets.license_key,
+        "product_file": product_file,
         "root_file": root_file,
         "data_dir": place.data,
         "pid": std::process::id(),
     });
     output.answer(&answer, |page| {
-        welcome(*page, &url, &secrets, &root_file, place.data.as_deref())
+        welcome(*page, &url, &secrets, &product_file, &root_file, place.data.as_deref())
     })?;
     serve(&mut server, &mut signals, place.data.as_deref(), None).await?;
     stop(server, signals).await
@@ -243,6 +245,21 @@ impl Place {
         Ok((keys, root, root_file))
     }
 
+    /// Writes the sample product's file. The address may be another one at each start.
+    fn write_product_file(&self, url: &str, root_file: &Path) -> anyhow::Result<PathBuf> {
+        let root = std::fs::read(root_file).with_context(|| format!("{} cannot be read", root_file.display()))?;
+        let file = json!({
+            "product": sample::PRODUCT,
+            "urls": [url],
+            "variable_prefix": sample::KEY_PREFIX,
+            "root": serde_json::from_slice::<serde_json::Value>(&root)?,
+        });
+        let path = self.files.join(format!("{}.usher.json", sample::PRODUCT));
+        std::fs::write(&path, format!("{file:#}\n"))
+            .with_context(|| format!("{} cannot be written", path.display()))?;
+        Ok(path)
+    }
+
     /// Removes the temporary files.
     fn leave(&self) {
         if self.data.is_none()
@@ -253,12 +270,19 @@ impl Place {
     }
 }
 
-fn welcome(page: Page, url: &str, secrets: &DevSecrets, root_file: &Path, data: Option<&Path>) -> String {
+fn welcome(
+    page: Page,
+    url: &str,
+    secrets: &DevSecrets,
+    product_file: &Path,
+    root_file: &Path,
+    data: Option<&Path>,
+) -> String {
     let DevSecrets {
         admin_token,
         license_key,
     } = secrets;
-    let root = root_file.display();
+    let (product, root) = (product_file.display(), root_file.display());
     let kept = data.map_or_else(
         || "All data is in memory and is lost when the server stops.".to_owned(),
         |data| format!("All data is stored in {}.", data.display()),
@@ -267,6 +291,7 @@ fn welcome(page: Page, url: &str, secrets: &DevSecrets, root_file: &Path, data: 
         ("URL", Cell::new(url)),
         ("admin token", Cell::new(admin_token)),
         ("license key", Cell::new(license_key)),
+        ("product file", Cell::new(product.to_string())),
         ("root file", Cell::new(root.to_string())),
     ]);
     let head = page.paint(Style::Good, "usher is ready.");
@@ -284,7 +309,8 @@ In a Python program:
 
   import usher_client
 
-  with usher_client.seat("{license_key}", url="{url}", root="{root}") as seat:
+  PRODUCT_FILE = open("{product}").read()  # A program that you ship contains the text.
+  with usher_client.seat("{license_key}", product_file=PRODUCT_FILE) as seat:
       print(seat.entitlements)
 
 With this command line:

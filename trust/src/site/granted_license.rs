@@ -64,6 +64,9 @@ pub struct GrantedLicense {
     /// `ost`: whether applications may start offline after a release. Sites before 0.4.0 refuse a grant with this claim.
     #[serde(rename = "ost", skip_serializing_if = "std::ops::Not::not")]
     pub offline_start: bool,
+    /// `rcf`: whether floating seats are refused to chosen fingerprints. Sites before 0.4.0 refuse a grant with this claim.
+    #[serde(rename = "rcf", skip_serializing_if = "std::ops::Not::not")]
+    pub refuses_chosen_fingerprints: bool,
 }
 
 /// The settings of activations in a grant. No permit of a site is endless.
@@ -157,6 +160,7 @@ impl GrantedLicense {
             updates_until: claims.optional("upd", UnixSeconds::EXPECTED, Json::time)?,
             units: claims.take("units").map(GrantedUnits::read).transpose()?,
             offline_start: claims.flag("ost")?,
+            refuses_chosen_fingerprints: claims.flag("rcf")?,
         })
     }
 

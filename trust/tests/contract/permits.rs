@@ -179,6 +179,8 @@ fn four_kibibytes_of_entitlements_fit_a_permit_and_a_session_token_2() {
     let sign = |length| {
         signer().sign_permit(&PermitClaims {
             entitlements: text(length),
+            is_for_all_accounts: true,
+            nonce: Some("0".repeat(32)),
             ..permit()
         })
     };
@@ -231,6 +233,8 @@ proptest! {
             updates_until: updates.map(at),
             check_every: Seconds::new(check),
             is_trial,
+            is_for_all_accounts: check % 2 == 0,
+            nonce: updates.map(|number| format!("{number:032x}")),
             entitlements,
             ..permit()
         };

@@ -2492,6 +2492,23 @@ export interface paths {
         patch: operations["change_product"];
         trace?: never;
     };
+    "/api/v1/products/{id}/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a product's file, which every SDK takes as the option `product_file`. Add `trial_key` if the product has a trial. */
+        get: operations["get_product_file"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/refusals": {
         parameters: {
             query?: never;
@@ -3937,7 +3954,8 @@ export interface components {
          *     - `LICENSE_SUSPENDED` (403): The license is suspended. Ask the vendor.
          *     - `LICENSE_REVOKED` (403): The license was permanently revoked. Ask the vendor.
          *     - `UPDATES_ENDED` (403): The application's build was released after the license's updates ended. Use an earlier build, or renew updates.
-         *     - `FINGERPRINT_NOT_ALLOWED` (403): The plan activates only machines whose hardware is measured, and the client chose its fingerprint.
+         *     - `WRONG_PRODUCT` (403): The key is for another product than the one in `Usher-Product`. Nothing was counted.
+         *     - `FINGERPRINT_NOT_ALLOWED` (403): The plan serves only machines whose hardware is measured, and the client chose its fingerprint.
          *     - `MOVES_USED_UP` (409): The customer has ended as many activations as the plan allows. Wait for `retry_after`, or ask the vendor.
          *     - `ACTIVATION_ENDED` (410): The activation of this permit has ended. Acquire again with the license key.
          *     - `SESSION_EXPIRED` (410): The session received no heartbeat in time, and its seat was freed. Acquire a new seat.
@@ -3963,7 +3981,7 @@ export interface components {
          *     - `INTERNAL` (500): An unexpected error occurred in the server. Report it with the `request_id`.
          * @enum {string}
          */
-        Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED" | "QUEUE_FULL" | "DENIED_BY_RULE" | "USE_TOO_LARGE" | "USE_REQUIRED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "UPDATES_ENDED" | "FINGERPRINT_NOT_ALLOWED" | "MOVES_USED_UP" | "ACTIVATION_ENDED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "MEMORY_FULL" | "NODE_SEALED" | "PROVIDER_UNAVAILABLE" | "STRIPE_UNAVAILABLE" | "STRIPE_REFUSED" | "CERTIFICATE_EXPIRED" | "RECENTLY_RESTORED" | "NO_LICENSES_YET" | "OUTCOME_UNKNOWN" | "INTERNAL";
+        Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED" | "QUEUE_FULL" | "DENIED_BY_RULE" | "USE_TOO_LARGE" | "USE_REQUIRED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "UPDATES_ENDED" | "WRONG_PRODUCT" | "FINGERPRINT_NOT_ALLOWED" | "MOVES_USED_UP" | "ACTIVATION_ENDED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "MEMORY_FULL" | "NODE_SEALED" | "PROVIDER_UNAVAILABLE" | "STRIPE_UNAVAILABLE" | "STRIPE_REFUSED" | "CERTIFICATE_EXPIRED" | "RECENTLY_RESTORED" | "NO_LICENSES_YET" | "OUTCOME_UNKNOWN" | "INTERNAL";
         /** @description A colour in hexadecimal, such as `#0b7a5e`. */
         Colour: string;
         /** @description The current time, from a reliable source. */
@@ -4088,6 +4106,11 @@ export interface components {
         DocumentId: string;
         /** @description An e-mail address. */
         Email: string;
+        /**
+         * @description Why an activation has ended.
+         * @enum {string}
+         */
+        EndReason: "deactivated" | "hardware_changed" | "freed" | "floating";
         /** @description Active licenses that expire soon, except those that a subscription renews. */
         Ending: {
             /**
@@ -4340,6 +4363,7 @@ export interface components {
             holder: components["schemas"]["HolderKey"];
             /** @description The host name that its client reported; `null` if it is not recorded. */
             host?: string | null;
+            revoked_session?: components["schemas"]["SessionName"] | null;
         };
         /** @description An id, code or reference that identifies a resource. */
         Handle: string;
@@ -4819,12 +4843,16 @@ export interface components {
         /** @description What the holder of a key may know about its license. It is not signed, and grants nothing. */
         KeyStatus: {
             expires_at?: components["schemas"]["Timestamp"] | null;
+            /** @description The code of the license's product. */
+            product: string;
             /** @description The operator's reason for the suspension or revocation. */
             reason?: string | null;
             /** @description The page where the license can be renewed. */
             renewal_url?: string | null;
             starts_at: components["schemas"]["Timestamp"];
             status: components["schemas"]["Status"];
+            /** @description Whether the key is that of a trial. */
+            trial: boolean;
             updates_until?: components["schemas"]["Timestamp"] | null;
         };
         /**
@@ -4947,7 +4975,7 @@ export interface components {
             updates_until?: components["schemas"]["Timestamp"] | null;
         };
         /** @description A license with its expiry. */
-        LicenseEnd: {
+        LicenseEnd: components["schemas"]["Owner"] & {
             expires_at?: components["schemas"]["Timestamp"] | null;
             /** @description The license's id. */
             id: components["schemas"]["LicenseId"];
@@ -5173,10 +5201,12 @@ export interface components {
             name?: string | null;
             /** @description The operating system that it reported. */
             os?: string | null;
+            /** @description Whether it shares a part with the machine that asks. Missing if not. */
+            probably_this?: boolean;
         };
         /** @description The machines of a license. */
         Machines: {
-            /** @description At most 100, the longest silent first. */
+            /** @description At most 100: first the one that probably asks, then the longest silent. */
             machines: components["schemas"]["Machine"][];
             seats: components["schemas"]["SeatsInUse"];
         };
@@ -5592,8 +5622,9 @@ export interface components {
         /** @description A plan to create. Product, code and name are required; everything else has a default. */
         NewPlan: {
             /**
-             * @description For activations: whether containers and other clients with a chosen fingerprint can be activated.
-             *     Default: false.
+             * @description For activations: whether containers and other clients with a chosen fingerprint can be activated; by default
+             *     not. For floating seats: whether a fingerprint, a node's name or an instance may come from a variable; by
+             *     default it may.
              */
             allow_chosen_fingerprints?: boolean;
             /**
@@ -5623,7 +5654,7 @@ export interface components {
             /**
              * Format: int32
              * @description The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no
-             *     limit, and is the default for a new plan.
+             *     limit, or one for each seat of a `reserved` plan. It is the default for a new plan.
              */
             ghosts_max?: number | null;
             /**
@@ -6088,6 +6119,13 @@ export interface components {
                 [key: string]: number | null;
             };
         };
+        /** @description What an application shows of its license. A trial has neither. */
+        Owner: {
+            /** @description The end of the license key. */
+            key_hint?: string | null;
+            /** @description The customer's name, unless that is an e-mail address. */
+            licensee?: string | null;
+        };
         /** @description A page of a list. */
         Page_ActivatedMachine: {
             /** @description The items of this page. */
@@ -6211,6 +6249,7 @@ export interface components {
                 holder: components["schemas"]["HolderKey"];
                 /** @description The host name that its client reported; `null` if it is not recorded. */
                 host?: string | null;
+                revoked_session?: components["schemas"]["SessionName"] | null;
             }[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -7075,6 +7114,7 @@ export interface components {
             client?: components["schemas"]["ClientBody"] | null;
             /** @description The machine's fingerprint. */
             hardware_id: components["schemas"]["HardwareId"];
+            license_key?: components["schemas"]["LicenseKey"] | null;
             /** @description The last permit, even if it has run out. */
             permit: components["schemas"]["Artefact"];
         };
@@ -7176,8 +7216,9 @@ export interface components {
         /** @description Changes to a plan. Missing members are not changed. New terms apply to live sessions from their next heartbeat. */
         PlanChange: {
             /**
-             * @description For activations: whether containers and other clients with a chosen fingerprint can be activated.
-             *     Default: false.
+             * @description For activations: whether containers and other clients with a chosen fingerprint can be activated; by default
+             *     not. For floating seats: whether a fingerprint, a node's name or an instance may come from a variable; by
+             *     default it may.
              */
             allow_chosen_fingerprints?: boolean;
             /**
@@ -7211,7 +7252,7 @@ export interface components {
             /**
              * Format: int32
              * @description The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no
-             *     limit, and is the default for a new plan.
+             *     limit, or one for each seat of a `reserved` plan. It is the default for a new plan.
              */
             ghosts_max?: number | null;
             /**
@@ -7415,6 +7456,11 @@ export interface components {
         Problem: {
             /** @description The permanent error code. Match on this. */
             code: components["schemas"]["Code"];
+            /**
+             * Format: date
+             * @description The day on which the license, the trial or the updates ended, as `detail` names it.
+             */
+            date?: string | null;
             /** @description What happened and what to do next, for people. */
             detail: string;
             /** @description The invalid fields of the request. */
@@ -7433,6 +7479,7 @@ export interface components {
             limit?: number | null;
             /** @description The activated machines that hold the seats, if the plan lets applications replace one. */
             machines?: components["schemas"]["Machine"][];
+            reason?: components["schemas"]["EndReason"] | null;
             /** @description The page where the license can be renewed. */
             renewal_url?: string | null;
             /** @description The id of this request in the server's log. */
@@ -7506,6 +7553,18 @@ export interface components {
             code: string;
             id: components["schemas"]["ProductId"];
             name: string;
+        };
+        /** @description What an application needs to get a seat. Nothing in it is secret. */
+        ProductFile: {
+            /** @description The cluster's CA in PEM, if the API uses TLS. Applications trust it beside the system's. */
+            ca?: string | null;
+            /** @description The product's code. */
+            product: string;
+            root: components["schemas"]["RootKeys"];
+            /** @description The addresses of the server. */
+            urls: string[];
+            /** @description The application reads `PREFIX_USHER_URL` instead of `USHER_URL`, and so on. */
+            variable_prefix: string;
         };
         ProductId: string;
         ProviderId: string;
@@ -7862,6 +7921,8 @@ export interface components {
         RootKeys: {
             /** @description The keys, ordered by id. */
             keys: Record<string, never>[];
+            /** @description The ids of cluster keys that the vendor has withdrawn. */
+            withdrawn?: string[];
         };
         /** @description A rule. For each unit and kind of effect, the first matching rule decides. */
         Rule: {
@@ -8281,6 +8342,8 @@ export interface components {
         /** @description The settings of a plan in responses. */
         ShownSettings: components["schemas"]["PlanUnits"] & {
             activation?: components["schemas"]["ActivationSettings"] | null;
+            /** @description Whether clients that choose their fingerprint get a seat. */
+            allow_chosen_fingerprints: boolean;
             /** @description Whether an application that has released its seat may start again without a connection. */
             offline_start: boolean;
             /** @description The kind of its seats. */
@@ -8557,7 +8620,8 @@ export interface components {
             entitlements: components["schemas"]["Entitlements"];
             /**
              * Format: int32
-             * @description The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no limit.
+             * @description The maximum number of disconnected clients in offline grace in addition to the seats. `null` means no limit,
+             *     or one for each seat of a `reserved` plan.
              */
             ghosts_max?: number | null;
             /**
@@ -9225,8 +9289,8 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description `FORBIDDEN`, `DENIED_BY_RULE`, `USE_TOO_LARGE`, `USE_REQUIRED`, `SEAT_NOT_ASSIGNED`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED`, `UPDATES_ENDED`, `FINGERPRINT_NOT_ALLOWED` */
-        "FORBIDDEN-DENIED_BY_RULE-USE_TOO_LARGE-USE_REQUIRED-SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-UPDATES_ENDED-FINGERPRINT_NOT_ALLOWED": {
+        /** @description `FORBIDDEN`, `DENIED_BY_RULE`, `USE_TOO_LARGE`, `USE_REQUIRED`, `SEAT_NOT_ASSIGNED`, `LICENSE_EXPIRED`, `LICENSE_NOT_STARTED`, `LICENSE_SUSPENDED`, `LICENSE_REVOKED`, `UPDATES_ENDED`, `WRONG_PRODUCT`, `FINGERPRINT_NOT_ALLOWED` */
+        "FORBIDDEN-DENIED_BY_RULE-USE_TOO_LARGE-USE_REQUIRED-SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-UPDATES_ENDED-WRONG_PRODUCT-FINGERPRINT_NOT_ALLOWED": {
             headers: {
                 [name: string]: unknown;
             };
@@ -9584,6 +9648,10 @@ export interface operations {
             header: {
                 /** @description The hashes of the machine's three parts, or `chosen`. */
                 "Usher-Hardware": string;
+                /** @description Up to four hashes for each part, as for the acquire. */
+                "Usher-Hardware-Candidates"?: string;
+                /** @description Random digits that the new permit repeats as `non`. */
+                "Usher-Nonce"?: string;
             };
             path?: never;
             cookie?: never;
@@ -9624,6 +9692,10 @@ export interface operations {
             header: {
                 /** @description The hashes of the machine's three parts, or `chosen`. */
                 "Usher-Hardware": string;
+                /** @description Up to four hashes for each part, as for the acquire. */
+                "Usher-Hardware-Candidates"?: string;
+                /** @description Random digits that the new permit repeats as `non`. */
+                "Usher-Nonce"?: string;
             };
             path?: never;
             cookie?: never;
@@ -9646,10 +9718,12 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["TOKEN_INVALID"];
             403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["MOVES_USED_UP"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
@@ -11809,6 +11883,16 @@ export interface operations {
                 "Usher-Protocol"?: string;
                 /** @description The hashes of the machine's three parts, or `chosen`. A permit needs it. */
                 "Usher-Hardware"?: string;
+                /** @description Up to four hashes for each part. They find an activation that the machine has already. */
+                "Usher-Hardware-Candidates"?: string;
+                /** @description The code of the application's product. The key of another product is refused. */
+                "Usher-Product"?: string;
+                /** @description Random digits that a permit repeats as `non`. */
+                "Usher-Nonce"?: string;
+                /** @description `true` if every account of the machine can read the permit. */
+                "Usher-All-Accounts"?: string;
+                /** @description Whether a variable names the machine or the instance. A floating plan can refuse that. */
+                "Usher-From-Variables"?: string;
                 /** @description The day on which the application's build was released. */
                 "Usher-Released"?: string;
                 /** @description The activation to end if no seat is free. It costs a move. */
@@ -11849,7 +11933,7 @@ export interface operations {
             };
             400: components["responses"]["INVALID_REQUEST"];
             401: components["responses"]["TOKEN_INVALID-USER_REQUIRED"];
-            403: components["responses"]["FORBIDDEN-DENIED_BY_RULE-USE_TOO_LARGE-USE_REQUIRED-SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-UPDATES_ENDED-FINGERPRINT_NOT_ALLOWED"];
+            403: components["responses"]["FORBIDDEN-DENIED_BY_RULE-USE_TOO_LARGE-USE_REQUIRED-SEAT_NOT_ASSIGNED-LICENSE_EXPIRED-LICENSE_NOT_STARTED-LICENSE_SUSPENDED-LICENSE_REVOKED-UPDATES_ENDED-WRONG_PRODUCT-FINGERPRINT_NOT_ALLOWED"];
             404: components["responses"]["LICENSE_NOT_FOUND"];
             408: components["responses"]["INVALID_REQUEST"];
             409: components["responses"]["SEAT_LIMIT_REACHED-GHOST_LIMIT_REACHED-HOLDER_LIMIT_REACHED-UNIT_LIMIT_REACHED-RULE_LIMIT_REACHED-QUEUE_FULL-MOVES_USED_UP-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
@@ -11970,7 +12054,10 @@ export interface operations {
     keep_seats: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description `2` if the applications accept session token 2. */
+                "Usher-Protocol"?: string;
+            };
             path?: never;
             cookie?: never;
         };
@@ -16011,6 +16098,36 @@ export interface operations {
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    get_product_file: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The product's id or code. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The file's content. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ProductFile"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
     list_refusals: {

@@ -22,6 +22,7 @@ const OTHER_CODES: { [code: string]: string } = {
   USER_REQUIRED: 'No user was signed in',
   TOKEN_INVALID: 'The sign-in was not accepted',
   LICENSE_NOT_FOUND: 'Unknown license key',
+  WRONG_PRODUCT: 'The key was for another product',
   REQUEST_ID_REUSED: 'The request id was already used',
   REQUEST_TOO_LATE: 'The request arrived too late',
   SESSION_EXPIRED: 'The session had expired',

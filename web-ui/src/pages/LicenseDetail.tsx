@@ -58,6 +58,7 @@ export function Page() {
 }
 
 function Shown({ license }: { license: License }) {
+  const may = usePermissions();
   const { dialog, open, close } = useDialog<Dialog>();
   const [key, setKey] = useState<string | null>(null);
   const isActivated = countsComputers(license);
@@ -121,7 +122,7 @@ function Shown({ license }: { license: License }) {
       {hasNamedSeats(license) && <NamedSeats license={license} />}
       {isActivated ? <Computers license={license} /> : <Sessions license={license} />}
       {!isActivated && hasLoans(license) && <BorrowedSeats license={license} />}
-      {!isActivated && license.seats.ghosts > 0 && <OfflineApps license={license} />}
+      {!isActivated && license.seats.ghosts > 0 && <OfflineApps license={license} mayWriteOff={may.support} />}
       <div className="split">
         {isActivated ? (
           <Panel title="Last 30 days">

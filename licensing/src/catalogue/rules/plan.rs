@@ -91,6 +91,7 @@ impl Ledger {
                     .map_or(Ok(()), |terms| after.check_offline_start(terms))
             }
             PlanSetting::OfflineStart(_) => after.check_offline_start(self.terms_after(plan)?),
+            PlanSetting::RefusesChosenFingerprints(_) => Ok(()),
             PlanSetting::UpdatesUntil(_) => Err(not_allowed("only a grant sets the end of updates of a plan")),
         }
     }

@@ -111,6 +111,8 @@ settings! {
     UpdatesUntil(updates_until: Option<At>) needs GrantSettings;
     /// Whether an application that has released its seat may start on its last token while no server answers.
     OfflineStart(offline_start: bool) needs OfflineStart;
+    /// Whether floating seats are refused to clients whose fingerprint or instance comes from a variable.
+    RefusesChosenFingerprints(refuses_chosen_fingerprints: bool) needs MeasuredOnly;
 }
 
 settings! {

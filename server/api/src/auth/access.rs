@@ -85,6 +85,7 @@ pub(crate) const RULES: &[Rule] = &[
     rule("GET", "/products", Auditor, Nobody),
     rule("POST", "/products", Operator, Nobody),
     rule("GET", "/products/{id}", Auditor, Nobody),
+    rule("GET", "/products/{id}/file", Auditor, Nobody),
     rule("PATCH", "/products/{id}", Operator, Nobody),
     rule("GET", "/plans", Auditor, Nobody),
     rule("POST", "/plans", Operator, Nobody),

@@ -5,6 +5,7 @@ use jiff::tz::TimeZone;
 use licensing::time::{At, Span};
 
 use super::code::Code;
+use super::machine::EndReason;
 use super::problem::ApiError;
 use super::rejection::count;
 use crate::time_zone::day;
@@ -29,6 +30,7 @@ pub(super) fn updates_ended(until: At, url: Option<&str>) -> ApiError {
     );
     ApiError::new(Code::UpdatesEnded, detail)
         .updates_until(until)
+        .date(day(until, &TimeZone::UTC))
         .renewal_url(url)
 }
 
@@ -61,6 +63,32 @@ pub(super) fn activation_ended() -> ApiError {
     ApiError::new(Code::ActivationEnded, detail)
 }
 
+/// The same with its reason. The key of a trial comes with the application, so its user has none to enter.
+pub fn ended_because(reason: EndReason, is_trial: bool) -> ApiError {
+    let detail = match reason {
+        _ if is_trial => "This computer's trial was removed. Start the application again.",
+        EndReason::Deactivated => return activation_ended().reason(reason),
+        EndReason::HardwareChanged => {
+            "Too much of this computer's hardware has changed. To activate it again, enter the license key."
+        }
+        EndReason::Freed => "This computer was not used for so long that its seat was freed. Activate it again.",
+        EndReason::Floating => "This license has floating seats now. Start the application again with the license key.",
+    };
+    ApiError::new(Code::ActivationEnded, detail).reason(if is_trial { EndReason::Freed } else { reason })
+}
+
+/// A floating plan counts only what clients measure.
+pub fn variables_not_allowed() -> ApiError {
+    let detail = "This license does not allow a fingerprint or an instance that is set by a variable. Remove the variable, or ask \
+                  the vendor for a license that allows this.";
+    ApiError::new(Code::FingerprintNotAllowed, detail)
+}
+
+pub fn wrong_product(product: &str) -> ApiError {
+    let detail = format!("This license key is for {product}. Enter the key of this application.");
+    ApiError::new(Code::WrongProduct, detail)
+}
+
 /// Every seat of a license is activated. `portal` is the page with its computers.
 pub fn all_activated(limit: u32, in_use: u32, retry_after: Span, portal: Option<&str>) -> ApiError {
     let place = portal.map_or_else(String::new, |url| format!(" at {url}"));
@@ -81,7 +109,7 @@ pub fn trials_are_full(retry_after: Span) -> ApiError {
 
 pub fn trial_ended(day: Date, shop: Option<&str>) -> ApiError {
     let detail = format!("The trial ended on {day}. Get a license {}.", place(shop));
-    ApiError::new(Code::LicenseExpired, detail).renewal_url(shop)
+    ApiError::new(Code::LicenseExpired, detail).renewal_url(shop).date(day)
 }
 
 /// The entitlements do not fit the token of a client without permits. Released clients take this code as final.

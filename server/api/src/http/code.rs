@@ -94,7 +94,9 @@ codes! {
     LicenseRevoked = "LICENSE_REVOKED", FORBIDDEN, "The license was revoked";
     /// The application's build was released after the license's updates ended. Use an earlier build, or renew updates.
     UpdatesEnded = "UPDATES_ENDED", FORBIDDEN, "The license does not cover this version";
-    /// The plan activates only machines whose hardware is measured, and the client chose its fingerprint.
+    /// The key is for another product than the one in `Usher-Product`. Nothing was counted.
+    WrongProduct = "WRONG_PRODUCT", FORBIDDEN, "The key is for another product";
+    /// The plan serves only machines whose hardware is measured, and the client chose its fingerprint.
     FingerprintNotAllowed = "FINGERPRINT_NOT_ALLOWED", FORBIDDEN, "This computer cannot be activated";
     /// The customer has ended as many activations as the plan allows. Wait for `retry_after`, or ask the vendor.
     MovesUsedUp = "MOVES_USED_UP", CONFLICT, "The license was moved too often";

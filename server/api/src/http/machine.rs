@@ -31,6 +31,20 @@ impl<'de> Deserialize<'de> for ActivationId {
     }
 }
 
+/// Why an activation has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum EndReason {
+    /// A person has ended it. The application must not activate again without asking.
+    Deactivated,
+    /// Too many of the machine's parts were replaced.
+    HardwareChanged,
+    /// It has freed itself, or was a trial that was deleted. The application may activate again.
+    Freed,
+    /// The license has moved to floating seats. The application may acquire one.
+    Floating,
+}
+
 /// An activated machine.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct Machine {
@@ -42,6 +56,10 @@ pub struct Machine {
     activated_at: Timestamp,
     /// When it last called. This may lag by a day.
     last_seen_at: Timestamp,
+    /// Whether it shares a part with the machine that asks. Missing if not.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub probably_this: bool,
 }
 
 impl Machine {
@@ -53,6 +71,7 @@ impl Machine {
             os: client.and_then(|client| client.os.as_deref()).map(str::to_owned),
             activated_at: Timestamp(activation.activated_at),
             last_seen_at: Timestamp(activation.seen_at),
+            probably_this: false,
         }
     }
 }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_TYPE, HeaderName, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::response::{IntoResponse, Response};
+use jiff::civil::Date;
 use licensing::outcome::Kind;
 use licensing::sharing::Counter;
 use licensing::time::{At, Span};
@@ -14,7 +15,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::code::Code;
-use super::machine::Machine;
+use super::machine::{EndReason, Machine};
 use super::time::Timestamp;
 
 /// The content type of problems.
@@ -63,6 +64,13 @@ pub struct Problem {
     /// When the license's updates ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub updates_until: Option<Timestamp>,
+    /// The day on which the license, the trial or the updates ended, as `detail` names it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(format = Date)]
+    pub date: Option<String>,
+    /// Why the activation has ended, if that is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<EndReason>,
     /// The activated machines that hold the seats, if the plan lets applications replace one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub machines: Vec<Machine>,
@@ -101,6 +109,8 @@ struct Content {
     renewal_url: Option<String>,
     explanation_url: Option<String>,
     updates_until: Option<At>,
+    date: Option<Date>,
+    reason: Option<EndReason>,
     machines: Vec<Machine>,
     resource: Option<String>,
     errors: Vec<FieldError>,
@@ -124,6 +134,8 @@ impl ApiError {
             renewal_url: None,
             explanation_url: None,
             updates_until: None,
+            date: None,
+            reason: None,
             machines: Vec::new(),
             resource: None,
             errors: Vec::new(),
@@ -212,6 +224,18 @@ impl ApiError {
         self.with(|content| content.updates_until = Some(at))
     }
 
+    /// Sets the day on which something has ended.
+    #[must_use]
+    pub fn date(self, day: Date) -> Self {
+        self.with(|content| content.date = Some(day))
+    }
+
+    /// Sets why an activation has ended.
+    #[must_use]
+    pub fn reason(self, reason: EndReason) -> Self {
+        self.with(|content| content.reason = Some(reason))
+    }
+
     /// Sets the machines that hold the seats.
     #[must_use]
     pub fn machines(self, machines: Vec<Machine>) -> Self {
@@ -263,6 +287,8 @@ impl ApiError {
             renewal_url: content.renewal_url.clone(),
             explanation_url: content.explanation_url.clone(),
             updates_until: content.updates_until.map(Timestamp),
+            date: content.date.map(|day| day.to_string()),
+            reason: content.reason,
             machines: content.machines.clone(),
             resource: content.resource.clone(),
             errors: content.errors.clone(),

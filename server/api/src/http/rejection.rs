@@ -306,7 +306,9 @@ fn no_such_session() -> ApiError {
 
 pub fn license_expired(day: Date, renewal_url: Option<&str>) -> ApiError {
     let detail = format!("The license expired on {day}.{}", renew(renewal_url));
-    ApiError::new(Code::LicenseExpired, detail).renewal_url(renewal_url)
+    ApiError::new(Code::LicenseExpired, detail)
+        .renewal_url(renewal_url)
+        .date(day)
 }
 
 fn renew(url: Option<&str>) -> String {

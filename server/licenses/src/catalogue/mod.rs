@@ -10,7 +10,7 @@ pub mod plan_fields;
 pub mod plan_terms;
 pub mod plan_units;
 pub mod plans;
-pub(crate) mod products;
+pub mod products;
 pub mod seat_kind;
 
 use usher_api::Api;

@@ -45,6 +45,10 @@ impl PlanFields {
             units: Some(units).filter(|terms| !terms.units.is_empty()),
             updates_until: before.updates_until,
             offline_start: self.offline_start.unwrap_or(before.offline_start),
+            refuses_chosen_fingerprints: activation.is_none()
+                && self
+                    .allow_chosen_fingerprints
+                    .map_or(before.refuses_chosen_fingerprints, |allows| !allows),
         };
         settings.check_units_are_floating()?;
         Ok(settings)
@@ -152,10 +156,6 @@ impl PlanFields {
             ("free_after_seconds", self.free_after_seconds.is_set()),
             ("moves", self.moves.is_set()),
             ("moves_period_seconds", self.moves_period_seconds.is_some()),
-            (
-                "allow_chosen_fingerprints",
-                self.allow_chosen_fingerprints == Some(true),
-            ),
             ("list_machines", self.list_machines.is_set()),
             ("trial_seconds", self.trial_seconds.is_some()),
         ];

@@ -107,12 +107,13 @@ macro_rules! plan_fields {
             moves_period_seconds: Option<u64> => ACTIVATIONS, "moves-period" Syntax::LongTime,
                 "The time in which all moves refill [default: 90d]";
 
-            /// For activations: whether containers and other clients with a chosen fingerprint can be activated.
-            /// Default: false.
+            /// For activations: whether containers and other clients with a chosen fingerprint can be activated; by default
+            /// not. For floating seats: whether a fingerprint, a node's name or an instance may come from a variable; by
+            /// default it may.
             #[serde(default, deserialize_with = "usher_api::http::resource::given")]
             #[schema(nullable = false)]
-            allow_chosen_fingerprints: Option<bool> => ACTIVATIONS, "allow-chosen-fingerprints" Syntax::Switch,
-                "Also activate containers, and other clients that choose their fingerprint [default: false]";
+            allow_chosen_fingerprints: Option<bool> => TERMS, "allow-chosen-fingerprints" Syntax::Switch,
+                "Also serve containers, and other clients that choose their fingerprint [default: true, but false for activations]";
 
             /// For activations: whether applications may list and replace computers. `null` is the default: up to ten
             /// seats.
@@ -267,6 +268,8 @@ pub struct ShownSettings {
     activation: Option<ActivationSettings>,
     /// Whether an application that has released its seat may start again without a connection.
     offline_start: bool,
+    /// Whether clients that choose their fingerprint get a seat.
+    allow_chosen_fingerprints: bool,
 }
 
 impl ShownSettings {
@@ -276,6 +279,9 @@ impl ShownSettings {
             seat: settings.activation.map_or(SeatKind::Floating, |_| SeatKind::Activation),
             activation: settings.activation.as_ref().map(ActivationSettings::of),
             offline_start: settings.offline_start,
+            allow_chosen_fingerprints: (settings.activation).map_or(!settings.refuses_chosen_fingerprints, |terms| {
+                terms.allows_chosen_fingerprints
+            }),
         }
     }
 }

@@ -466,7 +466,11 @@ fn checked_changes(
     before: &PlanSettings,
     after: &PlanSettings,
 ) -> Result<Vec<PlanSetting>, ApiError> {
-    let changes = after.changes_from(before);
+    let mut changes = after.changes_from(before);
+    // Release 0.3.0 accepts this for floating seats, and ignores it.
+    if !api.cluster().ledger(|ledger| ledger.supports(Feature::MeasuredOnly)) {
+        changes.retain(|setting| !matches!(setting, PlanSetting::RefusesChosenFingerprints(_)));
+    }
     for setting in &changes {
         let is_kind = matches!(setting, PlanSetting::Activation(_));
         api.require(setting.needs(), if is_kind { "seat" } else { setting.name() })?;

@@ -132,7 +132,7 @@ fn shown(api: &Api, id: ProductId) -> Result<Resource<Product>, ApiError> {
     Ok(Resource::at_version(product, version))
 }
 
-async fn named(api: &Api, text: &str) -> Result<ProductId, ApiError> {
+pub async fn named(api: &Api, text: &str) -> Result<ProductId, ApiError> {
     api.cluster().barrier().await?;
     api.cluster()
         .ledger(|ledger| product_id(ledger, text))

@@ -1,5 +1,6 @@
 //! Licenses: the right to a number of seats of a plan until a date.
 
+pub mod activation_ends;
 pub mod assignments;
 pub(crate) mod change;
 pub mod columns;

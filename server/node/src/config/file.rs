@@ -79,17 +79,21 @@ pub(super) fn read_toml(path: &Path, text: &str, given: &mut Given, errors: &mut
 }
 
 fn in_toml(setting: &Setting) -> String {
-    let quotes = if setting.spelling == Spelling::Text {
-        ", in quotes"
-    } else {
+    let quotes = if setting.spelling == Spelling::Number {
         ", without quotes"
+    } else {
+        ", in quotes"
     };
     (setting.allowed)() + quotes
 }
 
 fn of_spelling(value: &DeValue<'_>, spelling: Spelling) -> Option<String> {
     match (value, spelling) {
-        (DeValue::String(text), Spelling::Text) => Some(text.to_string()),
+        (DeValue::String(text), Spelling::Text | Spelling::List) => Some(text.to_string()),
+        (DeValue::Array(items), Spelling::List) => {
+            let texts = items.iter().map(|item| of_spelling(item.get_ref(), Spelling::Text));
+            Some(texts.collect::<Option<Vec<_>>>()?.join(", "))
+        }
         (DeValue::Integer(number), Spelling::Number) => u64::from_str_radix(number.as_str(), number.radix())
             .ok()
             .map(|number| number.to_string()),

@@ -188,6 +188,14 @@ mod tests {
     }
 
     #[test]
+    fn a_list_may_be_an_array() {
+        let resolved = from("[api]\nnames = [\"lic.example\", \"b.example\"]", &[], &[]).expect("valid");
+        let names = resolved.shown.iter().find(|shown| shown.key == "api.names");
+        assert_eq!(names.expect("a known key").value, "lic.example, b.example");
+        assert!(from("[api]\nnames = [1]", &[], &[]).is_err());
+    }
+
+    #[test]
     fn flags_win_over_the_environment_and_that_over_the_file() {
         let file = "[log]\nlevel = \"warn\"\nformat = \"json\"\n[ops]\nlisten = \"127.0.0.1:1\"\n";
         let environment = [

@@ -59,7 +59,7 @@ fn shown(setting: &Setting) -> String {
         default
     };
     match setting.spelling {
-        Spelling::Text => format!("{value:?}"),
+        Spelling::Text | Spelling::List => format!("{value:?}"),
         Spelling::Number => value,
     }
 }

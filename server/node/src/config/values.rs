@@ -14,6 +14,8 @@ use crate::sealing::SealKey;
 pub(super) enum Spelling {
     /// In quotes.
     Text,
+    /// In quotes with commas, or as an array of texts.
+    List,
     /// As a whole number.
     Number,
 }
@@ -86,6 +88,7 @@ impl<T: fmt::Display> fmt::Display for List<T> {
 }
 
 impl<T: Value + PartialEq> Value for List<T> {
+    const SPELLING: Spelling = Spelling::List;
     const EXAMPLE: &'static str = T::EXAMPLES;
 
     fn allowed() -> String {
@@ -207,6 +210,7 @@ impl Value for SealKey {
 }
 
 impl Value for Networks {
+    const SPELLING: Spelling = Spelling::List;
     const EXAMPLE: &'static str = "127.0.0.1, 10.0.0.0/8";
 
     fn allowed() -> String {

@@ -17,20 +17,22 @@ use serde::{Deserialize, Serialize};
 use trust::is_permit_signed_by;
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
+use usher_api::http::activation_refusals::ended_because;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{Json, maybe_object};
 use usher_api::http::machine::Machine;
 use usher_api::http::problem::ApiError;
 use usher_api::http::seat_text::KeyText;
 use usher_api::http::text::{Artefact, HardwareId};
+use usher_licenses::licenses::activation_ends;
 use usher_node::limits::CustomerLimits;
 use usher_node::limits::budget::Charge;
 use usher_node::limits::room::Room;
 use usher_node::limits::tally::{Limit, Subject};
 use utoipa::{IntoParams, ToSchema};
 
-use super::hardware::Parts;
-use super::permit::{Permit, permit, recognise};
+use super::hardware::Candidates;
+use super::permit::{Asked, Permit, permit, recognise};
 use crate::acquire::license_of;
 use crate::after_recovery::soften;
 use crate::headers::ClientHeaders;
@@ -39,7 +41,7 @@ use crate::refusal::{machines, refused};
 use crate::request::ClientBody;
 use crate::{SeatsInUse, check_certificate};
 
-/// The header that calls with a permit need, for the OpenAPI document.
+/// The headers of calls with a permit, for the OpenAPI document.
 #[derive(IntoParams)]
 #[into_params(parameter_in = Header)]
 #[allow(dead_code, reason = "`ClientHeaders` reads it")]
@@ -50,6 +52,16 @@ struct HardwareHeader {
         pattern = "^(chosen|[0-9a-f]{32},([0-9a-f]{32})?,([0-9a-f]{32})?|,[0-9a-f]{32},([0-9a-f]{32})?|,,[0-9a-f]{32})$"
     )]
     hardware: String,
+    /// Up to four hashes for each part, as for the acquire.
+    #[param(
+        rename = "Usher-Hardware-Candidates",
+        pattern = "^([0-9a-f]{32}(\\.[0-9a-f]{32}){0,3})?(,([0-9a-f]{32}(\\.[0-9a-f]{32}){0,3})?){2}$",
+        nullable = false
+    )]
+    candidates: Option<String>,
+    /// Random digits that the new permit repeats as `non`.
+    #[param(rename = "Usher-Nonce", pattern = "^[0-9a-f]{32}$", nullable = false)]
+    nonce: Option<String>,
 }
 
 /// A machine's permit.
@@ -63,20 +75,37 @@ pub(crate) struct PermitRequest {
     /// Information about the client.
     #[serde(default, deserialize_with = "maybe_object")]
     client: Option<ClientBody>,
+    /// The license key. Only the deactivation of a permit with the claim `all` needs it.
+    license_key: Option<KeyText>,
 }
 
 impl PermitRequest {
-    fn read(&self, api: &Api, headers: &HeaderMap) -> Result<(LicenseId, Presented, Parts), ApiError> {
+    fn read(&self, api: &Api, headers: &HeaderMap) -> Result<(LicenseId, Presented, Asked, Candidates), ApiError> {
         let missing = || {
             ApiError::field(
                 "Usher-Hardware",
                 "missing; send the machine's parts, as for the acquire",
             )
         };
-        let hardware = ClientHeaders::read(headers)?.hardware;
+        let ClientHeaders {
+            hardware,
+            nonce,
+            candidates,
+            ..
+        } = ClientHeaders::read(headers)?;
         let parts = hardware.as_ref().ok_or_else(missing)?.parts(&self.hardware_id);
-        let (license, presented) = recognise(api, &self.permit, &parts)?;
-        Ok((license, presented, parts))
+        let (license, presented, is_for_all_accounts) = recognise(api, &self.permit, &parts)?;
+        let nonce = nonce.unwrap_or_default();
+        Ok((
+            license,
+            presented,
+            Asked {
+                parts,
+                nonce,
+                is_for_all_accounts,
+            },
+            candidates,
+        ))
     }
 }
 
@@ -113,19 +142,22 @@ pub(super) async fn check_permit(
 }
 
 async fn check(api: &Api, headers: &HeaderMap, request: PermitRequest) -> Result<Permit, ApiError> {
-    let (license, presented, parts) = request.read(api, headers)?;
-    let mut check = CheckPermit {
-        license,
-        presented,
-        hardware: parts.hashed(api, license),
-        fingerprint: Part::of(api.lookup().holder(license, &request.hardware_id, None)),
-        client: request.client.map(|client| Arc::new(client.into())),
-    };
+    let (license, presented, mut asked, candidates) = request.read(api, headers)?;
     limit_checks(api, license, presented.activation)?;
     // Most checks store nothing. A read answers them, which must include everything that was acknowledged.
     api.cluster().barrier().await?;
+    (asked.parts, _) = asked.parts.or_known_here(api, license, &candidates);
+    let mut check = CheckPermit {
+        license,
+        presented,
+        hardware: asked.parts.hashed(api, license),
+        fingerprint: Part::of(api.lookup().holder(license, &request.hardware_id, None)),
+        client: request.client.map(|client| Arc::new(client.into())),
+    };
     check_certificate(api)?;
-    trust_no_more_than_proven(api, &request.permit, &mut check)?;
+    if let Some(rejection) = trust_no_more_than_proven(api, &request.permit, &mut check)? {
+        return Err(explained(api, license, presented, rejection).await);
+    }
     let read = |ledger: &Ledger| {
         let outcome = ledger.checked_without_change(&check)?;
         Some(Applied {
@@ -150,10 +182,20 @@ async fn check(api: &Api, headers: &HeaderMap, request: PermitRequest) -> Result
                 "The server has no usable endless certificate for this product. The operator must install one.";
             Err(ApiError::new(Code::CertificateExpired, detail).retry_after(Span::from_secs(3_600)))
         }
-        Outcome::Permitted(permitted) => permit(api, &permitted, &parts, applied.seq, applied.at),
-        Outcome::Rejected(rejection) => Err(refused(api, rejection, |_| Some(license)).machines(Vec::new())),
+        Outcome::Permitted(permitted) => permit(api, &permitted, &asked, applied.seq, applied.at),
+        Outcome::Rejected(rejection) => Err(explained(api, license, presented, rejection).await),
         other => Err(ApiError::internal(format!("unexpected outcome of a check: {other:?}"))),
     }
+}
+
+/// The answer to a rejected check.
+async fn explained(api: &Api, license: LicenseId, presented: Presented, rejection: Rejection) -> ApiError {
+    if rejection == Rejection::ActivationEnded
+        && let Some(reason) = activation_ends::reason(api, license, presented).await
+    {
+        return ended_because(reason, api.cluster().ledger(|ledger| ledger.is_trial(license)));
+    }
+    refused(api, rejection, |_| Some(license)).machines(Vec::new())
 }
 
 /// Charges a check to its activation. Each costs a read by a majority and a signature.
@@ -180,8 +222,8 @@ fn limit_checks(api: &Api, license: LicenseId, activation: ActivationNo) -> Resu
 
 /// A permit's MAC proves only that its maker had the lookup key, which a move to new keys does not replace. That is enough to
 /// renew the activation of the very machine that it was measured on. For anything else, the present signing key must have
-/// signed the permit.
-fn trust_no_more_than_proven(api: &Api, permit: &str, check: &mut CheckPermit) -> Result<(), ApiError> {
+/// signed the permit. Returns the rejection of a check that must not be proposed.
+fn trust_no_more_than_proven(api: &Api, permit: &str, check: &mut CheckPermit) -> Result<Option<Rejection>, ApiError> {
     let (own, could_recreate) = api.cluster().ledger(|ledger| {
         let own = ledger.activation_for(check.license, check.presented.activation, check.hardware);
         (
@@ -191,12 +233,12 @@ fn trust_no_more_than_proven(api: &Api, permit: &str, check: &mut CheckPermit) -
     });
     let is_plain = own == Some(check.presented.activation) && !could_recreate;
     if is_plain || is_permit_signed_by(permit, &api.signer().key().public()) {
-        return Ok(());
+        return Ok(None);
     }
     let Some(own) = own else {
         if let Some(Outcome::Rejected(rejection)) = api.cluster().ledger(|ledger| ledger.checked_without_change(check))
         {
-            return Err(refused(api, rejection, |_| Some(check.license)).machines(Vec::new()));
+            return Ok(Some(rejection));
         }
         let detail = "The server's keys were replaced, and it has no activation of this computer. Activate it again with the \
                       license key.";
@@ -209,7 +251,7 @@ fn trust_no_more_than_proven(api: &Api, permit: &str, check: &mut CheckPermit) -
         ends_at: None,
         ..check.presented
     };
-    Ok(())
+    Ok(None)
 }
 
 /// The result of a deactivation.
@@ -224,16 +266,27 @@ pub(crate) struct Deactivated {
     post, path = "/activations/deactivate", tag = "seats", request_body = PermitRequest,
     params(HardwareHeader),
     responses((status = 200, description = "The machine holds no seat.", body = Deactivated)),
-    extensions(("x-errors" = json!(["TOKEN_INVALID", "MOVES_USED_UP", "FORBIDDEN"]))),
+    extensions(("x-errors" = json!(["TOKEN_INVALID", "MOVES_USED_UP", "FORBIDDEN", "LICENSE_NOT_FOUND", "RATE_LIMITED"]))),
 )]
 pub(super) async fn deactivate_own_machine(
     State(api): State<Api>,
+    source: Source,
     headers: HeaderMap,
     request: Json<PermitRequest>,
 ) -> Result<Answer<Deactivated>, ApiError> {
-    let (license, presented, parts) = request.value.read(&api, &headers)?;
-    let hardware = parts.hashed(&api, license);
+    let (license, presented, asked, candidates) = request.value.read(&api, &headers)?;
+    let of_key = match &request.value.license_key {
+        Some(key) => Some(license_of(&api, source, &key.0).await?),
+        None => None,
+    };
+    if asked.is_for_all_accounts && of_key != Some(license) {
+        let detail =
+            "This computer is activated for all accounts. Deactivate it with the license key, or in the portal.";
+        return Err(ApiError::new(Code::Forbidden, detail));
+    }
     api.cluster().barrier().await?;
+    let (parts, _) = asked.parts.or_known_here(&api, license, &candidates);
+    let hardware = parts.hashed(&api, license);
     // A refusal is answered from a read, so that repeating the call stores nothing.
     let end = api.cluster().ledger(|ledger| {
         if ledger.is_trial(license) {
@@ -274,7 +327,7 @@ pub(crate) struct MachinesRequest {
 /// The machines of a license.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Machines {
-    /// At most 100, the longest silent first.
+    /// At most 100: first the one that probably asks, then the longest silent.
     machines: Vec<Machine>,
     seats: SeatsInUse,
 }
@@ -288,6 +341,7 @@ pub(crate) struct Machines {
 pub(super) async fn list_machines(
     State(api): State<Api>,
     source: Source,
+    headers: HeaderMap,
     request: Json<MachinesRequest>,
 ) -> Result<Answer<Machines>, ApiError> {
     let license = license_of(&api, source, &request.value.license_key.0).await?;
@@ -303,10 +357,13 @@ pub(super) async fn list_machines(
         }
         .into());
     }
+    let headers = ClientHeaders::read(&headers)?;
+    let reported = headers.hardware.map(|reported| reported.parts(""));
+    let asking = headers.candidates.hashed(&api, license, reported.as_ref());
     let listed = |ledger: &Ledger| {
         let seats = ledger.seats(license)?;
         Some(Machines {
-            machines: machines(ledger, license)?,
+            machines: machines(ledger, license, &asking)?,
             seats: SeatsInUse {
                 limit: seats.limit,
                 in_use: seats.in_use,

@@ -3,7 +3,10 @@
 
 use licensing::activation::{ForPermit, Hardware, Part};
 use licensing::id::{ActivationNo, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::version::Feature;
 use usher_api::Api;
+use usher_api::http::problem::ApiError;
 
 /// The content of the header `Usher-Hardware`.
 pub(crate) enum Reported {
@@ -25,8 +28,7 @@ impl Reported {
         for part in &mut parts {
             let text = texts.next()?;
             if !text.is_empty() {
-                let is_plain = text.len() == 32 && text.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'));
-                *part = Some(u128::from_str_radix(text, 16).ok().filter(|_| is_plain)?);
+                *part = Some(u128::from_str_radix(text, 16).ok().filter(|_| is_part(text))?);
             }
         }
         (texts.next().is_none() && parts != [None; 3]).then_some(Self::Measured(parts))
@@ -43,6 +45,84 @@ impl Reported {
     }
 }
 
+fn is_part(text: &str) -> bool {
+    text.len() == 32 && text.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'))
+}
+
+/// The content of the header `Usher-Hardware-Candidates`: for each part, the ids by which the machine may be known.
+#[derive(Default, Clone)]
+pub(crate) struct Candidates([Vec<String>; 3]);
+
+impl Candidates {
+    /// The format, for errors.
+    pub(crate) const EXPECTED: &str =
+        "expected three lists with commas between them; each has up to four parts with dots between them";
+
+    const EACH_MAX: usize = 4;
+
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let list = |text: &str| {
+            let parts: Vec<String> = text.split_terminator('.').map(str::to_owned).collect();
+            (parts.len() <= Self::EACH_MAX && parts.iter().all(|part| is_part(part))).then_some(parts)
+        };
+        let lists: Option<Vec<_>> = text.split(',').map(list).collect();
+        lists?.try_into().ok().map(Self)
+    }
+
+    /// These and the reported parts, with the keyed hashes that the ledger stores.
+    pub(crate) fn hashed(&self, api: &Api, license: LicenseId, reported: Option<&Parts>) -> Known {
+        let reported = reported.filter(|parts| !parts.is_chosen).map(Parts::texts);
+        Known(std::array::from_fn(|n| {
+            let texts = (reported.and_then(|texts| texts[n]).into_iter()).chain(self.0[n].iter().map(String::as_str));
+            let hashed = |text: &str| (text.to_owned(), api.lookup().part(license, text.as_bytes()));
+            texts.map(hashed).collect()
+        }))
+    }
+}
+
+/// All ids of a machine under one license.
+#[derive(Default)]
+pub(crate) struct Known([Vec<(String, Part)>; 3]);
+
+impl Known {
+    /// Whether an activation has any of these ids.
+    pub(crate) fn shares_a_part(&self, hardware: Hardware) -> bool {
+        (0..3).any(|n| self.matching(n, hardware).is_some())
+    }
+
+    /// The parts for the permit of a machine that is activated: those of its activation, as far as it still has them.
+    fn of_activation(
+        &self,
+        ledger: &Ledger,
+        license: LicenseId,
+        (reported, hashed): (&Parts, Hardware),
+    ) -> Option<Parts> {
+        if !ledger.supports(Feature::HardwareCandidates) {
+            return None;
+        }
+        let find = |hardware| ledger.activation_for(license, ActivationNo::new(0), hardware);
+        let choices = |n: usize| self.0[n].iter().map(|(_, part)| Some(*part)).chain([None]);
+        let all = choices(0).flat_map(|a| choices(1).flat_map(move |b| choices(2).map(move |c| Hardware([a, b, c]))));
+        let stored = find(hashed)
+            .or_else(|| all.filter_map(find).min_by_key(|row| row.no))?
+            .hardware;
+        // One part matches only one part.
+        let has_several = stored.0.iter().flatten().count() > 1;
+        let text = |n: usize| {
+            let original = self.matching(n, stored).map(|(text, _)| text.clone());
+            original.or_else(|| reported.texts[n].clone().filter(|_| has_several))
+        };
+        Some(Parts {
+            texts: std::array::from_fn(text),
+            is_chosen: false,
+        })
+    }
+
+    fn matching(&self, n: usize, hardware: Hardware) -> Option<&(String, Part)> {
+        self.0[n].iter().find(|(_, part)| hardware.0[n] == Some(*part))
+    }
+}
+
 /// The parts to which a permit is bound.
 pub(crate) struct Parts {
     texts: [Option<String>; 3],
@@ -50,6 +130,31 @@ pub(crate) struct Parts {
 }
 
 impl Parts {
+    /// These parts, or the candidates by which the machine is activated already; and all its ids.
+    pub(crate) async fn or_known(
+        self,
+        api: &Api,
+        license: LicenseId,
+        candidates: &Candidates,
+    ) -> Result<(Self, Known), ApiError> {
+        if candidates.0.iter().any(|ids| !ids.is_empty()) {
+            api.cluster().barrier().await?;
+        }
+        Ok(self.or_known_here(api, license, candidates))
+    }
+
+    /// The same from this node's ledger as it is.
+    pub(crate) fn or_known_here(self, api: &Api, license: LicenseId, candidates: &Candidates) -> (Self, Known) {
+        let (known, reported) = (candidates.hashed(api, license, Some(&self)), self.hashed(api, license));
+        if self.is_chosen || candidates.0.iter().all(Vec::is_empty) {
+            return (self, known);
+        }
+        let found = api
+            .cluster()
+            .ledger(|ledger| known.of_activation(ledger, license, (&self, reported)));
+        (found.unwrap_or(self), known)
+    }
+
     pub(crate) fn texts(&self) -> [Option<&str>; 3] {
         self.texts.each_ref().map(Option::as_deref)
     }

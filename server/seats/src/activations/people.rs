@@ -24,9 +24,9 @@ use usher_licenses::licenses::view::named;
 use usher_node::keyed_hash::fingerprint_hash;
 use utoipa::ToSchema;
 
-use super::hardware::Reported;
+use super::hardware::{Candidates, Reported};
 use super::list::{Activation, is_floating};
-use super::permit::permit;
+use super::permit::{Asked, permit};
 use crate::check_certificate;
 use crate::codes::{MachineRequest, returned_by};
 use crate::refusal::refused;
@@ -100,7 +100,16 @@ pub(super) async fn activate_machine(
         .as_deref()
         .and_then(Reported::parse)
         .ok_or_else(too_old)?;
-    let parts = reported.parts(&machine.hardware_id);
+    let candidates = machine
+        .candidates
+        .as_deref()
+        .and_then(Candidates::parse)
+        .unwrap_or_default();
+    let (parts, _) = reported
+        .parts(&machine.hardware_id)
+        .or_known(&api, license, &candidates)
+        .await?;
+    let is_for_all_accounts = machine.all_accounts;
     let for_permit = parts.for_permit(
         &api,
         license,
@@ -128,7 +137,12 @@ pub(super) async fn activate_machine(
         ));
     };
     let (seq, at) = api.cluster().ledger(|ledger| (ledger.seq(), ledger.at()));
-    let permit = permit(&api, &permitted, &parts, seq, at)?;
+    let asked = Asked {
+        parts,
+        nonce: String::new(),
+        is_for_all_accounts,
+    };
+    let permit = permit(&api, &permitted, &asked, seq, at)?;
     Ok(Answer(Activated {
         activation: shown(&api, license, permitted.activation)?,
         file: serde_json::to_string_pretty(&permit).map_err(ApiError::internal)? + "\n",

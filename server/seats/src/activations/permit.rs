@@ -5,6 +5,7 @@ use std::sync::Arc;
 use licensing::activation::{Permit as Permitted, Presented};
 use licensing::id::{ActivationNo, LicenseId, Seq};
 use licensing::time::At;
+use licensing::version::Feature;
 use serde::Serialize;
 use trust::{PermitClaims, Seconds, UnixSeconds, bound_hardware, read_permit_unverified};
 use usher_api::Api;
@@ -18,7 +19,7 @@ use utoipa::ToSchema;
 
 use super::hardware::Parts;
 use crate::refusal::portal_url;
-use crate::{LicenseEnd, PlanName, SeatsInUse, unsigned};
+use crate::{LicenseEnd, Owner, PlanName, SeatsInUse, unsigned};
 
 /// The seat of an activated machine.
 #[derive(Debug, Serialize, ToSchema)]
@@ -41,8 +42,16 @@ pub(crate) struct Permit {
     server_time: Timestamp,
 }
 
-/// Signs the permit of a machine with these parts. Without an endless certificate, it ends with the cluster's own.
-pub(crate) fn permit(api: &Api, permitted: &Permitted, parts: &Parts, seq: Seq, at: At) -> Result<Permit, ApiError> {
+/// What a permit says about the request for it.
+pub(crate) struct Asked {
+    pub(crate) parts: Parts,
+    /// Empty if the request has none.
+    pub(crate) nonce: String,
+    pub(crate) is_for_all_accounts: bool,
+}
+
+/// Signs a permit. Without an endless certificate, it ends with the cluster's own.
+pub(crate) fn permit(api: &Api, permitted: &Permitted, asked: &Asked, seq: Seq, at: At) -> Result<Permit, ApiError> {
     let endless = permitted
         .until
         .is_none()
@@ -52,7 +61,7 @@ pub(crate) fn permit(api: &Api, permitted: &Permitted, parts: &Parts, seq: Seq, 
     let until = endless
         .is_none()
         .then(|| signs_until.min(permitted.until.unwrap_or(At::MAX)));
-    let signed = claims(api, permitted, parts, (seq, at), until).and_then(|claims| {
+    let signed = claims(api, permitted, asked, (seq, at), until).and_then(|claims| {
         api.signer()
             .sign_permit(&claims, endless.as_ref().map(|endless| &endless.claims))
     });
@@ -71,6 +80,10 @@ pub(crate) fn permit(api: &Api, permitted: &Permitted, parts: &Parts, seq: Seq, 
         license: LicenseEnd {
             id: Id(permitted.license),
             expires_at: permitted.ends_at.map(Timestamp),
+            owner: api.cluster().ledger(|ledger| {
+                let license = ledger.license(permitted.license);
+                license.map(|license| Owner::of(ledger, license)).unwrap_or_default()
+            }),
         },
         seats: (!permitted.is_trial).then_some(SeatsInUse {
             limit: permitted.seats,
@@ -84,7 +97,7 @@ pub(crate) fn permit(api: &Api, permitted: &Permitted, parts: &Parts, seq: Seq, 
 fn claims(
     api: &Api,
     permitted: &Permitted,
-    parts: &Parts,
+    asked: &Asked,
     (seq, at): (Seq, At),
     until: Option<At>,
 ) -> Result<PermitClaims, SignerError> {
@@ -93,7 +106,7 @@ fn claims(
     let mut claims = PermitClaims {
         cluster: api.signer().cluster(),
         product: permitted.product.parse()?,
-        hardware: bound_hardware(&license, parts.texts()),
+        hardware: bound_hardware(&license, asked.parts.texts()),
         license: license.try_into()?,
         customer: permitted.customer.to_string().try_into()?,
         plan: permitted.plan.parse()?,
@@ -107,6 +120,10 @@ fn claims(
         ends_at: permitted.ends_at.map(seconds),
         updates_until: permitted.updates_until.map(seconds),
         is_trial: permitted.is_trial,
+        // Earlier releases would not recognise its MAC.
+        is_for_all_accounts: asked.is_for_all_accounts
+            && api.cluster().ledger(|ledger| ledger.supports(Feature::AllAccounts)),
+        nonce: Some(asked.nonce.clone()),
         entitlements: entitlements
             .map(|(name, value)| (name.to_string(), entitlement(value)))
             .collect(),
@@ -127,11 +144,13 @@ fn mac(api: &Api, claims: &PermitClaims) -> u128 {
         &time(claims.ends_at),
         &claims.hardware.join(","),
     ];
-    api.lookup().permit(said.join("\n").as_bytes())
+    let all = if claims.is_for_all_accounts { "\nall" } else { "" };
+    api.lookup().permit((said.join("\n") + all).as_bytes())
 }
 
-/// Reads a permit that this cluster has issued to the machine with these parts, even one that has run out.
-pub(super) fn recognise(api: &Api, text: &str, parts: &Parts) -> Result<(LicenseId, Presented), ApiError> {
+/// Reads a permit that this cluster has issued to the machine with these parts, even one that has run out. The flag says whether
+/// it is for all accounts.
+pub(super) fn recognise(api: &Api, text: &str, parts: &Parts) -> Result<(LicenseId, Presented, bool), ApiError> {
     let read = || {
         let claims = read_permit_unverified(text).ok()?;
         // Whole numbers are compared in constant time.
@@ -145,7 +164,11 @@ pub(super) fn recognise(api: &Api, text: &str, parts: &Parts) -> Result<(License
             until: claims.expires_at.map(point),
             ends_at: claims.ends_at.map(point),
         };
-        Some((claims.license.as_str().parse().ok()?, presented))
+        Some((
+            claims.license.as_str().parse().ok()?,
+            presented,
+            claims.is_for_all_accounts,
+        ))
     };
     read().ok_or_else(|| {
         ApiError::new(

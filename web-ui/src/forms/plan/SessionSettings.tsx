@@ -99,6 +99,11 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
           {...(!canStartOffline(form.values) && { checked: false, disabled: true })}
         />
       )}
+      <Checkbox
+        label="Allow fingerprints from variables"
+        description="Containers and Kubernetes need them. Turn this off for desktop apps, whose users could share a seat."
+        {...form.getInputProps('allow_variables', { type: 'checkbox' })}
+      />
     </Stack>
   );
 }

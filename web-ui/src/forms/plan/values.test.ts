@@ -39,3 +39,10 @@ test('a new plan starts offline unless it counts every running copy, and an exis
   const strict = { ...toValues(starting), offline: 'strict' } as const;
   expect(changeOf(starting, strict)).toEqual({ offline: 'strict', offline_start: false });
 });
+
+test('a floating plan allows fingerprints from variables until that is turned off', () => {
+  expect(sent({}).allow_chosen_fingerprints).toBe(true);
+  const plan = { name: 'Pro', allow_chosen_fingerprints: false, entitlements: {} } as Plan;
+  expect(changeOf(plan, toValues(plan))).toEqual({});
+  expect(changeOf(plan, { ...toValues(plan), allow_variables: true })).toEqual({ allow_chosen_fingerprints: true });
+});

@@ -48,6 +48,7 @@ export function toValues(plan?: Plan) {
     moves: (activation?.moves ?? '') as Optional,
     moves_days: inUnits(activation?.moves_period_seconds, DAY),
     allow_chosen_fingerprints: activation?.allow_chosen_fingerprints ?? false,
+    allow_variables: activation != null || (plan?.allow_chosen_fingerprints ?? true),
   };
 }
 
@@ -66,6 +67,7 @@ const sessionTerms = (values: Values) => ({
   heartbeat_seconds: values.heartbeat_seconds,
   offline: values.offline,
   offline_start: values.offline_start && canStartOffline(values),
+  allow_chosen_fingerprints: values.allow_variables,
   sessions_per_holder_max: values.sessions_per_holder_max,
   grace_seconds: Math.round(values.grace_hours * HOUR),
   ghosts_max: values.ghosts_max === '' ? null : values.ghosts_max,

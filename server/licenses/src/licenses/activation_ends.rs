@@ -1,0 +1,50 @@
+//! Why an activation has ended. The ledger does not keep that, so it comes from the permit's dates or from the history.
+
+use licensing::activation::{Deactivation, Presented};
+use licensing::audit::{AuditEvent, AuditLeaf, Topic};
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use storage::checkpoint::Order;
+use usher_api::Api;
+use usher_api::http::machine::EndReason;
+
+/// How many of the license's latest activations and ends are read.
+const RECORDS_MAX: usize = 1_000;
+
+/// The reason for a permit whose check was answered with `ACTIVATION_ENDED`; `None` if it is not known.
+pub async fn reason(api: &Api, license: LicenseId, permit: Presented) -> Option<EndReason> {
+    let evident = |ledger: &Ledger| {
+        if ledger.activation_terms_of(license).is_none() {
+            Some(EndReason::Floating)
+        } else if ledger.activation(license, permit.activation).is_some() {
+            Some(EndReason::HardwareChanged)
+        } else {
+            ledger.is_trial(license).then_some(EndReason::Freed)
+        }
+    };
+    if let Some(reason) = api.cluster().ledger(evident) {
+        return Some(reason);
+    }
+    // No activation frees itself while its permit runs.
+    let still_runs = permit
+        .until
+        .is_none_or(|until| until > api.cluster().ledger(Ledger::at));
+    match recorded(api, license, permit).await {
+        Some(Deactivation::Unheard | Deactivation::PlanChanged | Deactivation::TrialDropped) => Some(EndReason::Freed),
+        Some(Deactivation::Returned | Deactivation::Ended | Deactivation::Replaced | Deactivation::KeyReplaced) => {
+            Some(EndReason::Deactivated)
+        }
+        None => still_runs.then_some(EndReason::Deactivated),
+    }
+}
+
+async fn recorded(api: &Api, license: LicenseId, permit: Presented) -> Option<Deactivation> {
+    let (history, topics) = (api.cluster().history(), vec![Topic::Activations(license)]);
+    let latest = history.audit_about(topics, 0..u64::MAX, Order::NewestFirst, RECORDS_MAX);
+    latest.await.ok()?.iter().find_map(
+        |record| match AuditLeaf::decode(&record.leaf).ok()?.into_parts().0.event {
+            AuditEvent::Deactivated { activation, cause, .. } if activation == permit.activation => Some(cause),
+            _ => None,
+        },
+    )
+}
