@@ -19,7 +19,7 @@ $(WINE_PYTHON)/.installed: $(VENV)/.installed sdk/python/wine.mk
 	scripts/conda.sh $(WINE_PYTHON) --platform win-64 python=3.12
 	rm $(WINE_PYTHON)/DLLs/_wmi.pyd
 	$(PYTHON) $(PIP_INSTALL) --target $(WINE_PYTHON)/Lib/site-packages --upgrade --platform win_amd64 --python-version 3.12 \
-		--only-binary :all: cryptography colorama pytest-timeout==2.4.0 \
+		--only-binary :all: cryptography truststore colorama pytest-timeout==2.4.0 \
 		$$($(PYTHON) -m pip freeze | grep -E '^(pytest|hypothesis)==')
 	cp -r $(VENV)/lib/*/site-packages/usher_client-*.dist-info $(WINE_PYTHON)/Lib/site-packages
 	echo 'Z:$(CURDIR)/sdk/python/src' > $(WINE_PYTHON)/Lib/site-packages/usher.pth

@@ -10,10 +10,12 @@ from collections.abc import Callable
 from dataclasses import replace
 from random import Random
 
+from usher_client import _parts
 from usher_client._allowance import Display
 from usher_client._claims import EPOCH_SHIFT, PermitClaims
 from usher_client._clock import Reading
 from usher_client._keys import KeptKey, Keys
+from usher_client._parts import CANDIDATES_SENT_MAX, Parts
 from usher_client._permit import HeldPermit, Permit
 from usher_client._permit_files import key_hash
 from usher_client._protocol import SAVE_SECONDS, UNSAVED_SECONDS
@@ -23,6 +25,7 @@ HOUR = 3600
 DAY = 24 * HOUR
 YEAR = 365 * DAY
 EVENTS = 60
+ACCOUNTS = 3
 STOPS = ("LICENSE_EXPIRED", "LICENSE_SUSPENDED")
 
 
@@ -37,35 +40,76 @@ class Server:
         self.offline_for, self.is_trial = offline_for, is_trial
         self.key, self.epoch, self.seq = "KEY-0", 0, 0
         self.refusal: str | None = None
-        self.activations: list[str] = []
+        self.activations: dict[str, Parts] = {}
 
-    def acquire(self, key: str, now: int) -> Permit | str:
+    def acquire(self, key: str, parts: Parts, now: int) -> Permit | str:
         if key != self.key or self.refusal:
             return self.refusal or "LICENSE_NOT_FOUND"
-        self.activations.append(f"act_{self.seq}")
-        return self._permit(self.activations[-1], now)
+        if self._find(parts) is None:
+            self.activations[f"act_{self.seq}"] = parts
+        return self.check(parts, now)
 
-    def check(self, permit: Permit, now: int) -> Permit | str:
-        if self.refusal or permit.claims.act not in self.activations:
+    def check(self, parts: Parts, now: int) -> Permit | str:
+        activation = self._find(parts)
+        if self.refusal or activation is None:
             return self.refusal or "ACTIVATION_ENDED"
-        return self._permit(permit.claims.act, now)
+        return self._permit(activation, parts, now)
 
-    def _permit(self, activation: str, now: int) -> Permit:
+    def _find(self, parts: Parts) -> str | None:
+        sent = [
+            {own, *others[:CANDIDATES_SENT_MAX]} for own, others in zip(parts.hashes, parts.candidates, strict=True)
+        ]
+        for name, first in self.activations.items():
+            if sum(part in ids for part, ids in zip(first.hashes, sent, strict=True)) >= 2:
+                return name
+        return None
+
+    def _permit(self, activation: str, parts: Parts, now: int) -> Permit:
         self.seq += 1
         seq, exp = (self.epoch << EPOCH_SHIFT) + self.seq, self.offline_for and now + self.offline_for
         end = exp if self.is_trial else None
         names = ("clu_a", "p", "lic_a", "cus_a", "p", activation)
-        claims = PermitClaims(*names, seq, now, now, exp, DAY, ("", "", ""), "", end, None, self.is_trial, {})
+        each = zip(self.activations[activation].hashes, parts.candidates, parts.hashes, strict=True)
+        hw = Parts(tuple(first if first in present else sent for first, present, sent in each)).bound_to("lic_a")
+        claims = PermitClaims(*names, seq, now, now, exp, DAY, hw, "", end, None, self.is_trial, {})
         return Permit(claims, "", (), Display(), None)
 
 
 class Computer:
-    """The clocks and the permit's file. Each change of the file is recorded as a step."""
+    """The clocks, the hardware and each account's permit. Each change of the file is recorded as a step."""
 
     def __init__(self, uptime: int) -> None:
         self.true, self.error, self.boot, self.boots = 1_800_000_000, 0, uptime, 0
         self.file: HeldPermit | None = None
         self.steps: list[dict[str, object]] = []
+        self.ids = [["system"], ["m-board"], ["m-adapter"]]
+        self.account = 0
+        self.others: dict[int, HeldPermit | None] = {}
+        self.shared: HeldPermit | None = None
+
+    @property
+    def parts(self) -> Parts:
+        system, board, adapter = map(",".join, self.ids)
+        _parts.ids_of_test = (system, board, adapter)
+        return Parts.of(None, "")
+
+    def presents(self, permit: Permit) -> Parts:
+        """Return the parts that a check sends."""
+        claims, parts = permit.claims, self.parts
+        if not parts.has_permit(claims.lic, claims.hw):
+            raise BrokenLaw("her permit is not for her computer")
+        sent = parts.for_permit(claims.lic, claims.hw)
+        self.steps.append({"ids": [sorted(ids) for ids in self.ids], "hw": claims.hw, "then": sent.header})
+        return sent
+
+    def share(self) -> None:
+        self.shared = self.file and replace(self.file, key="")
+        self._record("shared", True)
+
+    def switch(self, account: int) -> None:
+        self.others[self.account] = self.file
+        self.account, self.file = account, self.others.get(account, self.shared)
+        self._record("account", account)
 
     @property
     def now(self) -> Reading:
@@ -108,7 +152,7 @@ class Computer:
 
 
 class Buyer:
-    """She enters her key once. To add a kind of event, add a method to `events`."""
+    """She enters her key once, or once in each account. To add a kind of event, add a method to `events`."""
 
     def __init__(self, random: Random) -> None:
         self.random = random
@@ -117,19 +161,44 @@ class Buyer:
         self.kept = self.server.key if random.random() < 0.5 else None
         self.server.epoch = random.randrange(4)
         self.is_in_container = random.random() < 0.25
-        self.is_online, self.has_jumped = random.random() < 0.5, False
-        # Until when the plan lets her work offline.
-        self.promised = 0.0
+        self.is_online = random.random() < 0.5
+        # The accounts whose permits have seen a jump, and until when the plan lets each work offline.
+        self.jumped: set[int] = set()
+        self.promised = [0.0] * ACCOUNTS
+        self.replaceable: int | None = random.randrange(3)
 
     def live(self) -> None:
         self.computer.error = self.random.choice([0, 0, 0, -8 * HOUR, -12 * YEAR, YEAR])
-        self._take(self.server.acquire(self.server.key, self.computer.true))
+        self._take(self.server.acquire(self.server.key, self.computer.parts, self.computer.true))
+        if self.random.random() < 0.5:
+            self.computer.share()
+            self.promised = [self.promised[0]] * ACCOUNTS
         for _ in range(EVENTS):
             self.random.choice(self.events())()
 
     def events(self) -> list[Callable[[], None]]:
         usual = [self.work, self.work, self.restart_container if self.is_in_container else self.reboot, self.set_clock]
-        return [*usual, *usual, self.idle, self.reboot, self.travel, self.change_license, self.stay_away]
+        rare = [self.travel, self.change_license, self.stay_away, self.change_hardware, self.switch_account]
+        return [*usual, *usual, self.idle, self.reboot, *rare]
+
+    def change_hardware(self) -> None:
+        """She adds and removes disks and adapters. Of her original parts, she replaces one at most."""
+        part = self.random.randrange(3)
+        ids, new = self.computer.ids[part], f"{self.random.choice('az')}-{len(self.computer.steps)}"
+        if part == self.replaceable and self.random.random() < 0.5:
+            ids[0] = new
+        elif len(ids) > 1 and self.replaceable is not None and self.random.random() < 0.3:
+            ids.pop()
+        elif part > 0 and len(ids) < CANDIDATES_SENT_MAX and new not in ids:
+            ids.append(new)
+
+    def switch_account(self) -> None:
+        computer, server, account = self.computer, self.server, self.random.randrange(ACCOUNTS)
+        has_permit = computer.shared is not None or account == computer.account or account in computer.others
+        if has_permit or (self.is_online and not server.refusal):
+            computer.switch(account)
+            if not has_permit:
+                self._take(server.acquire(server.key, computer.parts, computer.true))
 
     def idle(self) -> None:
         self.computer.wait(self._span())
@@ -137,17 +206,21 @@ class Buyer:
     def reboot(self) -> None:
         self.computer.reboot(self._span())
         self.computer.wait(self.random.choice([20, HOUR]))
-        self.promised -= UNSAVED_SECONDS
+        self._lose_unsaved()
 
     def restart_container(self) -> None:
         self.computer.restart_container()
-        self.promised -= UNSAVED_SECONDS
+        self._lose_unsaved()
+
+    def _lose_unsaved(self) -> None:
+        self.promised = [until and until - UNSAVED_SECONDS for until in self.promised]
 
     def set_clock(self) -> None:
         error = self.random.choice([0] * 6 + [-8 * HOUR, -30 * DAY, -12 * YEAR, 8 * HOUR, 20 * DAY, 3 * YEAR])
         is_jump = error > max(self.computer.error, 0)
-        if not (is_jump and self.has_jumped):
-            self.computer.error, self.has_jumped = error, self.has_jumped or is_jump
+        if not (is_jump and self.jumped):
+            self.computer.error = error
+            self.jumped |= {self.computer.account, *self.computer.others} if is_jump else set()
 
     def travel(self) -> None:
         self.is_online = not self.is_online
@@ -164,11 +237,14 @@ class Buyer:
     def stay_away(self) -> None:
         """Her activation frees itself. A kept key brings it back."""
         server, computer = self.server, self.computer
-        if server.offline_for and self.kept == server.key and computer.error == 0 and self.random.random() < 0.2:
+        has_key = self.kept == server.key and computer.account == 0
+        if server.offline_for and has_key and computer.error == 0 and self.random.random() < 0.2:
             computer.reboot(server.offline_for + 4 * YEAR)
             server.activations.clear()
             self.is_online, server.refusal = True, None
             self.work()
+            # The new activation has the parts of today, so they all stay.
+            self.replaceable = None
 
     def work(self) -> None:
         computer = self.computer
@@ -182,16 +258,17 @@ class Buyer:
 
     def _connect(self) -> None:
         computer = self.computer
-        keys = Keys(self.kept, None, KeptKey(None, None, Roots()), is_kept=self.kept is not None, is_given=False)
-        choice = keys.choose([computer.file] if computer.file else [])
+        kept = self.kept if computer.account == 0 else None
+        keys = Keys(kept, None, KeptKey(None, None, Roots()), is_kept=kept is not None, is_given=False)
+        choice = keys.choose([computer.file] if computer.file else [], None, computer.now)
         if choice.permit is None:
             raise BrokenLaw("she has lost her permit")
-        answer = self.server.check(choice.permit.permit, computer.true)
+        answer = self.server.check(computer.presents(choice.permit.permit), computer.true)
         if answer == "ACTIVATION_ENDED":
-            if choice.key is None or choice.permit.has_time(computer.now):
+            if choice.key is None:
                 raise BrokenLaw("she needs her key again")
             computer.delete()
-            answer = self.server.acquire(choice.key, computer.true)
+            answer = self.server.acquire(choice.key, computer.parts, computer.true)
         self._take(answer)
 
     def _take(self, answer: Permit | str) -> None:
@@ -199,21 +276,27 @@ class Buyer:
         if isinstance(answer, Permit):
             last = computer.file
             computer.store(answer, self.server.key)
-            self.promised = answer.claims.exp or math.inf
+            self.promised[computer.account] = answer.claims.exp or math.inf
             # The first permit after a restore counts a clock that is ahead as a jump.
-            self.has_jumped = computer.error > 0 and last is not None and last.permit.follows(answer)
+            self.jumped.discard(computer.account)
+            if computer.error > 0 and last is not None and last.permit.follows(answer):
+                self.jumped.add(computer.account)
         elif answer in STOPS:
             computer.stop(answer)
-            self.promised = 0.0
+            self.promised[computer.account] = 0.0
         else:
             raise BrokenLaw(f"she is refused with {answer}")
 
     def _judge(self) -> None:
         computer = self.computer
-        may_run = computer.save() > 0
-        if computer.error == 0 and computer.true < self.promised and not may_run:
+        may_run, promised = computer.save() > 0, self.promised[computer.account]
+        if computer.file is not None:
+            computer.presents(computer.file.permit)
+            # An account that starts from the shared permit while the clock is ahead sees that as a jump.
+            self.jumped |= {computer.account} if computer.error > 0 and computer.file.mark.jump else set()
+        if computer.error == 0 and computer.true < promised and not may_run:
             raise BrokenLaw("she is refused within her offline time")
-        if self.promised == 0 and may_run:
+        if promised == 0 and may_run:
             raise BrokenLaw("a stopped permit runs")
         if len(self.server.activations) > 1:
             raise BrokenLaw("she takes a second seat")
@@ -233,7 +316,7 @@ class Cheat:
     def live(self) -> None:
         computer, random, used, has_ended = self.computer, self.random, 0, False
         computer.error = random.choice([0, -YEAR, YEAR])
-        permit = self.server.acquire(self.server.key, computer.true)
+        permit = self.server.acquire(self.server.key, computer.parts, computer.true)
         assert isinstance(permit, Permit)
         computer.store(permit, self.server.key)
         shown = [computer.true + computer.error]

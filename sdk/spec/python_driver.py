@@ -9,7 +9,7 @@ import sys
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, wait
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 import usher_client
@@ -18,9 +18,9 @@ from usher_client._clock import Reading
 
 Json = dict[str, Any]
 DETAILS = ("code", "message", "retryable", "limit", "in_use", "retry_after", "explanation_url", "renewal_url")
+FOR_DIALOGS = ("action", "user_message")
+OF_LICENSE = ("id", "product", "plan", "plan_name", "licensee", "seats", "seats_in_use", "key_hint")
 OF_UNITS = ("unit", "wanted", "rule", "position")
-OF_MACHINE = ("license_key", "root", "product", "hardware_id", "state_dir")
-OF_PERMITS = ("released", "trial_key", "keep_key")
 
 
 class Clock:
@@ -64,10 +64,10 @@ class Driver:
         return {name: self.options[name] for name in names if name in self.options}
 
     def borrowing(self) -> usher_client.Borrowing:
-        return usher_client.Borrowing(**self.only(*OF_MACHINE, "clock"))
+        return usher_client.Borrowing(**self.options)
 
     def do_set(self, name: str, value: str) -> None:
-        if name == "keep_key":
+        if name in ("keep_key", "all_accounts"):
             self.options[name] = value == "true"
         elif name == "use":
             self.options[name] = {one.split("=")[0]: int(one.split("=")[1]) for one in value.split(",") if one}
@@ -122,11 +122,19 @@ class Driver:
             "session": seat.session,
             "hardware_id": seat.hardware_id,
             "last_contact": timestamp(seat.last_contact),
-            "license": license_ and {name: getattr(license_, name) for name in ("id", "product", "plan", "plan_name")},
+            "license": license_
+            and {
+                **{name: getattr(license_, name) for name in OF_LICENSE},
+                "updates_until": day(license_.updates_until),
+            },
+            "warnings": seat.warnings,
             **{name: getattr(seat, name) for name in ("activation", "trial", "days_left", "overdue", "renewal_url")},
             "updates_until": timestamp(seat.updates_until),
             "offline_until": timestamp(seat.offline_until),
         }
+
+    def do_refresh(self) -> None:
+        self.seat.refresh()
 
     def do_covers(self, date: str) -> Json:
         return {"covers": self.seat.covers(date)}
@@ -165,15 +173,19 @@ class Driver:
         return {"codes": self.borrowing().give_back()}
 
     def do_borrow_send(self, code: str) -> Json:
-        return {"returned": usher_client.Borrowing.send(code, **self.only("url", "ca_file"))}
+        return {"returned": usher_client.Borrowing.send(code, **self.only("url", "ca_file", "product_file"))}
 
     def do_doctor(self) -> Json:
-        diagnosis = usher_client.doctor(**self.only(*OF_MACHINE, "url", "ca_file", "timeout", *OF_PERMITS))
+        diagnosis = usher_client.doctor(**self.options)
         return {"ok": diagnosis.ok, "findings": [vars(finding) for finding in diagnosis.findings]}
 
     def do_login(self) -> Json:
         page: Future[usher_client.LoginPage] = Future()
-        options = {**self.only("url", "ca_file", "state_dir"), "answer": self.addresses.get, "open_browser": False}
+        options = {
+            **self.only("url", "ca_file", "state_dir", "product_file"),
+            "answer": self.addresses.get,
+            "open_browser": False,
+        }
         self.pending = in_background(lambda: usher_client.login(**options, on_page=page.set_result))
         wait([page, self.pending], return_when="FIRST_COMPLETED")
         return vars((page if page.done() else self.pending).result())
@@ -199,8 +211,12 @@ def in_background(function: Callable[[], object]) -> Future[Any]:
 def described(error: usher_client.UsherError | None) -> Json | None:
     if error is None:
         return None
-    machines = list(map(listed, getattr(error, "machines", ())))
-    return {**{name: getattr(error, name, None) for name in (*DETAILS, *OF_UNITS)}, "machines": machines}
+    details = {name: getattr(error, name, None) for name in (*DETAILS, *FOR_DIALOGS, *OF_UNITS)}
+    return {**details, "date": day(error.date), "machines": list(map(listed, error.machines))}
+
+
+def day(given: date | None) -> str | None:
+    return None if given is None else given.isoformat()
 
 
 def listed(machine: usher_client.ActivatedMachine) -> Json:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import re
 from importlib import metadata, resources
 
 import pytest
@@ -61,8 +62,8 @@ def test_the_package_says_that_it_is_typed() -> None:
     assert (resources.files(usher_client) / "py.typed").is_file()
 
 
-def test_only_cryptography_is_needed() -> None:
-    required = [line for line in metadata.requires("usher-client") or [] if "extra ==" not in line]
+def test_only_cryptography_is_needed_on_linux() -> None:
+    required = [line for line in metadata.requires("usher-client") or [] if not re.search("extra|sys_platform", line)]
     assert [line.split(">")[0] for line in required] == ["cryptography"]
 
 

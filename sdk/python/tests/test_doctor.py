@@ -14,7 +14,8 @@ import pytest
 
 from usher_client import ConfigurationError, doctor
 from usher_client.__main__ import EXIT_FAILED, EXIT_OK, EXIT_USAGE, main
-from usher_client._doctor import FAIL, OK, WARN, Finding, Options, diagnose
+from usher_client._doctor import Options, diagnose
+from usher_client._findings import FAIL, OK, WARN, Finding
 from usher_client.testing import FakeUsher, ManualClock
 
 
@@ -51,7 +52,7 @@ def test_doctor_finds_nothing_wrong_with_a_working_setup(secure: FakeUsher, caps
 def test_nothing_is_acquired(secure: FakeUsher) -> None:
     assert main(["doctor"]) == EXIT_OK
     assert secure.sessions == []
-    assert [request.path.rsplit("/", 1)[1] for request in secure.requests] == ["heartbeat", "check"]
+    assert [request.path.rsplit("/", 1)[1] for request in secure.requests] == ["heartbeat", "check", "list"]
 
 
 def test_a_server_that_cannot_check_licenses_is_no_failure(secure: FakeUsher) -> None:

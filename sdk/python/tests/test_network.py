@@ -201,16 +201,35 @@ def test_a_python_without_ca_certificates_uses_those_of_certifi_or_names_the_cau
     monkeypatch.setattr("ssl.get_default_verify_paths", lambda: SimpleNamespace(cafile=None, capath=None))
     monkeypatch.setattr("ssl.SSLContext.load_default_certs", lambda *_: None)
     monkeypatch.setattr("usher_client._tls._certifi", lambda: None)
+    monkeypatch.setattr("usher_client._tls._asking_system", lambda: None)
+    monkeypatch.setattr("usher_client._tls._BUNDLES", ())
     with FakeUsher() as realtime, pytest.raises(ConnectionFailed) as failure:
         secure.seat(ca_file=None, **QUICK, clock=realtime.clock).acquire()
     assert "this Python has no CA certificates" in str(failure.value)
     assert "Install Certificates.command" in failure.value.remedy
     assert secure.ca_file is not None
-    for name in ("_certifi", "_macos_bundle"):
+    for name, found in {"_certifi": lambda: Path(str(secure.ca_file)), "_BUNDLES": ("/none", secure.ca_file)}.items():
         with monkeypatch.context() as patch:
-            patch.setattr(f"usher_client._tls.{name}", lambda: Path(str(secure.ca_file)))
+            patch.setattr(f"usher_client._tls.{name}", found)
             with secure.seat(ca_file=None) as seat:
                 assert seat.state is State.ACTIVE
+
+
+def test_the_ca_of_a_company_needs_no_extensions_of_the_strict_mode(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Python sets that mode since 3.13."""
+    strict = ssl.create_default_context()
+    strict.verify_flags |= ssl.VERIFY_X509_STRICT
+    monkeypatch.setattr("ssl.create_default_context", lambda: strict)
+    assert not Authorities(None, {}).context().verify_flags & ssl.VERIFY_X509_STRICT
+
+
+@pytest.mark.parametrize("system", ["darwin", "win32"])
+def test_macos_and_windows_verify_certificates_themselves(monkeypatch: pytest.MonkeyPatch, system: str) -> None:
+    truststore = pytest.importorskip("truststore")
+    monkeypatch.setattr("usher_client._tls.sys", SimpleNamespace(platform=system))
+    context = Authorities(None, {}).context()
+    assert isinstance(context, truststore.SSLContext)
+    assert (context.check_hostname, context.verify_mode) == (True, ssl.CERT_REQUIRED)
 
 
 def test_a_certificate_for_another_name_is_refused(secure: FakeUsher) -> None:

@@ -47,6 +47,7 @@ def test_linux_gives_the_parts_of_the_vectors(case: Dict[str, Any], tmp_path: Pa
     build(tmp_path, case["files"])
     machine = identify(License("STUDIO-1", "STUDIO-1"), env=case.get("env", {}), directory=None, root=tmp_path)
     assert machine.parts.header == case["header"]
+    assert machine.parts.candidates_header == case.get("candidates", machine.parts.candidates_header)
 
 
 @named(SHARED["platforms"])

@@ -7,7 +7,7 @@ import socket
 import sys
 from pathlib import Path
 from types import SimpleNamespace
-from typing import Iterator, List, Optional
+from typing import Dict, Iterator, List, Optional
 
 import pytest
 
@@ -85,9 +85,22 @@ def test_a_407_names_what_the_proxy_wants_and_is_not_repeated(
         assert says in str(doctor(url=f"{scheme}://license.example"))
 
 
+def use_system_proxies(monkeypatch: pytest.MonkeyPatch, proxies: Dict[str, str]) -> None:
+    """Answer as urllib does on Windows."""
+    monkeypatch.setattr("urllib.request.getproxies_registry", lambda: proxies, raising=False)
+    monkeypatch.setattr("urllib.request.proxy_bypass_registry", lambda _: False, raising=False)
+
+
+def test_no_proxy_alone_leaves_the_proxy_of_the_system(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("urllib.request.getproxies_environment", lambda: {"no": "corp.example"})
+    use_system_proxies(monkeypatch, {"https": "http://proxy:3128"})
+    assert str(proxy_for(SERVER)) == "proxy:3128"
+    assert proxy_for(Server.parse("https://lic.corp.example")) is None
+
+
 def test_a_socks_proxy_of_the_system_is_named(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("urllib.request.getproxies_environment", dict)
-    monkeypatch.setattr("urllib.request.getproxies", lambda: {"https": "socks4://proxy:1080"})
+    use_system_proxies(monkeypatch, {"https": "socks4://proxy:1080"})
     with pytest.raises(ConfigurationError, match="the system's settings is a SOCKS proxy"):
         server.seat(url=str(SERVER)).acquire()
     assert "SOCKS" in str(doctor(url=str(SERVER)))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 import asyncio
-import json
 import re
 import textwrap
 from pathlib import Path
@@ -31,11 +30,11 @@ def snippets() -> List[Any]:
 
 @pytest.fixture
 def application(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Dict[str, Any]]:
-    """What the snippets need: a server, its root in a file, and the application's own functions."""
+    """What the snippets need: a server, and the application's own functions."""
     with FakeUsher(seats=3, entitlements={"gpu": True, "projects": 20}) as server:
         for name, value in server.environment.items():
             monkeypatch.setenv(name, value)
-        (tmp_path / "vendor-root.json").write_text(json.dumps(server.root))
+        monkeypatch.setenv("FAKE_USHER_STATE_DIR", str(server.state_dir))
         monkeypatch.chdir(tmp_path)
         ran: List[Any] = []
 
@@ -46,14 +45,13 @@ def application(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Dic
             ran.append(projects)
 
         names = {"usher_client": usher_client, "run": run, "serve": serve, "save_and_stop": list, "ran": ran}
-        yield {**names, "server": server}
+        yield {**names, "server": server, "PRODUCT_FILE": server.product_file}
 
 
 @pytest.mark.parametrize("source", snippets())
 def test_the_snippet_runs(source: str, application: Dict[str, Any]) -> None:
     server: FakeUsher = application["server"]
-    # Replace the address and key of the documentation.
-    source = source.replace("https://license.example", server.url).replace("CODITECT-…", server.license_key)
+    source = source.replace("{…}", server.product_file).replace("CODITECT-…", server.license_key)
     code = compile(source, "<snippet>", "exec", flags=ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
     result = eval(code, application)
     if result is not None:

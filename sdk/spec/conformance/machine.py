@@ -43,7 +43,8 @@ class Machine:
         self, sdk: Sdk, variables: Mapping[str, str] | None = None, *, real_time: bool = False, **options: object
     ) -> Program:
         """Starts a program. The cases must not touch the default state directory of the user who runs them."""
-        program = Program(sdk, {"USHER_STATE_DIR": str(self.folder / "default"), **(variables or {})})
+        folders = {"USHER_STATE_DIR": str(self.folder / "default"), "USHER_SYSTEM_DIR": str(self.folder / "system")}
+        program = Program(sdk, {**folders, **(variables or {})})
         return self.adopt(program, real_time=real_time, **options)
 
     def run_offline(self, sdk: Sdk, **options: object) -> Program:

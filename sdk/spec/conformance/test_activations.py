@@ -64,8 +64,9 @@ def test_a_machine_stays_the_same_while_two_parts_are_as_at_first(sdk: Sdk, mach
     program.do("hardware", "system", "board", "adapter-2")
     machine.check(program.acquire())
     program.do("hardware", "system", "board-2", "adapter-2")
-    assert program.acquire().events(2) == ["active", "lost"]
-    assert program.seat["reason"]["code"] == "ACTIVATION_ENDED"
+    refusal = program.error("acquire")
+    assert refusal["code"] == "SEAT_LIMIT_REACHED"
+    assert "too much of its hardware has changed" in refusal["message"]
 
 
 @pytest.mark.bindings
@@ -87,7 +88,7 @@ def test_a_trial_becomes_a_purchase(sdk: Sdk, machine: Machine, vendor: Vendor, 
     program = machine.run(sdk, license_key="", trial_key=trial, product="conformance", keep_key="true").acquire()
     seat = program.seat
     assert (seat["trial"], seat["days_left"]) == (True, 14)
-    assert program.error("deactivate")["code"] == "FORBIDDEN"
+    assert not program.do("deactivate")["deactivated"]
     assert program.set(state_dir=machine.folder / "reinstalled").acquire().seat["activation"] == seat["activation"]
     assert not program.set(license_key=bought).acquire().seat["trial"]
     assert not program.set(license_key="", url=f"http://{closed}").acquire().seat["trial"]

@@ -19,13 +19,14 @@ class Row(NamedTuple):
     retryable: bool
     acquire: str
     heartbeat: str
+    action: str
 
 
 TABLE = [
-    *(Row(row.code, row.status, row.retryable, row.acquire, row.heartbeat) for row in REFUSALS),
-    Row("UNKNOWN", 403, False, "fail", "retry"),
-    Row("UNKNOWN", 408, True, "retry", "retry"),
-    Row("UNKNOWN", 503, True, "retry", "retry"),
+    *(Row(row.code, row.status, row.retryable, row.acquire, row.heartbeat, row.action) for row in REFUSALS),
+    Row("UNKNOWN", 403, False, "fail", "retry", "contact_support"),
+    Row("UNKNOWN", 408, True, "retry", "retry", "retry"),
+    Row("UNKNOWN", 503, True, "retry", "retry", "retry"),
 ]
 
 
@@ -77,7 +78,8 @@ def test_a_code_in_the_first_acquire(row: Row, program: Program, machine: Machin
         program.release(ONE_ROUND)
     server.refuse(row.code, "acquire", status=row.status)
     error = program.error("acquire")
-    assert (error["code"], error["retryable"]) == (row.code, row.retryable)
+    assert (error["code"], error["retryable"], error["action"]) == (row.code, row.retryable, row.action)
+    assert error["user_message"].endswith(".") and "req_" not in error["user_message"]
     assert row.acquire == ("fail" if starts_offline(program, server) else "fail and delete")
 
 
@@ -96,6 +98,7 @@ def test_a_code_in_a_heartbeat(row: Row, program: Program, machine: Machine, ser
     change = program.event()
     assert change["state"] == {"lose": "lost", "retry": "degraded"}[row.heartbeat]
     assert (change["reason"]["code"], change["reason"]["retryable"]) == (row.code, row.retryable)
+    assert change["reason"]["action"] == row.action
     if row.heartbeat == "lose":
         assert program.seat["entitlements"] == {}
         assert not starts_offline(program, server)

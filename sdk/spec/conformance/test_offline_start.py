@@ -214,7 +214,7 @@ def test_a_refusal_empties_the_token_in_a_read_only_folder(
 def test_the_refusal_of_another_key_leaves_it(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
     program = machine.run_offline(sdk, product="coditect", keep_key="true").acquire()
     program.release()
-    assert program.set(license_key=server.license_key + "0").refusal() == "LICENSE_NOT_FOUND"
+    assert program.set(license_key="ANOTHER-KEY").refusal() == "LICENSE_NOT_FOUND"
     with server.cut_off():
         assert program.refusal() == "CONNECTION_FAILED"
         assert program.set(license_key="").acquire().state() == "degraded"

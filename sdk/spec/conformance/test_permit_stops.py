@@ -107,5 +107,7 @@ def test_a_kept_key_survives_a_move_to_a_floating_plan(sdk: Sdk, machine: Machin
     machine.options["product"] = "conformance"
     keep_key(machine, sdk)
     vendor.cluster.must("PATCH", f"/licenses/{sold['id']}", {"plan": floating})
-    assert lose(machine, sdk) == "ACTIVATION_ENDED"
+    machine.reboot(31 * DAY)
     assert machine.run(sdk).acquire().seat["session"] is not None
+    machine.crash()
+    assert start(machine, sdk) == "active"

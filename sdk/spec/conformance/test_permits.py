@@ -66,6 +66,7 @@ def test_a_start_from_a_permit_needs_no_network(sdk: Sdk, machine: Machine, acti
 
 @pytest.mark.bindings
 def test_a_clock_that_is_set_back_gains_no_days(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    activating.answer_like_0_3()
     machine.run(sdk).acquire()
     with activating.cut_off():
         machine.reboot(29 * DAY)
@@ -204,6 +205,7 @@ def test_an_unrecognized_permit_does_not_ask_to_sign_in(sdk: Sdk, machine: Machi
 
 def test_an_acquired_permit_must_cover_the_build(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     activating.plan.updates_until = 1_800_057_600  # 2027-01-16 00:00 UTC
+    activating.answer_like_0_3()
     activating.replay_answers()
     program = machine.run(sdk).acquire()
     assert program.set(license_key=activating.trial_key, released="2027-01-17").refusal() == "UPDATES_ENDED"

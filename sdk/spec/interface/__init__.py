@@ -34,12 +34,16 @@ class Refusal:
     kind: str
     remedy: str
     python: str
+    action: str
+    says: str = ""
 
 
 @dataclass(frozen=True)
 class ClientError:
     code: str
     meaning: str
+    action: str
+    says: str = ""
     only: str = ""
 
 

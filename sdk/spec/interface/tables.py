@@ -7,7 +7,7 @@ import re
 import textwrap
 from collections.abc import Iterable, Sequence
 
-from . import CLIENT_ERRORS, OPTIONS, REFUSALS, SDK
+from . import CLIENT_ERRORS, OPTIONS, REFUSALS, SDK, ClientError, Refusal
 
 # The lines between two comments, in any language.
 GENERATED = re.compile(r"(Written by `make reference`[^\n]*\n).*?(^[^\n]*End of the generated part)", re.S | re.M)
@@ -45,21 +45,37 @@ def options_in_c() -> list[str]:
 
 def refusals() -> list[str]:
     rows = [
-        [f"`{row.code}`", str(row.status), "yes" if row.retryable else "no", row.acquire, row.heartbeat]
+        [
+            f"`{row.code}`",
+            str(row.status),
+            "yes" if row.retryable else "no",
+            row.acquire,
+            row.heartbeat,
+            f"`{row.action}`",
+        ]
         for row in REFUSALS
     ]
-    return markdown(["Code", "Status", "Retryable", "First acquire", "Heartbeat"], rows)
+    return markdown(["Code", "Status", "Retryable", "First acquire", "Heartbeat", "Action"], rows)
 
 
 def client_errors() -> list[str]:
-    rows = [[f"`{row.code}`", row.meaning + (row.only and f"; only in {row.only.title()}")] for row in CLIENT_ERRORS]
-    return markdown(["Code", "Meaning"], rows)
+    rows = [
+        [f"`{row.code}`", row.meaning + (row.only and f"; only in {row.only.title()}"), f"`{row.action}`"]
+        for row in CLIENT_ERRORS
+    ]
+    return markdown(["Code", "Meaning", "Action"], rows)
 
 
 def tables() -> dict[str, list[list[str]]]:
     """Return the lines of the generated parts of each file, in their order."""
     by_code = sorted(REFUSALS, key=lambda row: row.code)
+    errors: list[Refusal | ClientError] = [*REFUSALS, *CLIENT_ERRORS]
+    actions = sorted((row.code, row.action, json.dumps(row.says)) for row in errors)
+    in_python = [f'    "{code}": ("{action}", {says}),' for code, action, says in actions]
+    in_rust = [f'    ("{code}", {action.title().replace("_", "")}, {says}),' for code, action, says in actions]
     return {
+        "python/src/usher_client/_actions.py": [in_python],
+        "rust/src/error/action.rs": [in_rust],
         "spec/README.md": [refusals(), client_errors()],
         "python/README.md": [options(python="argument")],
         "rust/README.md": [options(rust="method")],
@@ -67,7 +83,7 @@ def tables() -> dict[str, list[list[str]]]:
         "c/include/usher.h": [options_in_c()],
         "python/src/usher_client/_problems.py": [[f'    "{row.code}": {row.python},' for row in by_code]],
         "python/src/usher_client/testing/_answers.py": [[f'    "{row.code}": {row.status},' for row in by_code]],
-        "rust/src/error.rs": [
+        "rust/src/error/mod.rs": [
             [
                 f'    ("{row.code}", ErrorKind::{row.kind}, {json.dumps(row.remedy, ensure_ascii=False)}),'
                 for row in by_code

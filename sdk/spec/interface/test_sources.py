@@ -69,7 +69,7 @@ COMPLETE = {
     Place(f"{JAVA}/SeatBuilder.java", "calls of set", r'\bset\("(\w+)"'): TEXTS,
     Place("node/src/options.ts", "Options", r"^  (\w+)\?:", r"export interface .*?\n\}"): options("node"),
     Place("node/src/options.ts", "KNOWN", r"^  \w+: \['(\w+)'"): TEXTS,
-    Place("rust/src/error.rs", "ErrorKind", r"^    (\w+),", r"pub enum ErrorKind.*?\n\}"): [
+    Place("rust/src/error/mod.rs", "ErrorKind", r"^    (\w+),", r"pub enum ErrorKind.*?\n\}"): [
         *KINDS["with_class"],
         *KINDS["without_class"],
     ],

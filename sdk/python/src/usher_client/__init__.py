@@ -3,7 +3,7 @@
 ```python
 import usher_client
 
-with usher_client.seat("CODITECT-…", url="https://license.example", root="vendor-root.json") as seat:
+with usher_client.seat("CODITECT-…", product_file=PRODUCT_FILE) as seat:
     run(gpu=seat.entitlement("gpu"))
 ```
 
@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 
 # Exit hooks run in reverse order, and the release at exit may log. So logging is loaded before `_exit`.
 from . import _log  # noqa: F401
+from ._actions import ErrorAction
 from ._errors import (
     ActivationEnded,
     ClockTampered,
@@ -59,6 +60,7 @@ from ._errors import (
     UseTooLarge,
     UsherError,
     WaitTimedOut,
+    WrongProduct,
 )
 from ._exit import exit_on_sigterm
 from ._version import __version__
@@ -69,12 +71,14 @@ if TYPE_CHECKING:
     from ._async_seat import AsyncSeat
     from ._borrowing import Borrowing, Loan
     from ._claims import Entitlement
-    from ._doctor import Diagnosis, Finding, doctor
+    from ._doctor import Diagnosis, doctor
+    from ._findings import Finding
     from ._fingerprint import Fingerprint, Grade
     from ._login import Login, LoginPage, login
     from ._machine import fingerprint
-    from ._seat import LicenseInfo, Seat
+    from ._seat import Seat
     from ._state import State, StateChange
+    from ._terms import LicenseInfo
     from .compat import LicenseClient
 else:
 
@@ -90,7 +94,9 @@ else:
             from . import _borrowing as module
         elif name == "Entitlement":
             from . import _claims as module
-        elif name in ("Diagnosis", "Finding", "doctor"):
+        elif name == "Finding":
+            from . import _findings as module
+        elif name in ("Diagnosis", "doctor"):
             from . import _doctor as module
         elif name in ("Fingerprint", "Grade"):
             from . import _fingerprint as module
@@ -98,7 +104,9 @@ else:
             from . import _login as module
         elif name == "fingerprint":
             from . import _machine as module
-        elif name in ("LicenseInfo", "Seat"):
+        elif name == "LicenseInfo":
+            from . import _terms as module
+        elif name == "Seat":
             from . import _seat as module
         elif name in ("State", "StateChange"):
             from . import _state as module
@@ -123,6 +131,7 @@ __all__ = [
     "DeniedByRule",
     "Diagnosis",
     "Entitlement",
+    "ErrorAction",
     "Explained",
     "Finding",
     "Fingerprint",
@@ -169,6 +178,7 @@ __all__ = [
     "UserRequired",
     "UsherError",
     "WaitTimedOut",
+    "WrongProduct",
     "__version__",
     "aseat",
     "doctor",

@@ -11,6 +11,7 @@ from typing import Callable, List, NoReturn, Optional
 from . import _borrow_command, _machines_command
 from ._doctor import Options, as_json, as_text, diagnose, failed
 from ._errors import UsherError
+from ._flags import add_product_file
 from ._login import LoginPage, login
 from ._version import __version__
 
@@ -30,6 +31,7 @@ def main(arguments: Optional[List[str]] = None) -> int:
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     doctor = commands.add_parser("doctor", help="find what prevents this machine from getting a seat")
     doctor.add_argument("--license-key", help="default: USHER_LICENSE_KEY")
+    add_product_file(doctor)
     doctor.add_argument("--url", help="server addresses, separated by commas; default: USHER_URL")
     doctor.add_argument("--root", help="the vendor's root file; default: USHER_ROOT")
     doctor.add_argument("--product", help="the product's code, if the application passes it")
@@ -48,6 +50,7 @@ def main(arguments: Optional[List[str]] = None) -> int:
         help="sign in through the browser, for plans that count users",
         description="Sign in through the browser and store your token for the applications on this machine.",
     )
+    add_product_file(sign_in)
     sign_in.add_argument("--url", help="server addresses, separated by commas; default: USHER_URL")
     sign_in.add_argument("--ca-file", help="default: USHER_CACERT, else the system's certificates")
     sign_in.add_argument("--state-dir", help="default: USHER_STATE_DIR, else the platform's directory")
@@ -56,9 +59,15 @@ def main(arguments: Optional[List[str]] = None) -> int:
     borrow = commands.add_parser("borrow", help="borrow or activate without a network: request, import, status, return")
     _borrow_command.describe(borrow)
     borrow.set_defaults(run=lambda given: _report(_borrow_command.run, given))
-    for name, what in [("machines", "list the license's computers"), ("deactivate", "free this computer's seat")]:
+    for name, what in [
+        ("activate", "activate this computer, as an installer does"),
+        ("machines", "list the license's computers"),
+        ("deactivate", "free this computer's seat"),
+    ]:
         command = commands.add_parser(name, help=what)
         _machines_command.describe(command)
+        if name == "activate":
+            command.add_argument("--all-accounts", action="store_true", help="for all accounts; needs an administrator")
         command.set_defaults(run=lambda given: _report(_machines_command.run, given))
     given = parser.parse_args(arguments)
     code: int = given.run(given)
@@ -94,6 +103,7 @@ def _login(given: argparse.Namespace) -> int:
     try:
         done = login(
             given.url,
+            product_file=given.product_file,
             on_page=show,
             answer=_read_line if is_terminal else None,
             open_browser=not given.no_browser,

@@ -19,12 +19,15 @@ class ActivatedMachine:
     os: Optional[str]
     activated_at: Optional[datetime]
     last_seen_at: Optional[datetime]
+    probably_this: bool = False
+    """Whether it shares a part with this machine, which it probably was before a repair."""
 
     def __str__(self) -> str:
         """Return a line for a list from which the user chooses."""
         system = f" ({self.os})" if self.os else ""
         seen = f", last used on {self.last_seen_at:%Y-%m-%d}" if self.last_seen_at else ""
-        return f"{self.name or 'Unnamed computer'}{system}{seen}"
+        own = ", probably this computer" if self.probably_this else ""
+        return f"{self.name or 'Unnamed computer'}{system}{seen}{own}"
 
 
 def is_activation(value: object) -> bool:
@@ -41,6 +44,7 @@ def read_machines(listed: object) -> List[ActivatedMachine]:
             _printable(item.get("os")),
             parse_time(_printable(item.get("activated_at"))),
             parse_time(_printable(item.get("last_seen_at"))),
+            item.get("probably_this") is True,
         )
         for item in (listed if isinstance(listed, list) else ())
         if isinstance(item, dict) and is_activation(item.get("id"))

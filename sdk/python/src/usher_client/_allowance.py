@@ -6,8 +6,9 @@ signed, so they are only displayed.
 
 from __future__ import annotations
 
+import contextlib
 from dataclasses import dataclass, field
-from typing import Any, Dict, Mapping, Optional, Tuple
+from typing import Any, Dict, Iterator, Mapping, Optional, Tuple
 
 from ._claims import PermitClaims, SessionClaims
 from ._errors import SignatureInvalid
@@ -32,11 +33,24 @@ class Verifier:
     def verify(self, token: str, chain: Tuple[str, ...], now: float) -> SessionClaims:
         """Verify a token at the time `now`, as docs/reference/tokens.md describes."""
         fingerprint = fingerprint_hash(self.hardware_id)
-        return verify(chain, token, self.roots, now=now, fingerprint=fingerprint, product=self.product)
+        with _asking_for_key():
+            return verify(chain, token, self.roots, now=now, fingerprint=fingerprint, product=self.product)
 
     def verify_permit(self, permit: str, chain: Tuple[str, ...], now: float) -> PermitClaims:
         """Verify a permit at the time `now`."""
-        return verify_permit(chain, permit, self.roots, now=now, parts=self.parts, product=self.product)
+        with _asking_for_key():
+            return verify_permit(chain, permit, self.roots, now=now, parts=self.parts, product=self.product)
+
+
+@contextlib.contextmanager
+def _asking_for_key() -> Iterator[None]:
+    """Servers before 0.4.0 answer the key of another product."""
+    try:
+        yield
+    except SignatureInvalid as error:
+        if error.reason == "wrong_product":
+            error._for_user("This license key is for another product. Enter the key of this application.", "enter_key")
+        raise
 
 
 @dataclass(frozen=True)
@@ -48,10 +62,14 @@ class Display:
     seats_in_use: Optional[int] = None
     license_expires_at: Optional[str] = None
     units: Optional[Mapping[str, int]] = None
+    licensee: Optional[str] = None
+    key_hint: Optional[str] = None
 
     def to_json(self) -> Dict[str, Any]:
         """Return the details as the state files store them."""
-        return {name: value for name, value in vars(self).items() if name != "units" or value}
+        return {
+            name: value for name, value in vars(self).items() if value or name not in ("units", "licensee", "key_hint")
+        }
 
 
 @dataclass(frozen=True)
@@ -117,6 +135,8 @@ def read_display(answer: Mapping[str, Any]) -> Display:
         seat_limit=_typed(seats.get("limit"), int),
         seats_in_use=_typed(seats.get("in_use"), int),
         license_expires_at=_typed(license_.get("expires_at"), str),
+        licensee=_typed(license_.get("licensee"), str),
+        key_hint=_typed(license_.get("key_hint"), str),
         units={name: count for name, count in _object(answer.get("units")).items() if type(count) is int} or None,
     )
 

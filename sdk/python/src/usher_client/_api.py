@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING, Mapping, Optional, Union
 
 from ._announcer import Callback, PositionCallback
 from ._clock import Clock
+from ._root_file import Root
 from ._seat import Seat
-from ._settings import Day, Root, Urls, resolve
+from ._settings import Day, Urls, resolve
 from ._user_token import UserTokenArgument
 
 if TYPE_CHECKING:
@@ -20,6 +21,7 @@ PathArgument = Union[str, "os.PathLike[str]"]
 def seat(
     license_key: Optional[str] = None,
     *,
+    product_file: Optional[str] = None,
     url: Optional[Urls] = None,
     root: Optional[Root] = None,
     product: Optional[str] = None,
@@ -37,6 +39,7 @@ def seat(
     released: Optional[Day] = None,
     trial_key: Optional[str] = None,
     keep_key: bool = False,
+    all_accounts: bool = False,
     replace: Optional[str] = None,
     use: Optional[Mapping[str, int]] = None,
     wait: float = 0.0,
@@ -47,6 +50,8 @@ def seat(
     """Prepare a seat; `with` or `acquire()` acquires it. Raises `ConfigurationError` if a setting is wrong or missing.
 
     - `license_key`: else `USHER_LICENSE_KEY`, `CODITECT_LICENSE_KEY`; or the file that `USHER_LICENSE_KEY_FILE` names.
+    - `product_file`: the text that `usher product file CODE` prints. It has `url`, `root`, `product` and `trial_key`.
+      With it, each variable below is read with the product's prefix, as in `STUDIO_USHER_URL`.
     - `url`: one or more addresses, as a list or separated by commas; else `USHER_URL`, `CODITECT_LICENSE_API_URL`.
     - `root`: the vendor's root file: its path, its text or the parsed object; else `USHER_ROOT`,
       `CODITECT_LICENSE_ROOT`.
@@ -68,6 +73,7 @@ def seat(
       raises `UpdatesEnded`.
     - `trial_key`: the key of the product's trial, which is used while the user has entered no key.
     - `keep_key`: store the key after it has worked, and use it when none is passed. It needs `product`.
+    - `all_accounts`: activate this computer for all of its accounts. It needs the key and an administrator.
     - `replace`: the `id` of an activated machine whose seat this one takes; see `SeatLimitReached.machines`.
     - `use`: the units and counted features that this job needs, such as `{"cores": 16, "solver": 1}`. It gets all of
       them or none. Without it, the plan's default use is charged.
@@ -76,34 +82,14 @@ def seat(
     - `project`: the project that the use is charged to; else `USHER_PROJECT`.
     - `clock`: only for tests, see `usher_client.testing.ManualClock`.
     """
-    settings = resolve(
-        license_key,
-        url=url,
-        root=root,
-        product=product,
-        hardware_id=hardware_id,
-        instance=instance,
-        jwt_token=jwt_token,
-        state_dir=state_dir,
-        ca_file=ca_file,
-        timeout=timeout,
-        acquire_timeout=acquire_timeout,
-        app=app,
-        app_version=app_version,
-        released=released,
-        trial_key=trial_key,
-        keep_key=keep_key,
-        replace=replace,
-        use=use,
-        wait=wait,
-        project=project,
-    )
+    settings = resolve(dict(locals()))
     return Seat(settings, on_state, on_lost, clock, on_position)
 
 
 def aseat(
     license_key: Optional[str] = None,
     *,
+    product_file: Optional[str] = None,
     url: Optional[Urls] = None,
     root: Optional[Root] = None,
     product: Optional[str] = None,
@@ -121,6 +107,7 @@ def aseat(
     released: Optional[Day] = None,
     trial_key: Optional[str] = None,
     keep_key: bool = False,
+    all_accounts: bool = False,
     replace: Optional[str] = None,
     use: Optional[Mapping[str, int]] = None,
     wait: float = 0.0,
@@ -129,28 +116,14 @@ def aseat(
     clock: Optional[Clock] = None,
 ) -> AsyncSeat:
     """Prepare a seat for asyncio, for `async with`. As `seat`; callbacks and `jwt_token` may be coroutine functions."""
+    settings = resolve(dict(locals()))
     from ._async_seat import AsyncSeat
 
-    settings = resolve(
-        license_key,
-        url=url,
-        root=root,
-        product=product,
-        hardware_id=hardware_id,
-        instance=instance,
-        jwt_token=jwt_token,
-        state_dir=state_dir,
-        ca_file=ca_file,
-        timeout=timeout,
-        acquire_timeout=acquire_timeout,
-        app=app,
-        app_version=app_version,
-        released=released,
-        trial_key=trial_key,
-        keep_key=keep_key,
-        replace=replace,
-        use=use,
-        wait=wait,
-        project=project,
-    )
     return AsyncSeat(settings, on_state, on_lost, clock, on_position)
+
+
+def check_names(others: Mapping[str, object]) -> None:
+    """Let a function take all arguments of `seat`, so that an application can pass the same settings everywhere."""
+    for name in others:
+        if name not in (seat.__kwdefaults__ or ()):
+            raise TypeError(f"There is no argument {name!r}.")

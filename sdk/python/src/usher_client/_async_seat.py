@@ -44,7 +44,8 @@ class AsyncSeat(_Seat):
             # This only reads and writes small files. On another thread, a cancellation could leave a seat behind.
             engine = self._start()
         try:
-            await asyncio.wrap_future(engine.started)
+            with self._settings.explaining():
+                await asyncio.wrap_future(engine.started)
         except BaseException as error:
             self._give_up(engine, error)
             raise
@@ -54,12 +55,16 @@ class AsyncSeat(_Seat):
         """Release the seat. It may be called twice, and network errors are not raised."""
         await asyncio.to_thread(self._stop, timeout)
 
+    async def refresh(self) -> None:
+        """Ask the server for the present terms, as after a purchase. Raise its error; the seat is not lost by that."""
+        await asyncio.to_thread(self._refresh)
+
     async def machines(self) -> List[ActivatedMachine]:
         """Ask the server for the license's activated machines. The seat need not be acquired."""
         return await asyncio.to_thread(self._machines)
 
     async def deactivate(self) -> bool:
-        """Free this machine's seat, and delete its permit and the kept key. Return False if it is not activated."""
+        """Free this machine's seat, and delete its permits and the kept key. Return False if it has neither."""
         return await asyncio.to_thread(self._deactivate)
 
     async def __aenter__(self) -> AsyncSeat:

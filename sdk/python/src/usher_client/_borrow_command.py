@@ -10,6 +10,7 @@ from typing import Any, Dict, Optional, Tuple
 
 from ._borrowing import Borrowing, Loan
 from ._errors import ConfigurationError, UsherError
+from ._flags import add_product_file
 
 # The result for programs and for people.
 Answer = Tuple[Dict[str, Any], str]
@@ -19,6 +20,8 @@ def describe(parser: argparse.ArgumentParser) -> None:
     """Add the steps and their arguments."""
     shared = argparse.ArgumentParser(add_help=False)
     shared.add_argument("--license-key", help="default: USHER_LICENSE_KEY")
+    add_product_file(shared)
+    shared.add_argument("--all-accounts", action="store_true", help="activate for all accounts of this computer")
     shared.add_argument("--root", help="the vendor's root file; default: USHER_ROOT")
     shared.add_argument("--product", help="the product's code, if the application passes it")
     shared.add_argument("--hardware-id", help="default: USHER_FINGERPRINT, else this machine's ids")
@@ -38,6 +41,8 @@ def run(given: argparse.Namespace) -> str:
     """Run a step and return its result. Advice goes to standard error, so that the result can be saved in a file."""
     borrowing = Borrowing(
         given.license_key,
+        product_file=given.product_file,
+        all_accounts=given.all_accounts,
         root=given.root,
         product=given.product,
         hardware_id=given.hardware_id,
@@ -47,8 +52,14 @@ def run(given: argparse.Namespace) -> str:
         facts, text = _request(borrowing)
     elif given.step == "return":
         facts, text = _return(borrowing, given)
+    elif given.step == "import":
+        facts, text = _status(borrowing.import_file(given.file))
+        # A packaged Python, as that of the Microsoft Store, may write to a private copy of the directory.
+        sys.stderr.write(
+            f"It is stored in {borrowing._directory.resolve()}. The application must use that directory.\n"
+        )
     else:
-        facts, text = _status(borrowing.import_file(given.file) if given.step == "import" else borrowing.current())
+        facts, text = _status(borrowing.current())
     return json.dumps(facts) if given.json else text
 
 
@@ -81,7 +92,11 @@ def _return(borrowing: Borrowing, given: argparse.Namespace) -> Answer:
         )
         return {"return_codes": codes}, "\n".join(codes)
     try:
-        known = [code for code in codes if borrowing.send(code, given.url, ca_file=given.ca_file)]
+        known = [
+            code
+            for code in codes
+            if borrowing.send(code, given.url, ca_file=given.ca_file, product_file=given.product_file)
+        ]
     except UsherError:
         sys.stderr.write(f"The seat is not free yet. Try again, or enter in the license portal: {' '.join(codes)}\n")
         raise

@@ -14,13 +14,14 @@ from typing import Any, Dict, List, Optional, Union
 
 from . import _pasted
 from ._allowance import BORROWED, Allowance, Verifier
-from ._api import PathArgument
+from ._api import PathArgument, check_names
 from ._clock import Clock, SystemClock
 from ._dates import utc
 from ._ed25519 import encode
 from ._errors import ClockTampered, ConfigurationError, UsherError
 from ._fingerprint import Grade
 from ._http import Transport
+from ._keys import KeptKey
 from ._loan_files import Codes, LoanFiles, product_prefix
 from ._login import call_api
 from ._machine import identify, prefix
@@ -28,7 +29,10 @@ from ._mark import Mark
 from ._messages import HeldLoan
 from ._permit import HeldPermit, Permit
 from ._permit_files import PermitFiles
-from ._settings import Root, Urls, read_license, read_roots, read_servers, read_state_dir, shown
+from ._product_file import read_scope
+from ._root_file import Root, read_roots
+from ._settings import Urls, find_key, read_license, read_servers, read_state_dir, shown
+from ._system_files import require_administrator, system_directory
 from ._tls import Authorities
 from ._variables import argument
 
@@ -61,27 +65,39 @@ class Borrowing:
         hardware_id: Optional[str] = None,
         state_dir: Optional[PathArgument] = None,
         clock: Optional[Clock] = None,
+        product_file: Optional[str] = None,
+        keep_key: bool = False,
+        all_accounts: bool = False,
+        **others: object,
     ) -> None:
         """Take the same arguments and variables as `seat()`; they must have the same values."""
-        env = os.environ
-        license_ = read_license(license_key, product, None, env)
-        directory = read_state_dir(state_dir, env)
-        if directory is None:
-            raise ConfigurationError("This user has no directory to store a loan in. Set USHER_STATE_DIR.")
-        self._machine = identify(license_, override=argument("hardware_id", hardware_id), env=env, directory=directory)
-        roots, machine = read_roots(root, env), self._machine
+        check_names(others)
+        scope = self._scope = read_scope(product_file, os.environ, product, root)
+        env = scope.env
+        with scope.renaming():
+            directory = read_state_dir(state_dir, env)
+            if keep_key and find_key(license_key, env) is None:
+                license_key = KeptKey(directory, scope.product, read_roots(scope.root, env)).read()
+            license_ = read_license(license_key, scope.product, None, env)
+            if directory is None:
+                raise ConfigurationError("This user has no directory to store a loan in. Set USHER_STATE_DIR.")
+            named = argument("hardware_id", hardware_id)
+            machine = self._machine = identify(license_, override=named, env=env, directory=directory)
+            roots = read_roots(scope.root, env)
         self._verifier = Verifier(roots, machine.fingerprint.value, license_.product, machine.parts)
-        self._key = license_.key
-        self._permits = PermitFiles(directory, self._verifier)
+        self._key, self._directory = license_.key, directory
+        self._permits = PermitFiles(directory, self._verifier, system_directory(env))
         self._files = LoanFiles.find(directory, license_, self._verifier.hardware_id)
         self._prefix = prefix(license_.key)
         self._has_imported_key = not _pasted.is_own_key(license_.key)
+        self._is_for_all_accounts = all_accounts
         self._clock = clock or SystemClock()
 
     def request(self) -> str:
         """Return the machine's request. It is not secret, and stays the same until it is used or returned."""
         if self._machine.fingerprint.grade is Grade.EPHEMERAL:
-            raise ConfigurationError("This machine has no lasting ids. Give it a name with USHER_FINGERPRINT.")
+            message = "This machine has no lasting ids. Give it a name with USHER_FINGERPRINT."
+            raise ConfigurationError(self._scope.renamed(message))
         self._machine.remember()
         codes = self._files.codes()
         code = codes.requested or f"return_{secrets.token_hex(16)}"
@@ -92,6 +108,8 @@ class Borrowing:
             "return_hash": _return_hash(code),
             "protocol": 2,
             "hardware": self._machine.parts.header,
+            **({} if self._machine.parts.is_chosen else {"candidates": self._machine.parts.candidates_header}),
+            **({"all_accounts": True} if self._is_for_all_accounts else {}),
         }
         body = json.dumps(facts, separators=(",", ":")).encode("ascii")
         return "borrow_" + encode(body + hashlib.sha256(body).digest()[:4])
@@ -101,7 +119,8 @@ class Borrowing:
         now, codes = self._clock.now(), self._files.codes()
         answer = _read_file(path)
         if "permit" in answer:
-            return self._import_permit(answer)
+            with self._scope.renaming():
+                return self._import_permit(answer)
         allowance = Allowance.from_answer({**answer, "session_id": BORROWED}, self._verifier, now.wall)
         _check_time(allowance.claims.iat, allowance.claims.exp, now.wall, "The loan", "Borrow a seat again.")
         loans, now = self._files.held(self._verifier, self._clock), self._clock.now()
@@ -140,6 +159,8 @@ class Borrowing:
         now, codes = self._clock.now(), self._files.codes()
         permit = Permit.from_answer(answer, self._verifier, now.wall)
         claims, stored = permit.claims, self._permits.of_license(permit.claims.lic)
+        if claims.all or self._is_for_all_accounts:
+            require_administrator(system_directory(self._scope.env))
         if claims.exp is not None:
             _check_time(claims.iat, claims.exp, now.wall, "The file's activation", "Make a new request.")
         if stored is not None and not permit.follows(stored.permit):
@@ -155,6 +176,8 @@ class Borrowing:
         stored = self._permits.of_license(claims.lic)
         if stored is None or permit.follows(stored.permit):
             raise ConfigurationError("The activation could not be stored. Check the free space in USHER_STATE_DIR.")
+        if claims.all or self._is_for_all_accounts:
+            self._permits.share(permit, stored.mark, self._key)
         self._files.set_codes(replace(codes, requested=None))
         return _described(permit)
 
@@ -190,10 +213,17 @@ class Borrowing:
         return given_up or codes.returned
 
     @staticmethod
-    def send(code: str, url: Optional[Urls] = None, *, ca_file: Optional[PathArgument] = None) -> bool:
+    def send(
+        code: str,
+        url: Optional[Urls] = None,
+        *,
+        ca_file: Optional[PathArgument] = None,
+        product_file: Optional[str] = None,
+    ) -> bool:
         """Send a return code to the first server that answers. Return False if that server has no such loan."""
-        servers = read_servers(url, os.environ)
-        with contextlib.closing(Transport(servers, Authorities(ca_file, os.environ))) as transport:
+        scope = read_scope(product_file, os.environ)
+        servers = read_servers(url, scope.env)
+        with contextlib.closing(Transport(servers, Authorities(ca_file, scope.env, scope.ca))) as transport:
             for index in range(len(servers)):
                 try:
                     call_api(transport, index, "POST", "/api/v1/licenses/return", {"return_code": code})
@@ -208,10 +238,14 @@ class Borrowing:
 
 def _read_file(path: PathArgument) -> Dict[str, Any]:
     text = _pasted.document(_pasted.read_file(_pasted.path(os.fspath(path)), "The token file"))
-    try:
-        return {**json.loads(text)}
-    except (ValueError, TypeError, RecursionError) as error:
-        raise ConfigurationError(f"{path} is not a token file, or it is incomplete. Copy it again.") from error
+    # A mail may have wrapped and quoted the lines, and may have words around them.
+    inner = text[text.find("{") : text.rfind("}") + 1]
+    for one in (text, "".join(line.lstrip("> \t").rstrip() for line in inner.splitlines())):
+        with contextlib.suppress(ValueError, TypeError, RecursionError):
+            return {**json.loads(one)}
+    raise ConfigurationError(f"{path} is not a token file, or it is incomplete. Copy it again.")._for_user(
+        "This is not the file that answers the request, or it is incomplete. Copy it again.", "retry"
+    )
 
 
 def _check_time(made: int, ends: int, now: float, what: str, remedy: str) -> None:

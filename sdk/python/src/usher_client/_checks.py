@@ -40,6 +40,9 @@ from ._state import Phase, Standing, State
 
 CLOSE_SECONDS = 2.0
 CLOSE_INTERVAL_SECONDS = 86_400
+# A start checks in the background if the last attempt is older than this, unless the plan checks less than daily.
+START_CHECK_SECONDS = 600
+DAILY_SECONDS = 86_400
 # Only a recorded end stops a permit. "Not found" can mean a restored backup, or another server.
 _ENDS = (ActivationEnded, LicenseRevoked)
 # The vendor can undo these, so the permit stays as the credential for later checks.
@@ -92,15 +95,27 @@ class Checks:
         self._answered_at: Optional[float] = None
         self._owes_check = False
         self._has_asked_for_key = False
+        self.is_floating_now = False
+        """Whether the permit has ended because the license has floating seats now, which the key can acquire."""
 
     # The start.
 
     def resume(self) -> bool:
         """Hold the stored permit. Return False if the key must acquire; raise if the start fails."""
-        held = self._choice.permit
-        if held is None:
-            return False
-        self._held, self._has_file = held, True
+        return self._choice.permit is not None and self._resume(self._choice.permit)
+
+    def resume_fallback(self) -> bool:
+        """After a trial that did not start: check the paid permit, whose updates may have been renewed."""
+        self._has_key = False
+        return self._choice.fallback is not None and self._resume(self._choice.fallback)
+
+    def _take(self, held: HeldPermit) -> HeldPermit:
+        self._held = self._files.adopt(held)
+        self._has_file = not held.is_shared or self._files.has(self._held)
+        return self._held
+
+    def _resume(self, held: HeldPermit) -> bool:
+        held = self._take(held)
         if not held.can_start(self._clock.now(), self._released):
             # A start that is refused has seen the time too.
             self._held = self._files.update(held, self._counted)
@@ -120,7 +135,8 @@ class Checks:
         now = self._clock.now()
         held = next((held for held in self._choice.others if held.can_start(now, self._released)), None)
         if held is not None:
-            self._held, self._has_file, self.is_of_key = held, True, False
+            self._take(held)
+            self.is_of_key = False
             self._begin()
         return held is not None
 
@@ -137,6 +153,8 @@ class Checks:
             raise self._why_not()
         if self._held.seconds_left(self._clock.now()) <= 0 and last is not None:
             raise replayed
+        if self._choice.is_for_all_accounts and not permit.claims.trial:
+            self._files.share(permit, mark, self._choice.key or "")
         self._begin()
 
     def _why_not(self) -> UsherError:
@@ -151,11 +169,20 @@ class Checks:
         claims, mark, now = self._held.permit.claims, self._held.mark, self._clock.now()
         self._held = self._held.counted(now)
         self._schedule()
-        has_new_part = claims.hw != self._parts.bound_to(claims.lic)
+        has_new_part = claims.hw != self._parts.for_permit(claims.lic, claims.hw).bound_to(claims.lic)
         awaits_renewal = claims.end is not None and mark.reached_by(now) >= claims.end
-        if self._answered_at is None and (has_new_part or awaits_renewal or mark.set_back(now)):
+        is_doubtful = has_new_part or awaits_renewal or mark.set_back(now)
+        if self._answered_at is None and (is_doubtful or self._checks_at_start(now)):
             self._due = -math.inf
         self._publish()
+
+    def _checks_at_start(self, now: Reading) -> bool:
+        held = self._held
+        if self._keys.is_kept and self._keys.is_given and self.is_of_key:
+            return True
+        has_tried = held.tried is not None and abs(now.wall - held.tried) < START_CHECK_SECONDS
+        is_old = held.mark.reached_by(now) - held.permit.claims.iat >= START_CHECK_SECONDS
+        return is_old and not has_tried and held.permit.claims.chk <= DAILY_SECONDS
 
     # While the permit is held.
 
@@ -176,11 +203,18 @@ class Checks:
         if not self.is_over and self._held.mark.reached_by(self._clock.now()) >= self._due:
             self._renew()
 
+    def refresh(self) -> Optional[UsherError]:
+        """Check now, and return the error of that."""
+        self._share()
+        if not self.is_over:
+            self._renew()
+        return self.standing.error if self.standing and self.is_over else self._failure
+
     def _share(self) -> None:
         """Save the used time, and learn what other programs have done with the permit."""
         with self._guard:
             last, self._read_at = self._held, self._clock.now().boot
-            if self._has_file and self._files.is_gone(last):
+            if self._has_file and not self.is_floating_now and self._files.is_gone(last):
                 self._end(ActivationEnded("This computer was deactivated."))
                 return
             self._held = self._files.update(last, self._counted)
@@ -201,9 +235,18 @@ class Checks:
         return held if is_endless else replace(held, mark=held.counted(now).mark.covering(UNSAVED_SECONDS))
 
     def _renew(self) -> None:
+        with self._guard:
+            self._held = self._files.update(
+                self._held, lambda stored: replace(self._counted(stored), tried=self._clock.now().wall)
+            )
         error = self._check(is_awaited=False)
         with self._guard:
             self._owes_check, self._failure = False, error
+            key = self._choice.key
+            is_floating = isinstance(error, ActivationEnded) and error._why == "floating"
+            if is_floating and key is not None and self.is_of_key and self._keys.still_has(key):
+                self.is_floating_now = True
+                return
             if isinstance(error, _ENDS):
                 self._end(error)
                 return
@@ -228,7 +271,7 @@ class Checks:
             permit, mark = self._ask(last, is_awaited=is_awaited)
         except UsherError as error:
             if isinstance(error, ActivationEnded):
-                self._forget_kept_key(last)
+                self._forget_kept_key(last, error._why)
             if isinstance(error, _ENDS):
                 self._files.end(last)
             elif isinstance(error, _STOPS):
@@ -274,23 +317,30 @@ class Checks:
         with self._guard:
             self._held = self._files.update(self._held, stopped)
 
-    def _forget_kept_key(self, ended: HeldPermit) -> None:
+    def _forget_kept_key(self, ended: HeldPermit, why: Optional[str]) -> None:
         """Delete the kept key if a person has ended the activation, so that the next start does not undo that."""
         key = self._keys.kept.read()
-        if key is None or key_hash(key) != ended.key or not ended.has_time(self._clock.now()):
+        if key is None or key_hash(key) != ended.key:
             return
-        try:
-            self._calls.machines(key)
-        except UsherError as error:
-            # The license may have moved to a floating plan.
-            if error.code == "FORBIDDEN":
-                return
+        if why in ("freed", "floating") or (why is None and not self._seems_deactivated(ended, key)):
+            return
         if not self._keys.is_given:
             self._has_key = False
         try:
             self._keys.kept.forget()
         except ConfigurationError as error:
             log.warning("%s", error)
+
+    def _seems_deactivated(self, ended: HeldPermit, key: str) -> bool:
+        """Servers before 0.4.0 give no reason. An activation frees itself only after its permit has run out."""
+        if not ended.has_time(self._clock.now()):
+            return False
+        try:
+            self._calls.machines(key)
+        except UsherError as error:
+            # The license may have moved to a floating plan.
+            return error.code != "FORBIDDEN"
+        return True
 
     def _schedule(self) -> None:
         permit = self._held.permit
@@ -326,7 +376,7 @@ class Checks:
             now, held = self._clock.now(), self._held
             is_overdue = held.mark.reached_by(now) - held.permit.claims.iat >= 2 * held.permit.claims.chk
             has_waited = held.waited is not None and abs(now.wall - held.waited) < CLOSE_INTERVAL_SECONDS
-            if self.is_over or held.stopped or not is_overdue or has_waited:
+            if self.is_over or self.is_floating_now or held.stopped or not is_overdue or has_waited:
                 return 0.0
             self._held = self._files.update(held, lambda stored: replace(self._counted(stored), waited=now.wall))
             # If the wait is not stored, every close would wait.

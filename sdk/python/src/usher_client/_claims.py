@@ -184,6 +184,8 @@ class PermitClaims(Dated):
     upd: Optional[int]
     trial: bool
     ent: Mapping[str, Entitlement]
+    all: bool = False
+    non: Optional[str] = None
 
     @classmethod
     def read(cls, claims: Members) -> PermitClaims:
@@ -205,6 +207,10 @@ class PermitClaims(Dated):
             hw=claims.require("hw", "three texts, each empty or 32 hex digits", _hardware),
             mac=claims.require("mac", "32 hex digits", _short_hash),
             trial=bool(claims.optional("trial", "true", _true)),
+            all=bool(claims.optional("all", "true", _true)),
+            non=claims.optional(
+                "non", "empty or 32 hex digits", lambda value: "" if value == "" else _short_hash(value)
+            ),
             ent=claims.require("ent", "an object of true, whole numbers and texts", _entitlements),
         )
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timezone
+from datetime import date, datetime, timezone
 from typing import Optional
 
 
@@ -15,6 +15,14 @@ def parse_time(text: Optional[str]) -> Optional[datetime]:
     """Return an RFC 3339 time as a datetime; None if there is none or it is invalid."""
     try:
         return datetime.fromisoformat(text.replace("Z", "+00:00")) if text else None
+    except ValueError:
+        return None
+
+
+def parse_day(text: Optional[str]) -> Optional[date]:
+    """Return a text such as 2027-01-31 as a date; None if there is none or it is invalid."""
+    try:
+        return date.fromisoformat(text) if text else None
     except ValueError:
         return None
 

@@ -13,34 +13,37 @@ import os
 import stat
 import time
 from dataclasses import dataclass, field, replace
-from datetime import date
 from pathlib import Path
 from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional
 
 from . import _pasted
 from ._address import Server
 from ._allowance import Verifier
-from ._api import PathArgument
+from ._api import PathArgument, check_names
+from ._arguments import check_arguments
 from ._clock import SystemClock
 from ._dates import parse_time, utc
-from ._errors import ConnectionFailed, UpdatesEnded, UsherError, is_frozen
+from ._doctor_activation import at_server, of_permit
+from ._errors import ConnectionFailed, UpdatesEnded, UsherError, WrongProduct, is_frozen
+from ._findings import FAIL, OK, WARN, Finding
 from ._fingerprint import Fingerprint, Grade
 from ._http import CallFailed, Response, Transport
 from ._keys import KeptKey, Keys
-from ._log import redacted
+from ._log import log, redacted
 from ._machine import License, identify
 from ._messages import Deleted
-from ._offline import not_covered
 from ._parts import Parts
 from ._permit import HeldPermit
+from ._permit_calls import PermitCalls
 from ._permit_files import PermitFiles
 from ._problems import for_user, from_problem
+from ._product_file import Scope, read_scope
+from ._protocol import Pace
 from ._proxies import proxy_for, unused_setting
+from ._root_file import Root, read_roots
 from ._settings import (
     Day,
-    Root,
     Urls,
-    check_arguments,
     check_keys,
     find_key,
     license_of,
@@ -48,30 +51,19 @@ from ._settings import (
     read_day,
     read_keys,
     read_license,
-    read_roots,
     read_servers,
     read_state_dir,
 )
 from ._store import Store, is_empty, kept_path
+from ._system_files import system_directory
 from ._tls import Authorities
 from ._trust import Roots
 from ._variables import argument, misspelled
 
-OK, WARN, FAIL = "ok", "warn", "fail"
 OFFSET_SECONDS_MAX = 120.0
 CERTIFICATE_SECONDS_MIN = 14 * 86_400
 # It has the right form, but no session has this id: ids are 128 bits of a keyed hash.
 NO_SESSION = "sid_" + "0" * 26
-
-
-@dataclass(frozen=True)
-class Finding:
-    """One line of the diagnosis. `verdict` is "ok", "warn" or "fail"."""
-
-    check: str
-    verdict: str
-    detail: str
-    remedy: str = ""
 
 
 @dataclass(frozen=True)
@@ -106,6 +98,7 @@ class Options:
     released: Optional[Day] = None
     trial_key: Optional[str] = None
     keep_key: bool = False
+    product_file: Optional[str] = None
 
 
 @dataclass
@@ -122,6 +115,7 @@ class _Found:
     key: Optional[str] = None
     """The key that a start would use."""
     starts_offline: bool = False
+    permit: Optional[HeldPermit] = None
 
 
 def doctor(
@@ -138,12 +132,15 @@ def doctor(
     released: Optional[Day] = None,
     trial_key: Optional[str] = None,
     keep_key: bool = False,
+    product_file: Optional[str] = None,
+    **others: object,
 ) -> Diagnosis:
     """Check the settings, the network, the clocks and the license, without acquiring a seat.
 
     Pass the values that you give `seat()`. `timeout` is the seconds for each call. The report contains no secrets.
     """
     arguments = dict(locals())
+    check_names(arguments.pop("others"))
     check_arguments(arguments)
     return Diagnosis(diagnose(Options(**arguments)))
 
@@ -151,7 +148,18 @@ def doctor(
 def diagnose(options: Options, env: Optional[Mapping[str, str]] = None) -> List[Finding]:
     """Run all checks; a fault in one does not stop the others."""
     found = _Found()
-    findings = list(_findings(options, os.environ if env is None else env, found))
+    warnings: List[str] = []
+    try:
+        with log.collecting(warnings):
+            env = os.environ if env is None else env
+            scope = read_scope(options.product_file, env, options.product, options.root, options.trial_key)
+    except UsherError as error:
+        return [Finding("product file", FAIL, error.message, error.remedy)]
+    options = replace(options, product=scope.product, root=scope.root, trial_key=scope.trial_key)
+    findings = [
+        replace(finding, detail=scope.renamed(finding.detail), remedy=scope.renamed(finding.remedy))
+        for finding in (*(Finding("product file", WARN, text) for text in warnings), *_findings(options, scope, found))
+    ]
     return [_for_activated(finding) for finding in findings] if found.starts_offline else findings
 
 
@@ -182,7 +190,8 @@ def failed(findings: List[Finding]) -> bool:
     return any(finding.verdict == FAIL for finding in findings)
 
 
-def _findings(options: Options, env: Mapping[str, str], found: _Found) -> Iterator[Finding]:
+def _findings(options: Options, scope: Scope, found: _Found) -> Iterator[Finding]:
+    env, verifier = scope.env, None
     for wrong, right in misspelled(env):
         yield Finding("environment", WARN, f"the variable {wrong} is not read", f"Did you mean {right}?")
     yield _check("license key", lambda: _license_key(options, env, found))
@@ -191,9 +200,9 @@ def _findings(options: Options, env: Mapping[str, str], found: _Found) -> Iterat
     roots, fingerprint = found.roots, found.fingerprint
     if found.license.key and roots is not None and fingerprint is not None:
         verifier = Verifier(roots, fingerprint.value, found.license.product, found.parts)
-        yield _stored(options, env, verifier, found)
+        yield from _stored(options, env, verifier, found)
     yield _check("server URLs", lambda: _urls(options, env, found))
-    authorities = Authorities(options.ca_file, env)
+    authorities = Authorities(options.ca_file, env, scope.ca)
     try:
         authorities.context()
     except UsherError as error:
@@ -209,6 +218,9 @@ def _findings(options: Options, env: Mapping[str, str], found: _Found) -> Iterat
                 working.append(index)
         if working and found.key:
             yield _license(transport, working[0], options, found.key)
+        if working and verifier is not None:
+            calls = PermitCalls(transport, Pace(len(found.servers), options.timeout), verifier, SystemClock())
+            yield from at_server(calls, found.permit, found.key)
     finally:
         transport.close()
 
@@ -243,7 +255,11 @@ def _license_key(options: Options, env: Mapping[str, str], found: _Found) -> Fin
 
 def _root(options: Options, env: Mapping[str, str], found: _Found) -> Finding:
     found.roots = read_roots(options.root, env)
-    return Finding("vendor root", OK, "pinned keys: " + ", ".join(sorted(found.roots)))
+    detail = "pinned keys: " + ", ".join(sorted(found.roots))
+    is_embedded = isinstance(options.root, Mapping) or str(options.root).lstrip().startswith("{")
+    if is_embedded and options.product:
+        return Finding("vendor root", OK, detail)
+    return Finding("vendor root", OK, f"{detail}. In a build that you ship, pass product_file instead")
 
 
 def _fingerprint(options: Options, env: Mapping[str, str], found: _Found) -> Finding:
@@ -264,31 +280,24 @@ def _fingerprint(options: Options, env: Mapping[str, str], found: _Found) -> Fin
     return Finding("fingerprint", OK, detail)
 
 
-def _stored(options: Options, env: Mapping[str, str], verifier: Verifier, found: _Found) -> Finding:
+def _stored(options: Options, env: Mapping[str, str], verifier: Verifier, found: _Found) -> Iterator[Finding]:
     """Describe the permit that a start would use, or else the state file."""
-    directory = read_state_dir(options.state_dir, env)
+    files = PermitFiles(read_state_dir(options.state_dir, env), verifier, system_directory(env))
     keys = found.keys or Keys(found.key, None, KeptKey(None, None, verifier.roots), is_kept=False, is_given=True)
-    choice = keys.choose(PermitFiles(directory, verifier).of_application(found.license.key))
-    found.key = choice.key
+    released, now = read_day("released", options.released) if options.released else None, SystemClock().now()
+    choice = keys.choose(files.of_application(found.license.key), released, now)
+    found.key, found.permit = choice.key, choice.permit
     held = choice.permit or next(iter(choice.others), None)
+    why = files.why_none(found.license.key) if held is None or held.permit.claims.trial else ""
+    if why:
+        yield Finding("permit", WARN, why, "Enter the license key.")
     if held is not None:
-        return _permit(held, read_day("released", options.released) if options.released else None, found)
-    if choice.key is None:
-        return Finding("license key", FAIL, "Enter the license key." if is_frozen() else no_key(env).message)
-    return _check("state file", lambda: _state_file(options, env, verifier, found))
-
-
-def _permit(held: HeldPermit, released: Optional[date], found: _Found) -> Finding:
-    claims, now = held.permit.claims, SystemClock().now()
-    found.starts_offline = held.can_start(now, released)
-    if not found.starts_offline:
-        # The start's own check may still succeed. The findings about the server and the license say whether.
-        error = held.why_invalid() if claims.covers(released) else not_covered(claims, held.permit.renewal_url)
-        return Finding("permit", WARN, error.message, error.remedy)
-    what = "has a trial" if claims.trial else "is activated"
-    left = "without an end" if claims.exp is None else f"for {held.seconds_left(now) / 86_400:.1f} more days"
-    detail = f"this computer {what} ({claims.act}), was checked at {_shown(claims.iat)}, and works offline {left}"
-    return Finding("permit", OK, detail)
+        found.starts_offline = held.can_start(now, released)
+        yield of_permit(held, released, now)
+    elif choice.key is None:
+        yield Finding("license key", FAIL, "Enter the license key." if is_frozen() else no_key(env).message)
+    else:
+        yield _check("state file", lambda: _state_file(options, env, verifier, found))
 
 
 def _state_file(options: Options, env: Mapping[str, str], verifier: Verifier, found: _Found) -> Finding:
@@ -367,6 +376,8 @@ def _license(transport: Transport, index: int, options: Options, key: str) -> Fi
     except CallFailed as failure:
         return Finding("license", WARN, f"not checked: {failure.error.message}")
     answer = _members(response)
+    if options.product and answer.get("product", options.product) != _pasted.name(options.product):
+        return Finding("license", FAIL, "the key is for another product", WrongProduct.default_remedy)
     if response.status == 200 and "status" in answer:
         return _updates(answer, options.released) or _status(answer)
     if response.status == 405:

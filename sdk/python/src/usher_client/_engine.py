@@ -17,13 +17,15 @@ from concurrent.futures import TimeoutError as FutureTimeout
 from dataclasses import replace
 from typing import Callable, Deque, List, Optional
 
+from . import _pasted
 from ._allowance import BORROWED, Verifier
 from ._announcer import Announcer
 from ._checks import Checks
 from ._clock import Clock
 from ._dates import minute
-from ._errors import Refused, SeatLost, UsherError
+from ._errors import ConfigurationError, Refused, SeatLost, UsherError, mistyped_key
 from ._exchange import Exchange
+from ._gate import Gate
 from ._keys import Keys
 from ._loan_files import LoanFiles
 from ._log import log
@@ -84,6 +86,7 @@ class Engine:
         checks: Checks,
         keys: Keys,
         use: Use,
+        warnings: List[str],
     ) -> None:
         """Connect the parts. Nothing runs yet, but the seat already shows that it is being acquired."""
         self.protocol = protocol
@@ -94,8 +97,11 @@ class Engine:
         self._checks = checks
         self._keys = keys
         self._use = use
+        self._warnings = warnings
         self._is_polling = False
         self._announced = State.IDLE
+        self._announced_terms: object = None
+        self._refreshes: List[Future[Optional[UsherError]]] = []
         # How long a release waits if a permit is held.
         self._close_seconds: Optional[float] = None
         self.started: Future[None] = Future()
@@ -111,7 +117,7 @@ class Engine:
         self._releasing = False
         self._abandoned = False
         self._token_stays = False
-        self._gate = _Gate()
+        self._gate = Gate()
         self._warned_of_clock = False
         self._last_saved: Optional[Save] = None
         self.thread = threading.Thread(target=self._run, name="usher-heartbeat", daemon=True)
@@ -147,6 +153,18 @@ class Engine:
             self._wake.notify_all()
         self._ended.add_done_callback(lambda _: self.close())
         return self._ended
+
+    def refresh(self) -> Optional[UsherError]:
+        """Ask the servers now, wait for the end of that round, and return its error."""
+        if threading.current_thread() is self.thread:
+            return None
+        done: Future[Optional[UsherError]] = Future()
+        with self._wake:
+            if self._ended.done():
+                return None
+            self._refreshes.append(done)
+            self._wake.notify_all()
+        return done.result()
 
     def _forget(self, why: Deleted) -> bool:
         if why is Deleted.REFUSED:
@@ -197,7 +215,8 @@ class Engine:
     def _run(self) -> None:
         died = False
         try:
-            self._loop()
+            with log.collecting(self._warnings):
+                self._loop()
         except BaseException as error:  # noqa: BLE001 - a daemon thread must not end without a message
             died = True
             log.critical("The heartbeat thread has failed: the seat ends with its token", exc_info=True)
@@ -217,6 +236,13 @@ class Engine:
             if not self._ended.done():
                 # A thread that failed may have held a session, which nobody releases now.
                 self._ended.set_result(Ending.UNKNOWN if died or self._gate.was_sent else Ending.CONFIRMED)
+            with self._wake:
+                self._answer(len(self._refreshes), None)
+
+    def _answer(self, refreshes: int, error: Optional[UsherError]) -> None:
+        """Give the result to the calls of `refresh` that came before the round began."""
+        for _ in range(refreshes):
+            self._refreshes.pop(0).set_result(error)
 
     def _loop(self) -> None:
         has_loan = self._kept.loan is not None and self._kept.loan.seconds_left(self._clock.now()) > 0
@@ -228,8 +254,15 @@ class Engine:
                 raise
             self._instead = Standing(error=error)
             self.started.set_exception(error)
-        if self._checks.standing is not None:
+        while self._checks.standing is not None:
             self._hold_permit(self._checks.standing)
+            if not self._checks.is_floating_now:
+                return
+            # The application keeps the standing of its permit until the acquire has a result.
+            self._instead, self._kept = self._checks.standing, Kept()
+            self._checks.standing, self._checks.is_floating_now = None, False
+            self._store.reopen()
+            self._hold_session()
 
     def _hold_permit(self, first: Standing) -> None:
         checks, self._instead = self._checks, None
@@ -239,43 +272,61 @@ class Engine:
             if checks.is_of_key and first.permit is not None and not first.permit.claims.trial:
                 self._keys.keep(self._verifier.parts.header)
             self.started.set_result(None)
-        while True:
+        while not checks.is_floating_now:
             self._announce(checks.settled)
             with self._wake:
-                if not self.is_ending:
+                if not self.is_ending and not self._refreshes:
                     self._clock.wait(self._wake, 3600.0 if checks.is_over else checks.wake_in(self._clock.now()))
+                refreshes = len(self._refreshes)
             if self.is_ending:
-                break
-            if not checks.is_over:
+                checks.finish()
+                checks.is_floating_now = False
+                self._announce(State.IDLE)
+                return
+            if refreshes:
+                error = checks.standing.error if checks.standing and checks.is_over else checks.refresh()
+                if not checks.is_floating_now:
+                    self._announce(checks.settled)
+                    self._answer(refreshes, error)
+            elif not checks.is_over:
                 checks.work()
-        checks.finish()
-        self._announce(State.IDLE)
 
     def _announce(self, state: State) -> None:
-        if state is not self._announced:
-            reason = self.standing.error if state is State.LOST else None
+        """Announce another state, or other terms in the same state."""
+        if state is not self._announced or (state.entitled and self.standing.terms != self._announced_terms):
+            reason = None if state in (State.ACTIVE, State.IDLE) else self.standing.reason
             self._do(Announce(StateChange(self._announced, state, reason)))
 
     def _hold_session(self) -> None:
-        actions = self.protocol.start(self._clock.now(), self._kept)
-        self._instead = None
+        actions, refreshes = self.protocol.start(self._clock.now(), self._kept), 0
+        if not self.started.done():
+            self._instead = None
         while True:
             self._perform(actions)
+            seat = self.standing
+            if self._checks.standing is None:
+                if seat.phase is Phase.HOLDING:
+                    self._announce(self._announced)
+                self._answer(refreshes, seat.reason if seat.failing or seat.is_refused else None)
             if self._is_over():
                 return
             with self._wake:
-                now = self._clock.now()
+                now, refreshes = self._clock.now(), 0
                 wait = self.protocol.wake_in(now)
                 if self._must_release():
                     self._releasing = True
                     actions = self.protocol.release(now, self._release_budget or 0.0)
                     continue
                 longest = TAKE_OVER_SECONDS if self._store.is_shared else 3600.0
-                self._clock.wait(self._wake, longest if wait is None else min(wait, longest))
+                if not self._refreshes:
+                    self._clock.wait(self._wake, longest if wait is None else min(wait, longest))
+                refreshes = len(self._refreshes)
             if self._store.is_shared:
                 self._save_again()
             now = self._clock.now()
             self._watch_clock()
+            if refreshes:
+                self.protocol.hurry(now)
             actions = [] if self._must_release() else self.protocol.woke(now)
 
     def _must_release(self) -> bool:
@@ -346,12 +397,15 @@ class Engine:
                 self._save_again()
             self._store.keep()
         elif isinstance(action, Announce):
-            self._announced = action.change.state
-            self._log_change(action.change)
-            self._announcer.announce(action.change)
+            change = replace(action.change, previous=self._announced)
+            self._announced, self._announced_terms = change.state, self.standing.terms
+            self._log_change(change)
+            self._announcer.announce(change)
         elif isinstance(action, Moved):
             log.info("Waiting for the license, at position %d in the queue", action.position)
             self._announcer.announce(action.position)
+        elif isinstance(action, Started) and self.started.done():
+            self._instead = None
         elif isinstance(action, Started):
             allowance = self.standing.allowance
             # A loan works with any key of its product.
@@ -365,11 +419,22 @@ class Engine:
             self._ended.set_result(action.ending)
 
     def _fail(self, error: UsherError) -> None:
+        if self.started.done():
+            self._instead = replace(self.standing, phase=Phase.OVER, error=error)
+            self._announce(State.LOST)
+            return
+        if self._checks.resume_fallback():
+            return
         if not isinstance(error, Refused):
+            is_mistyped = _pasted.is_mistyped_key(self._keys.entered or "")
             if self._checks.resume_other():
+                why = "has a typing error" if is_mistyped else "could not be checked, because no server answered"
+                log.warning("The license key %s. The earlier activation of this computer is used", why)
                 return
             if self._kept.uncovered is not None:
                 error = not_covered(self._kept.uncovered.claims)
+            elif is_mistyped and self._keys.is_given:
+                error = mistyped_key(ConfigurationError(f"The license key has a mistyped character. {error.message}"))
         self.started.set_exception(error)
 
     def _keep_if_unsent(self, ending: Ending) -> None:
@@ -399,32 +464,6 @@ class Engine:
         if mark is not None and not self._warned_of_clock and mark.set_back(self._clock.now()):
             self._warned_of_clock = True
             log.warning("This machine's clock was set back. That does not extend the offline grace")
-
-
-class _Gate:
-    """Decides once whether a release is sent or cancelled, if both happen at the same moment."""
-
-    def __init__(self) -> None:
-        self._lock = threading.Lock()
-        self._decision: Optional[bool] = None
-
-    @property
-    def was_sent(self) -> bool:
-        return self._decision is True
-
-    def ask(self) -> bool:
-        """Called just before the first byte is sent; return False if the release was cancelled."""
-        with self._lock:
-            if self._decision is None:
-                self._decision = True
-            return self._decision
-
-    def call_off(self) -> bool:
-        """Called when the time has ended; return False if the release was already sent."""
-        with self._lock:
-            if self._decision is None:
-                self._decision = False
-            return not self._decision
 
 
 def _always() -> bool:

@@ -7,12 +7,17 @@ answered, it is the ``code`` of its problem. ``retryable`` says whether the same
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING, Any, ClassVar, Dict, Optional, Sequence, Tuple, Type
+from typing import TYPE_CHECKING, Any, ClassVar, Dict, Optional, Sequence, Tuple, Type, TypeVar
+
+from ._actions import BLOCKED, BY_CODE, CHOOSE_COMPUTER, MISTYPED_KEY, ErrorAction
 
 if TYPE_CHECKING:
-    from datetime import datetime
+    import datetime
 
     from ._activated import ActivatedMachine
+
+
+_Error = TypeVar("_Error", bound="UsherError")
 
 
 def is_frozen() -> bool:
@@ -28,6 +33,15 @@ class UsherError(Exception):
     default_retryable: ClassVar[bool] = False
     # Follows the default remedy unless the application is frozen.
     _python_hint: ClassVar[str] = ""
+
+    date: Optional[datetime.date] = None
+    """The day on which the license, the trial or the updates ended."""
+    renewal_url: Optional[str] = None
+    """The page where the user can buy or renew, if that helps and the product has one."""
+    machines: Sequence[ActivatedMachine] = ()
+    """The activated machines, if all seats are in use and the plan lets the application replace one."""
+    _action: Optional[ErrorAction] = None
+    _user_message = ""
 
     def __init__(
         self,
@@ -56,6 +70,34 @@ class UsherError(Exception):
         """Return what happened, what to do next, and the code to quote when asking for help."""
         quote = self.code if self.request_id is None else f"{self.code}, {self.request_id}"
         return " ".join(part for part in (self._advice(), f"[{quote}]") if part)
+
+    @property
+    def action(self) -> ErrorAction:
+        """The next step that a dialog offers."""
+        if self._action is not None:
+            return self._action
+        if self.machines:
+            return "choose_computer"
+        if isinstance(self, ConnectionFailed):
+            return "retry" if self.retryable else "contact_support"
+        return BY_CODE.get(self.code, ("contact_support", ""))[0]
+
+    @property
+    def user_message(self) -> str:
+        """What happened and what to do, without codes, addresses of servers or names of fields."""
+        if self._user_message:
+            return self._user_message
+        if self.machines:
+            return CHOOSE_COMPUTER
+        if isinstance(self, ConnectionFailed):
+            is_busy = isinstance(self, (ServerUnavailable, RateLimited))
+            return BY_CODE["OVERLOADED" if is_busy else "CONNECTION_FAILED"][1] if self.retryable else BLOCKED
+        return BY_CODE.get(self.code, ("", ""))[1] or self._advice()
+
+    def _for_user(self: _Error, message: str, action: Optional[ErrorAction] = None) -> _Error:
+        """Set the words for the user, and the action if it is not that of the code."""
+        self._user_message, self._action = message, action or self._action
+        return self
 
     def _advice(self) -> str:
         """Return what happened and what to do next."""
@@ -99,6 +141,11 @@ def misread(reason: str, message: str) -> ConfigurationError:
     error = ConfigurationError(message)
     error.reason = reason
     return error
+
+
+def mistyped_key(error: _Error) -> _Error:
+    """Let the error ask for the key again."""
+    return error._for_user(MISTYPED_KEY, "enter_key")
 
 
 class ConnectionFailed(UsherError):
@@ -273,8 +320,6 @@ class SeatLimitReached(LimitReached):
 
     default_code = "SEAT_LIMIT_REACHED"
     default_remedy = "Close the application on another device, or buy more seats."
-    machines: Sequence[ActivatedMachine] = ()
-    """The activated machines, if the plan lets the application replace one."""
 
 
 class UnitLimitReached(SeatLimitReached):
@@ -387,10 +432,8 @@ class UpdatesEnded(Refused):
 
     default_code = "UPDATES_ENDED"
     default_remedy = "Renew the updates, or install an earlier version."
-    updates_until: Optional[datetime] = None
+    updates_until: Optional[datetime.datetime] = None
     """The latest release date that the license covers."""
-    renewal_url: Optional[str] = None
-    """The page where the updates can be renewed, if the product has one."""
 
 
 class ActivationEnded(Refused):
@@ -398,6 +441,16 @@ class ActivationEnded(Refused):
 
     default_code = "ACTIVATION_ENDED"
     default_remedy = "Enter the license key to activate this computer again."
+    # The server's member `reason`.
+    _why: Optional[str] = None
+
+
+class WrongProduct(Refused, SignatureInvalid):
+    """The key is for another product. Servers before 0.4.0 do not refuse it, and the answer then does not verify."""
+
+    default_code = "WRONG_PRODUCT"
+    default_remedy = "Enter the key of this application."
+    _python_hint = ""
 
 
 class MovesUsedUp(Refused):
@@ -408,7 +461,7 @@ class MovesUsedUp(Refused):
 
 
 class FingerprintNotAllowed(Refused):
-    """The plan activates only machines that are known by their hardware."""
+    """The plan serves only machines that are known by their hardware."""
 
     default_code = "FINGERPRINT_NOT_ALLOWED"
     default_remedy = "Run the application outside a container and without USHER_FINGERPRINT, or ask the vendor."

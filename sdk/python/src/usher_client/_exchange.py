@@ -26,7 +26,7 @@ from ._errors import (
 from ._http import CallFailed, Response, Transport, hints_at_tls
 from ._log import log
 from ._messages import Call, Denied, Done, Granted, Kind, Missed, Outcome, Permitted, Queued
-from ._permit import Permit
+from ._permit import Permit, new_nonce
 from ._problems import from_problem
 from ._strict_json import text, whole
 from ._use import Use, explain_old_server
@@ -58,6 +58,7 @@ class Exchange:
         self._identity = identity
         self._verifier = verifier
         self._clock = clock
+        self._nonce = ""
 
     def make(self, call: Call, may_send: Callable[[], bool]) -> Union[Outcome, Permitted]:
         """Send `call` and judge the answer. Never raises: the heartbeats must continue."""
@@ -84,7 +85,10 @@ class Exchange:
     def _made(self, call: Call, may_send: Callable[[], bool], user_token: Optional[str]) -> Union[Outcome, Permitted]:
         path = f"/api/v1/licenses/{call.kind.value}"
         body = json.dumps(self._body(call, user_token)).encode("utf-8")
-        headers = {"Usher-Protocol": "2", **(self._identity.headers if call.kind is Kind.ACQUIRE else {})}
+        headers = {"Usher-Protocol": "2"}
+        if call.kind is Kind.ACQUIRE:
+            self._nonce = new_nonce()
+            headers.update({**self._identity.headers, "Usher-Nonce": self._nonce})
         if call.may_wait:
             headers["Usher-Wait"] = "true"
         try:
@@ -150,7 +154,7 @@ class Exchange:
             return Missed(ConnectionFailed(f"The answer to the {call.kind.value} is not from usher."), maybe_sent=True)
         try:
             if call.kind is Kind.ACQUIRE and "permit" in answer:
-                return Permitted(Permit.from_answer(answer, self._verifier, self._clock.now().wall))
+                return Permitted(Permit.from_call(answer, self._verifier, self._clock.now().wall, self._nonce))
             allowance = Allowance.from_answer(answer, self._verifier, self._clock.now().wall)
             if not allowance.claims.covers_use(self._identity.use):
                 raise SignatureInvalid("The token does not cover the units of the request (use).", reason="wrong_use")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import os
 import stat
 import sys
@@ -48,11 +49,60 @@ def read_private(path: Path) -> bytes:
     return content
 
 
-def replace_private(path: Path, text: str) -> None:
-    """Write the file, or replace it atomically."""
+def make_directory(directory: Path) -> None:
+    """Create the directory for this user alone, and its parents."""
+    missing = list(itertools.takewhile(lambda one: not one.is_dir(), (directory, *directory.parents)))
+    for one in reversed(missing):
+        try:
+            one.mkdir(mode=0o700 if one == directory else 0o777)
+        except FileExistsError:
+            if not one.is_dir():
+                raise
+        else:
+            if _is_root():
+                descriptor = os.open(one, os.O_RDONLY | AT_ONCE | getattr(os, "O_NOFOLLOW", 0))
+                _hand_over(descriptor, one)
+                os.close(descriptor)
+
+
+def open_lock(path: Path) -> int:
+    """Open an empty file for its lock, and create it if it is missing."""
+    try:
+        descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | AT_ONCE, 0o600)
+    except FileExistsError:
+        return os.open(path, os.O_RDWR | os.O_CREAT | AT_ONCE, 0o600)
+    _hand_over(descriptor, path)
+    return descriptor
+
+
+def _is_root() -> bool:
+    return sys.platform != "win32" and os.geteuid() == 0
+
+
+def _hand_over(descriptor: int, path: Path) -> None:
+    """Give what root has just created to the owner of its directory, so that one start with sudo locks nobody out."""
+    if sys.platform == "win32" or not _is_root():
+        return
+    with contextlib.suppress(OSError):
+        parent = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
+        try:
+            # The path may lead elsewhere by now.
+            if os.path.samestat(os.stat(path.name, dir_fd=parent, follow_symlinks=False), os.fstat(descriptor)):
+                owner = os.fstat(parent)
+                os.fchown(descriptor, owner.st_uid, owner.st_gid)
+        finally:
+            os.close(parent)
+
+
+def replace_private(path: Path, text: str, *, is_for_all: bool = False) -> None:
+    """Write the file, or replace it atomically. With `is_for_all`, every account may read it."""
     descriptor, temporary = tempfile.mkstemp(prefix=f".{path.stem}.", dir=path.parent)
     try:
         with os.fdopen(descriptor, "w", encoding="utf-8") as file:
+            if not is_for_all:
+                _hand_over(descriptor, Path(temporary))
+            elif sys.platform != "win32":
+                os.fchmod(descriptor, 0o644)
             file.write(text)
             file.flush()
             os.fsync(file.fileno())

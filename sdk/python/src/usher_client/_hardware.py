@@ -20,6 +20,9 @@ _MACHINE_ID = re.compile(r"[0-9a-f]{32}")
 _COUNTED_UP = "0123456789abcdef" * 2
 _SERIAL_FILES = ("device/serial", "serial", "device/cid", "device/wwid", "wwid")
 _VIRTUAL_DISKS = ("loop", "ram", "zram", "dm-", "md", "sr", "nbd")
+# Serial numbers that all disks of a hypervisor have. Such a disk may have its own worldwide name.
+PLACEHOLDER_DISKS = ("vb1234-56789", "sn: 000001", "naa.5000000000000000")
+_CONTAINER_MARKS = (".dockerenv", "run/.containerenv")
 _CPU_FIELDS = ("vendor_id", "model name", "CPU implementer", "CPU part", "Serial")
 _ADDRESS = r"[0-9a-f]{2}(:[0-9a-f]{2}){5}"
 _LOCALLY_ADMINISTERED = 0x02
@@ -46,6 +49,10 @@ class Hardware:
     """The permanent addresses of the wireless adapters, and of the wired ones. They are no part of a fingerprint."""
     is_wsl: bool = False
     """Whether Linux runs in Windows, where disks and cards get new ids at each start."""
+    disk_names: Tuple[str, ...] = ()
+    """The worldwide names of the disks whose serial number is a placeholder."""
+    is_image: bool = False
+    """Whether this is a container without its host's machine-id. The disks that it sees are not its own."""
 
     @classmethod
     def read(cls, root: Path) -> Hardware:
@@ -58,12 +65,14 @@ class Hardware:
                 firmware_id=_platform_ids.firmware_uuid(_platform_ids.windows_firmware_tables()),
                 windows_adapters=_platform_ids.adapters(_platform_ids.windows_interface_rows()),
             )
-        cards = list(_wired_cards(root))
+        cards, disks, machine_id = list(_wired_cards(root)), dict(_disks(root)), _machine_id(root)
         return cls(
-            machine_id=_machine_id(root),
+            machine_id=machine_id,
             cpu=_cpu(root),
             macs=tuple(_macs(cards)),
-            disks=tuple(_disks(root)),
+            disks=tuple(disks.values()),
+            disk_names=tuple(_disk_names(disks)),
+            is_image=machine_id is None and _has_container_mark(root),
             radios=tuple(_radios(root)),
             assigned_addresses=tuple(_assigned_addresses(cards)),
             is_wsl="microsoft" in (_text(root / "proc/sys/kernel/osrelease") or "").lower(),
@@ -126,10 +135,23 @@ def _machine_id(root: Path) -> Optional[str]:
 
 def _is_part_of_image(root: Path, name: str) -> bool:
     """In a container, a machine-id that is not mounted from outside is the image's: all its containers share it."""
-    in_container = any((root / marker).exists() for marker in (".dockerenv", "run/.containerenv"))
-    mounts = _text(root / "proc/self/mountinfo") or ""
-    mounted = any(line.split()[4:5] == [f"/{name}"] for line in mounts.splitlines())
-    return in_container and not mounted
+    return _has_container_mark(root) and f"/{name}" not in _mount_points(root)
+
+
+def is_container(root: Path) -> bool:
+    """Return whether the files show a container. Kubernetes leaves no mark, but mounts the names of its hosts."""
+    if sys.platform != "linux":
+        return False
+    return _has_container_mark(root) or not {"/etc/hosts", "/etc/hostname"}.isdisjoint(_mount_points(root))
+
+
+def _has_container_mark(root: Path) -> bool:
+    return any((root / mark).exists() for mark in _CONTAINER_MARKS)
+
+
+def _mount_points(root: Path) -> Iterator[str]:
+    for line in (_text(root / "proc/self/mountinfo") or "").splitlines():
+        yield from line.split()[4:5]
 
 
 def _cpu(root: Path) -> Optional[str]:
@@ -181,14 +203,21 @@ def _permanent_address(path: Path) -> Iterator[str]:
         yield address
 
 
-def _disks(root: Path) -> Iterator[str]:
+def _disks(root: Path) -> Iterator[Tuple[Path, str]]:
     for disk in _entries(root / "sys/block"):
         if disk.name.startswith(_VIRTUAL_DISKS) or _text(disk / "removable") == "1" or _is_usb(disk):
             continue
         serials = (_text(disk / name) for name in _SERIAL_FILES)
         serial = next((serial for serial in serials if serial and len(serial) >= 4 and len(set(serial)) > 1), None)
         if serial is not None:
-            yield serial
+            yield disk, serial
+
+
+def _disk_names(disks: Dict[Path, str]) -> Iterator[str]:
+    for disk, serial in disks.items():
+        if serial.lower() in PLACEHOLDER_DISKS:
+            names = (_text(disk / file) or "" for file in ("wwid", "device/wwid"))
+            yield from (name for name in names if name.startswith(("eui.", "naa.")))
 
 
 def _is_usb(device: Path) -> bool:

@@ -5,12 +5,14 @@ from __future__ import annotations
 import contextlib
 import json
 from dataclasses import dataclass, field
+from datetime import date
 from pathlib import Path
 from typing import List, Optional, Sequence, Tuple
 
 from . import _pasted
+from ._clock import Reading
 from ._errors import ConfigurationError
-from ._files import BROKEN, erase, read_private, replace_private
+from ._files import BROKEN, erase, make_directory, read_private, replace_private
 from ._log import log
 from ._permit import HeldPermit
 from ._permit_files import PermitFiles, key_hash
@@ -44,7 +46,7 @@ class KeptKey:
         try:
             for path in self._paths:
                 if _read(path) != (key, hardware):
-                    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                    make_directory(path.parent)
                     replace_private(path, json.dumps({"v": 1, "key": key, "hardware": hardware}))
         except (OSError, ValueError) as error:
             log.warning("The license key cannot be kept (%s): the user may have to enter it again", error)
@@ -76,6 +78,10 @@ class Choice:
     permit: Optional[HeldPermit] = None
     others: Sequence[HeldPermit] = ()
     """The paid permits of other keys, if the entered key has none."""
+    fallback: Optional[HeldPermit] = None
+    """A paid permit that does not cover this build. It is checked if the trial does not start."""
+    is_for_all_accounts: bool = False
+    """Whether the permit that is acquired is stored for all accounts."""
 
 
 @dataclass(frozen=True, repr=False)
@@ -89,14 +95,23 @@ class Keys:
     is_given: bool
     """Whether the entered key is that of the argument or a variable."""
 
-    def choose(self, permits: Sequence[HeldPermit]) -> Choice:
+    def choose(self, permits: Sequence[HeldPermit], released: Optional[date], now: Reading) -> Choice:
         """Choose among the application's permits, of which the latest comes first."""
+
+        def permit_of(key: Optional[str]) -> Optional[HeldPermit]:
+            return next((held for held in permits if key and held.key == key_hash(key)), None)
+
         paid = [held for held in permits if not held.permit.claims.trial]
-        if self.entered is None and paid:
-            return Choice(None, paid[0])
-        key = self.entered or self.trial
-        own = next((held for held in permits if key and held.key == key_hash(key)), None)
-        return Choice(key, own, () if own else paid)
+        covering = next((held for held in paid if held.permit.claims.covers(released)), None)
+        own, trial = permit_of(self.entered), permit_of(self.trial)
+        # Another version of the application may have kept its key.
+        is_outdated = not self.is_given and own is not None and not own.permit.claims.covers(released)
+        if self.entered is not None and not (is_outdated and covering):
+            return Choice(self.entered, own, () if own else paid)
+        has_trial = self.trial is not None and (trial is None or trial.seconds_left(now) > 0)
+        if covering or (paid and not has_trial):
+            return Choice(None, covering or paid[0])
+        return Choice(self.trial, trial, fallback=next(iter(paid), None))
 
     def still_has(self, key: str) -> bool:
         """Return whether the key of a start may still be used. A kept key can be deleted while the application runs."""

@@ -19,7 +19,7 @@ from typing import Iterator, List, Optional
 from ._allowance import Verifier
 from ._clock import Clock
 from ._errors import ConfigurationError
-from ._files import BROKEN, read_private, replace_private
+from ._files import BROKEN, make_directory, read_private, replace_private
 from ._log import log
 from ._machine import License, prefix
 from ._messages import HeldLoan
@@ -90,7 +90,7 @@ class LoanFiles:
         pointer = {} if moved_to is None else {"moved_to": moved_to}
         dropped = set(self.codes().held) - set(codes.held)
         try:
-            self._directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+            make_directory(self._directory)
             replace_private(self._path, json.dumps({**asdict(codes), **pointer}))
         except OSError as error:
             raise ConfigurationError(f"{self._path} cannot be written: {error}. Check USHER_STATE_DIR.") from error

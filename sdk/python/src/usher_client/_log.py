@@ -2,10 +2,41 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import logging
+import threading
+from typing import Any, Iterator, List
 
-log = logging.getLogger("usher_client")
+WARNINGS_MAX = 16
+
+
+class _Log(threading.local):
+    """The logger `usher_client`. A warning also goes to the seat for which this thread works."""
+
+    def __init__(self) -> None:
+        logger = self._logger = logging.getLogger("usher_client")
+        self.debug, self.info, self.log = logger.debug, logger.info, logger.log
+        self.error, self.exception, self.critical = logger.error, logger.exception, logger.critical
+        self._warnings: List[str] = []
+
+    def warning(self, message: str, *arguments: object, **more: Any) -> None:
+        self._logger.warning(message, *arguments, stacklevel=2, **more)
+        text = (message % arguments if arguments else message).rstrip(".") + "."
+        if text not in self._warnings and len(self._warnings) < WARNINGS_MAX:
+            self._warnings.append(text)
+
+    @contextlib.contextmanager
+    def collecting(self, warnings: List[str]) -> Iterator[None]:
+        """Add this thread's warnings to the list inside the block."""
+        before, self._warnings = self._warnings, warnings
+        try:
+            yield
+        finally:
+            self._warnings = before
+
+
+log = _Log()
 
 
 def redacted(secret: str) -> str:

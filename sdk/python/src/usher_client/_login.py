@@ -32,6 +32,7 @@ from ._http import CallFailed, Transport
 from ._log import log
 from ._logins import store_login
 from ._problems import from_problem
+from ._product_file import read_scope
 from ._settings import Urls, read_servers, read_state_dir
 from ._tls import Authorities
 
@@ -64,6 +65,7 @@ class Login:
 def login(
     url: Optional[Urls] = None,
     *,
+    product_file: Optional[str] = None,
     on_page: Optional[Callable[[LoginPage], object]] = None,
     answer: Optional[Callable[[], str]] = None,
     open_browser: bool = True,
@@ -78,12 +80,13 @@ def login(
     - `answer`: for a browser on another device. A function that asks the user for the address at which the browser
       ended, and returns it. It runs on a separate thread and is called again after a wrong address.
     - `open_browser`: whether to open the page on this device.
-    - `ca_file`, `state_dir`: as for `seat()`.
+    - `product_file`, `ca_file`, `state_dir`: as for `seat()`.
     - `timeout`: how many seconds the user has.
 
     It blocks until the user has answered. In asyncio, use `await asyncio.to_thread(usher_client.login)`.
     """
-    env = os.environ
+    scope = read_scope(product_file, os.environ)
+    env = scope.env
     servers = read_servers(url, env)
     readable = next((server for server in servers if server.scheme == "http" and not server.is_loopback), None)
     if readable is not None:
@@ -91,7 +94,7 @@ def login(
     directory = read_state_dir(state_dir, env)
     if directory is None:
         raise ConfigurationError("This user has no directory to store the token in. Set USHER_STATE_DIR.")
-    transport = Transport(servers, Authorities(ca_file, env))
+    transport = Transport(servers, Authorities(ca_file, env, scope.ca))
     try:
         server = _first_that_answers(transport, servers)
         with _listening(server) as listener:

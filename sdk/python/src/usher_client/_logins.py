@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, Dict, Optional, Sequence
 
 from ._address import Server
-from ._files import BROKEN, read_private, replace_private
+from ._files import BROKEN, make_directory, read_private, replace_private
 
 VERSION = 1
 _NAME = "logins.json"
@@ -26,7 +26,7 @@ def stored_login(directories: Sequence[Optional[Path]], servers: Sequence[Server
 
 def store_login(directory: Path, servers: Sequence[Server], token: str) -> Path:
     """Store a token for these servers, and return the file's path."""
-    directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+    make_directory(directory)
     logins = {**_load(directory), **{str(server): token for server in servers}}
     path = directory / _NAME
     replace_private(path, json.dumps({"v": VERSION, "logins": logins}))

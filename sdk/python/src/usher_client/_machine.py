@@ -20,9 +20,9 @@ from pathlib import Path
 from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional
 
 from . import _pasted
-from ._files import BROKEN, read_private, replace_private
+from ._files import BROKEN, make_directory, read_private, replace_private
 from ._fingerprint import Fingerprint, Grade, chosen, hashed, machine_mark, of_hardware, pod_parts
-from ._hardware import Hardware
+from ._hardware import Hardware, is_container
 from ._parts import Parts
 from ._store import StateName, default_directory
 from ._variables import FINGERPRINT_VARIABLES, Given, find
@@ -72,9 +72,10 @@ class Machine:
     fingerprint: Fingerprint
     parts: Parts
     mark: Optional[str] = None
-    """Measured at every start. A chosen or ephemeral fingerprint has none."""
+    """Measured at every start. A fingerprint from the application or in a container may have none."""
     _path: Optional[Path] = None
     _hardware: Hardware = field(default_factory=Hardware)
+    is_from_variables: bool = False
 
     @classmethod
     def named(cls, fingerprint: Fingerprint, mark: Optional[str] = None) -> Machine:
@@ -100,7 +101,7 @@ class Machine:
         content = _record(self.fingerprint, self._hardware)
         if _load(path) != content:
             with contextlib.suppress(OSError, ValueError):
-                path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                make_directory(path.parent)
                 replace_private(path, json.dumps(content))
 
 
@@ -129,15 +130,23 @@ def identify(
         for asking in (license_, replace(license_, product=None)):
             own = _measured(asking, env, directory, root)
             if own.fingerprint.value == found.value:
-                return Machine(found, own.parts)
-    return Machine.named(found)
+                return Machine(
+                    found, own.parts, None if override else own.mark, is_from_variables=own.is_from_variables
+                )
+    return Machine.named(found) if override else _named_by_variables(found, {"name": found.value}, None, root)
+
+
+def _named_by_variables(found: Fingerprint, names: Dict[str, str], in_container: Optional[str], root: Path) -> Machine:
+    """Variables can name a computer, but cannot join computers: outside a container, the mark has its hardware too."""
+    mark = in_container if is_container(root) else machine_mark({**Hardware.read(root).mark_parts(), **names})
+    return replace(Machine.named(found, mark), is_from_variables=True)
 
 
 def _measured(license_: License, env: Mapping[str, str], directory: Optional[Path], root: Path) -> Machine:
     if env.get("KUBERNETES_SERVICE_HOST"):
         parts, grade = pod_parts(env)
         mark = None if grade is Grade.EPHEMERAL else machine_mark(parts)
-        return Machine.named(hashed(license_.scope, parts, grade), mark)
+        return _named_by_variables(hashed(license_.scope, parts, grade), parts, mark, root)
     hardware = Hardware.read(root)
     found = of_hardware(license_.scope, hardware)
     if found.grade is Grade.EPHEMERAL:

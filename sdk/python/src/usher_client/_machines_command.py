@@ -1,4 +1,4 @@
-"""`python -m usher_client machines` and `deactivate`."""
+"""`python -m usher_client activate`, `machines` and `deactivate`."""
 
 from __future__ import annotations
 
@@ -9,13 +9,15 @@ from datetime import datetime
 
 from ._api import seat
 from ._errors import ConfigurationError
+from ._flags import add_product_file
 
-_OPTIONS = ("url", "root", "product", "hardware_id", "state_dir", "ca_file")
+_OPTIONS = ("product_file", "url", "root", "product", "hardware_id", "state_dir", "ca_file")
 
 
 def describe(parser: argparse.ArgumentParser) -> None:
-    """Add the arguments of both commands."""
+    """Add the arguments of these commands."""
     parser.add_argument("--license-key", help="default: USHER_LICENSE_KEY, else with --product the kept key")
+    add_product_file(parser)
     parser.add_argument("--url", help="server addresses, separated by commas; default: USHER_URL")
     parser.add_argument("--root", help="the vendor's root file; default: USHER_ROOT")
     parser.add_argument("--product", help="the product's code, if the application passes it")
@@ -23,13 +25,21 @@ def describe(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--state-dir", help="default: USHER_STATE_DIR, else the platform's directory")
     parser.add_argument("--ca-file", help="default: USHER_CACERT, else the system's certificates")
     parser.add_argument("--json", action="store_true", help="print JSON")
-    parser.epilog = f"Example: {parser.prog} --product studio --url https://license.example --root vendor-root.json"
+    parser.epilog = f"Example: {parser.prog} --product-file studio.usher.json"
 
 
 def run(given: argparse.Namespace) -> str:
     """Run a command and return its result."""
     options = {name: getattr(given, name) for name in _OPTIONS}
-    prepared = seat(given.license_key, keep_key=bool(given.product), **options)
+    if given.command == "activate":
+        options["all_accounts"] = given.all_accounts
+    prepared = seat(given.license_key, keep_key=bool(given.product or given.product_file), **options)
+    if given.command == "activate":
+        with prepared:
+            activation = None if prepared.trial else prepared.activation
+        if activation is None:
+            raise ConfigurationError("Nothing was activated. Give --license-key with the key of an activation plan.")
+        return json.dumps({"activation": activation}) if given.json else "This computer is activated."
     if given.command == "deactivate":
         if not prepared.deactivate():
             raise ConfigurationError("This user has not activated this product on this computer.")

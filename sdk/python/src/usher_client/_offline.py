@@ -43,6 +43,7 @@ def not_covered(claims: Dated, renewal_url: Optional[str] = None) -> UpdatesEnde
         remedy=renewal_url and f"Renew the updates at {renewal_url}, or install an earlier version.",
     )
     error.updates_until, error.renewal_url = until, renewal_url
+    error.date = until.date()
     return error
 
 
@@ -66,6 +67,6 @@ def after_check(error: UsherError, failure: Optional[UsherError]) -> UsherError:
 
 
 def _with(error: UsherError, sentence: str) -> UsherError:
-    longer = copy.copy(error)
+    longer = copy.copy(error)._for_user(error.user_message)
     longer.message = f"{error.message} {sentence}"
     return longer

@@ -8,15 +8,23 @@ from __future__ import annotations
 import hashlib
 import sys
 from dataclasses import dataclass
-from typing import Iterable, Optional, Sequence, Tuple
+from typing import Dict, List, Optional, Sequence, Tuple
 
-from ._hardware import Hardware
+from ._hardware import PLACEHOLDER_DISKS, Hardware
 
 Ids = Tuple[Optional[str], Optional[str], Optional[str]]
 
-# Ids that many machines have.
+CANDIDATES_SENT_MAX = 4
+# Ids that many machines have, and that no permit is bound to.
 _SHARED_DISKS = ("qemu", "qm000", "drive-", "persistent-disk", "nvme_card", "vmware")
 _SHARED_IDS = ("52:54:00:12:34:56", "00020003000400050006000700080009")
+# The same, but permits of release 0.3.0 can be bound to them.
+_PLACEHOLDERS = (
+    *PLACEHOLDER_DISKS,
+    "03000200040005000006000700080009",
+    "123456781234567890abcddeefaabbcc",
+    "785634123412785690abcddeefaabbcc",
+)
 
 # Set only by `usher_client.testing.hardware`.
 ids_of_test: Optional[Ids] = None
@@ -28,14 +36,22 @@ class Parts:
 
     hashes: Tuple[str, ...] = ("", "", "")
     is_chosen: bool = False
+    candidates: Tuple[Tuple[str, ...], ...] = ((), (), ())
+    """For each part, the hashes of all ids that are present."""
 
     @classmethod
     def of(cls, hardware: Optional[Hardware], hardware_id: str) -> Parts:
         """Hash the measured ids. Without any, the machine is known only by its `hardware_id`."""
-        ids = ids_of_test or (ids_of(hardware, sys.platform) if hardware else ())
-        if not any(ids):
-            return cls.chosen(hardware_id)
-        return cls(tuple(_hash(f"usher hardware v1\0{at}\0{one}") if one else "" for at, one in enumerate(ids)))
+        present: Sequence[Sequence[str]] = ((), (), ())
+        if ids_of_test:
+            present = [sorted(ids.split(",")) if ids else () for ids in ids_of_test]
+        elif hardware:
+            present = _present(hardware, sys.platform)
+        candidates = tuple(tuple(_part(at, one) for one in ids) for at, ids in enumerate(present))
+        ids = _first(present)
+        if not any(ids) or (hardware and hardware.is_image and not ids_of_test):
+            return cls(cls.chosen(hardware_id).hashes, is_chosen=True, candidates=candidates)
+        return cls(tuple(_part(at, one) if one else "" for at, one in enumerate(ids)), candidates=candidates)
 
     @classmethod
     def chosen(cls, hardware_id: str) -> Parts:
@@ -47,9 +63,40 @@ class Parts:
         """The value of `Usher-Hardware`."""
         return "chosen" if self.is_chosen else ",".join(self.hashes)
 
+    @property
+    def candidates_header(self) -> str:
+        """The value of `Usher-Hardware-Candidates`."""
+        return ",".join(".".join(hashes[:CANDIDATES_SENT_MAX]) for hashes in self.candidates)
+
+    @property
+    def headers(self) -> Dict[str, str]:
+        """The headers that describe this machine."""
+        more = {} if self.is_chosen else {"Usher-Hardware-Candidates": self.candidates_header}
+        return {"Usher-Hardware": self.header, **more}
+
     def bound_to(self, license_id: str) -> Tuple[str, ...]:
-        """Return the claim `hw` of this machine's permits for a license."""
+        """Return the claim `hw` of a permit for these parts."""
         return tuple(part and _hash(f"{license_id}:{part}") for part in self.hashes)
+
+    def named_by(self, license_id: str, hw: Sequence[str]) -> Tuple[str, ...]:
+        """Return the present parts that a permit names; the others are empty."""
+        return tuple(
+            next((one for one in hashes if _hash(f"{license_id}:{one}") == named), "")
+            for hashes, named in zip(self.candidates, hw)
+        )
+
+    def for_permit(self, license_id: str, hw: Sequence[str]) -> Parts:
+        """Return the parts as a permit knows them, so that an added part changes nothing."""
+        named = self.named_by(license_id, hw)
+        if not any(named):
+            return self
+        if not self.is_chosen and sum(map(bool, hw)) > 1:
+            named = tuple(one or first for one, first in zip(named, self.hashes))
+        return Parts(named, candidates=self.candidates)
+
+    def has_permit(self, license_id: str, hw: Sequence[str]) -> bool:
+        """Return whether a permit is for this machine."""
+        return is_same_machine(hw, self.for_permit(license_id, hw).bound_to(license_id))
 
 
 def is_same_machine(one: Sequence[str], other: Sequence[str]) -> bool:
@@ -59,24 +106,36 @@ def is_same_machine(one: Sequence[str], other: Sequence[str]) -> bool:
 
 
 def ids_of(hardware: Hardware, platform: str) -> Ids:
-    """Choose the id of each part."""
+    """Choose the id of each part for a new activation."""
+    return _first(_present(hardware, platform))
+
+
+def _first(present: Sequence[Sequence[str]]) -> Ids:
+    system, board, adapter = (next((one for one in ids if one.lower() not in _PLACEHOLDERS), None) for ids in present)
+    return system, board, adapter
+
+
+def _present(hardware: Hardware, platform: str) -> Sequence[List[str]]:
+    """Return the ids of each part, the preferred one first."""
     if platform == "darwin":
-        return None, hardware.platform_id, None
+        return [], _ordered([hardware.platform_id]), []
     if platform == "win32":
-        return hardware.platform_id, _smallest([hardware.firmware_id]), _adapter(*hardware.windows_adapters)
+        return _ordered([hardware.platform_id]), _ordered([hardware.firmware_id]), _ordered(*hardware.windows_adapters)
     if hardware.is_wsl:
-        return hardware.machine_id, None, None
-    disks = (disk for disk in hardware.disks if not any(word in disk.lower() for word in _SHARED_DISKS))
-    return hardware.machine_id, _smallest(disks), _adapter(hardware.radios, hardware.macs, hardware.assigned_addresses)
+        return _ordered([hardware.machine_id]), [], []
+    disks = [disk for disk in hardware.disks if not any(word in disk.lower() for word in _SHARED_DISKS)]
+    cards = _ordered(hardware.radios, hardware.macs, hardware.assigned_addresses)
+    return _ordered([hardware.machine_id]), _ordered(disks, hardware.disk_names), cards
 
 
-def _adapter(*kinds: Iterable[str]) -> Optional[str]:
-    return next(filter(None, map(_smallest, kinds)), None)
+def _ordered(*kinds: Sequence[Optional[str]]) -> List[str]:
+    """The order of device names can change at a restart, so within a kind the id itself decides."""
+    ids = (one for kind in kinds for one in sorted(filter(None, kind)) if one not in _SHARED_IDS)
+    return list(dict.fromkeys(ids))
 
 
-def _smallest(ids: Iterable[Optional[str]]) -> Optional[str]:
-    """The order of device names can change at a restart, so the id itself decides."""
-    return min((one for one in ids if one and one not in _SHARED_IDS), default=None)
+def _part(at: int, one: str) -> str:
+    return _hash(f"usher hardware v1\0{at}\0{one}")
 
 
 def _hash(text: str) -> str:

@@ -14,7 +14,7 @@ import unicodedata
 from pathlib import Path
 from typing import List, NoReturn, Optional, Union
 
-from ._errors import misread
+from ._errors import ConfigurationError, misread, mistyped_key
 
 # Bounds of the server (docs/reference/api.md), checked here so that the error appears where the mistake was made.
 KEY_CHARACTERS_MAX = 2048
@@ -126,12 +126,21 @@ def license_key(text: str, what: str) -> str:
     own = _own_key(text)
     if own is not None:
         return own
-    return _checked(_unquoted(text), what, "license key", KEY_CHARACTERS_MAX)
+    try:
+        return _checked(_unquoted(text), what, "license key", KEY_CHARACTERS_MAX)
+    except ConfigurationError as error:
+        raise mistyped_key(error) from None
 
 
 def is_own_key(key: str) -> bool:
     """Return whether a key in its normal form is one of usher's own, whose check digits fit."""
     return _own_key(key) is not None
+
+
+def is_mistyped_key(key: str) -> bool:
+    """Return whether a key in its normal form looks like one of usher's own, although its check digits do not fit."""
+    groups = key.split("-")[1:]
+    return len(groups) == 6 and abs(len("".join(groups)) - _KEY_BODY) <= 2 and not is_own_key(key)
 
 
 def _own_key(text: str) -> Optional[str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any, Mapping, Optional, Tuple
@@ -14,6 +15,11 @@ from ._dates import utc
 from ._errors import LicenseExpired, LicenseSuspended, PermitExpired, SignatureInvalid, UsherError
 from ._mark import Mark
 from ._problems import web_address
+
+
+def new_nonce() -> str:
+    """Return the value of `Usher-Nonce` for one call."""
+    return os.urandom(16).hex()
 
 
 @dataclass(frozen=True)
@@ -54,6 +60,14 @@ class Permit:
         claims = verifier.verify_permit(token, chain, now)
         return cls(claims, token, chain, read_display(answer), web_address(answer.get("renewal_url")))
 
+    @classmethod
+    def from_call(cls, answer: Mapping[str, Any], verifier: Verifier, now: float, nonce: str) -> Permit:
+        """The same for the answer to a call with this `Usher-Nonce`."""
+        permit = cls.from_answer(answer, verifier, now)
+        if permit.claims.non not in (None, nonce):
+            raise SignatureInvalid("The permit answers another request: it was replayed.", reason="stale")
+        return permit
+
     @property
     def issue(self) -> Issue:
         """Its place among the permits of its license."""
@@ -83,7 +97,9 @@ class Permit:
         claims = self.claims
         if claims.end is None or claims.exp is None or claims.end > claims.exp:
             return PermitExpired("The license could not be checked for too long.")
-        return self.ended(f"ended on {utc(claims.end):%Y-%m-%d}")
+        error = self.ended(f"ended on {utc(claims.end):%Y-%m-%d}")
+        error.date = utc(claims.end).date()
+        return error
 
     def ended(self, when: str) -> UsherError:
         """Return the error for a license or a trial that has ended."""
@@ -110,6 +126,10 @@ class HeldPermit:
     return_codes: Tuple[str, ...] = field(default=(), repr=False)
     stopped: Optional[str] = None
     """The code with which the server has stopped the permit. It then serves only for a check."""
+    tried: Optional[float] = None
+    """The wall clock when the last round of checks began."""
+    is_shared: bool = False
+    """Whether it is still only in the directory for all accounts."""
 
     def counted(self, now: Reading) -> HeldPermit:
         """Return it with its time at `now`. A jump of the clock is forgiven only when that keeps the permit valid."""

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import json
-from typing import Any, Callable, List, Mapping, Tuple, TypeVar
+from typing import Any, Callable, List, Mapping, Optional, Tuple, TypeVar
 
 from ._activated import ActivatedMachine, read_machines
-from ._allowance import Verifier
+from ._allowance import Verifier, read_display
 from ._clock import Clock, Reading
 from ._errors import ConnectionFailed, Refused, SignatureInvalid, TokenInvalid, UsherError
 from ._exchange import read_answer
 from ._http import CallFailed, Transport
 from ._mark import Mark
-from ._permit import Permit
+from ._permit import Permit, new_nonce
 from ._protocol import PASS_OVER_SECONDS, Pace
 
 _Result = TypeVar("_Result")
@@ -30,33 +30,47 @@ class PermitCalls:
         self._first = 0
 
     def check(self, last: Permit, client: Mapping[str, str], *, is_awaited: bool) -> Tuple[Permit, Mark]:
-        """Return a newer permit and its mark. `is_awaited` says whether the application waits for it."""
+        """Return the present permit and its mark. `is_awaited` says whether the application waits for it."""
+        nonce = new_nonce()
 
         def read(answer: Mapping[str, Any], sent: Reading) -> Tuple[Permit, Mark]:
-            permit = Permit.from_answer(answer, self._verifier, self._clock.now().wall)
-            if permit.claims.lic != last.claims.lic or not permit.follows(last):
+            permit = Permit.from_call(answer, self._verifier, self._clock.now().wall, nonce)
+            # Within one second, a server that has changed nothing signs the same times again.
+            is_repeated = permit.claims.non is not None and permit.issue == last.issue
+            if permit.claims.lic != last.claims.lic or not (permit.follows(last) or is_repeated):
                 raise SignatureInvalid(
                     "The permit is not a newer one of this license: it was replayed.", reason="stale"
                 )
             return permit, permit.answering(sent, last)
 
-        return self._round("check", {**self._presented(last), "client": dict(client)}, read, is_awaited=is_awaited)
+        body, headers = {**self._presented(last), "client": dict(client)}, {**self._headers(last), "Usher-Nonce": nonce}
+        return self._round("check", body, headers, read, is_awaited=is_awaited)
 
-    def deactivate(self, permit: Permit) -> None:
-        """End the permit's activation, unless it has already ended."""
-        self._round("deactivate", self._presented(permit), lambda answer, _: _member(answer, "deactivated", bool))
+    def deactivate(self, permit: Permit, key: Optional[str]) -> None:
+        """End the permit's activation, unless it has already ended. One for all accounts needs the key."""
+        body = {**self._presented(permit), **({"license_key": key} if key and permit.claims.all else {})}
+        self._round("deactivate", body, self._headers(permit), lambda got, _: _member(got, "deactivated", bool))
 
-    def machines(self, key: str) -> List[ActivatedMachine]:
-        """Return the machines of the key's license."""
-        return read_machines(self._round("list", {"license_key": key}, lambda got, _: _member(got, "machines", list)))
+    def machines(self, key: str) -> Tuple[List[ActivatedMachine], bool]:
+        """Return the machines of the key's license, and whether they hold all of its seats."""
+
+        def read(answer: Mapping[str, Any], _: Reading) -> Tuple[List[ActivatedMachine], bool]:
+            machines, seats = read_machines(_member(answer, "machines", list)), read_display(answer)
+            return machines, seats.seat_limit is not None and (seats.seats_in_use or 0) >= seats.seat_limit
+
+        return self._round("list", {"license_key": key}, self._verifier.parts.headers, read)
 
     def _presented(self, permit: Permit) -> Mapping[str, str]:
         return {"permit": permit.token, "hardware_id": self._verifier.hardware_id}
+
+    def _headers(self, permit: Permit) -> Mapping[str, str]:
+        return self._verifier.parts.for_permit(permit.claims.lic, permit.claims.hw).headers
 
     def _round(
         self,
         call: str,
         body: Mapping[str, object],
+        headers: Mapping[str, str],
         read: Callable[[Mapping[str, Any], Reading], _Result],
         *,
         is_awaited: bool = True,
@@ -67,7 +81,7 @@ class PermitCalls:
                 self._first, sent = left.pop(0), self._clock.now()
                 timeout = min(self._pace.timeout, PASS_OVER_SECONDS) if left and is_awaited else self._pace.timeout
                 try:
-                    return read(self._call(call, body, timeout), sent)
+                    return read(self._call(call, body, headers, timeout), sent)
                 except UsherError as error:
                     if isinstance(error, Refused) or not left:
                         raise
@@ -75,8 +89,10 @@ class PermitCalls:
             # The next call is hours away.
             self._transport.close()
 
-    def _call(self, call: str, body: Mapping[str, object], timeout: float) -> Mapping[str, Any]:
-        path, headers = f"/api/v1/activations/{call}", {"Usher-Hardware": self._verifier.parts.header}
+    def _call(
+        self, call: str, body: Mapping[str, object], headers: Mapping[str, str], timeout: float
+    ) -> Mapping[str, Any]:
+        path = f"/api/v1/activations/{call}"
         try:
             response = self._transport.call(
                 self._first, "POST", path, json.dumps(body).encode(), timeout, None, headers
@@ -93,6 +109,8 @@ class PermitCalls:
                 http_status=error.http_status,
                 request_id=error.request_id,
                 remedy="Check the address of the license server, or enter the license key.",
+            )._for_user(
+                "The license server does not know this computer. Enter the license key.", "enter_key"
             ) from error
 
 

@@ -12,18 +12,18 @@ import os
 import time
 from dataclasses import asdict, replace
 from pathlib import Path
-from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional
+from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
 
 from ._allowance import Display, Verifier
 from ._ed25519 import decode
 from ._errors import ConfigurationError
-from ._files import BROKEN, erase, read_private, replace_private
+from ._files import BROKEN, erase, make_directory, read_private, replace_private
 from ._log import log
 from ._machine import prefix
 from ._mark import Jump, Mark
-from ._parts import is_same_machine
 from ._permit import HeldPermit, Issue, Permit
 from ._store import StateName, _decoded, _encoded, _FileLock, _mark_from_json, _mark_to_json, is_empty
+from ._system_files import is_of_administrator
 
 LOCK_SECONDS = 1.0
 # The kinds of file that one permit can have. Release 0.3.0 knows only the first, so it cannot use a stopped permit.
@@ -38,10 +38,11 @@ def key_hash(key: str) -> str:
 class PermitFiles:
     """The permits of this machine that verify under the application's root."""
 
-    def __init__(self, directory: Optional[Path], verifier: Verifier) -> None:
-        """Open nothing yet. Without a directory nothing is stored."""
+    def __init__(self, directory: Optional[Path], verifier: Verifier, system: Optional[Path] = None) -> None:
+        """Open nothing yet. Without a directory nothing is stored. `system` is the directory for all accounts."""
         self._directory = directory
         self._verifier = verifier
+        self._system = None if system is None else PermitFiles(system, verifier)
         self._has_warned = False
 
     def of_application(self, key: str) -> List[HeldPermit]:
@@ -55,30 +56,85 @@ class PermitFiles:
     def is_of_other_hardware(self, key: str) -> bool:
         """Return whether this key has permits here, all of which are for other machines."""
         found = []
-        for name in self._names():
-            for kind in (_VALID, _STOPPED):
-                with contextlib.suppress(*BROKEN, IndexError):
-                    body = self._body(kind, name)
-                    if body["key"] == key_hash(key):
-                        found.append(self._is_for_this_machine(_unverified(body["permit"])))
+        for body, said in stored_permits(self._directory):
+            with contextlib.suppress(*BROKEN):
+                if body["key"] == key_hash(key):
+                    found.append(self._is_for_this_machine(said))
         return bool(found) and not any(found)
+
+    def why_none(self, key: str) -> str:
+        """For an application without a paid permit: explain a file that was probably its own, or return nothing."""
+        product, parts = self._verifier.product, self._verifier.parts
+        for files in filter(None, (self, self._system)):
+            for body, said in stored_permits(files._directory):
+                with contextlib.suppress(*BROKEN):
+                    is_ours = said["aud"] == product if product else body["prefix"] == prefix(key)
+                    has_part = any(parts.named_by(said["lic"], said["hw"]))
+                    if is_ours and has_part and not said.get("trial") and not self._is_for_this_machine(said):
+                        return "This computer was activated, but too much of its hardware has changed."
+        if any(_is_forbidden(self._path(_VALID, name)) for name in _names(self._directory)):
+            return f"An activation in {self._directory} belongs to another account, and cannot be read."
+        return ""
 
     def add(self, permit: Permit, mark: Mark, key: str, code: Optional[str] = None) -> HeldPermit:
         """Store a permit that a key has acquired or imported, and return what its file has then."""
-        known = self.of_license(permit.claims.lic)
-        name = known.name if known else StateName("permit", permit.claims.lic, permit.claims.act, "").stem
-        held = HeldPermit(name, permit, mark, key_hash(key), prefix(key))
-        if self._directory is not None:
-            with contextlib.suppress(OSError, ValueError):
-                self._directory.mkdir(mode=0o700, parents=True, exist_ok=True)
-        with self._locked(name):
-            stored = self._read(name)
+        held = HeldPermit(self._prepare(permit), permit, mark, key_hash(key), prefix(key))
+        with self._locked(held.name):
+            stored = self._read(held.name)
             if stored is not None:
                 held = replace(stored.renewed(permit, mark), key=held.key, prefix=held.prefix)
             if code is not None and code not in held.return_codes:
                 held = replace(held, return_codes=(*held.return_codes, code))
             self._write(held)
         return held
+
+    def adopt(self, held: HeldPermit) -> HeldPermit:
+        """Give this account its own copy of a permit for all accounts."""
+        if not held.is_shared:
+            return held
+        held = replace(held, name=self._prepare(held.permit), is_shared=False)
+        with self._locked(held.name):
+            stored = self._read(held.name)
+            if stored is not None and stored.permit.claims.iat >= held.permit.claims.iat:
+                return stored
+            self._write(held)
+        return held
+
+    def share(self, permit: Permit, mark: Mark, key: str) -> None:
+        """Store a permit for all accounts. Raise `ConfigurationError` if that fails."""
+        if self._system is None:
+            return
+        name = next((held.name for held in self._shared(permit)), _usual_name(permit))
+        body = _encoded(_body_of(HeldPermit(name, permit, mark, "", prefix(key))), StateName(_VALID, "", "", ""))
+        try:
+            replace_private(self._system._path(_VALID, name), body, is_for_all=True)
+        except (OSError, ValueError) as error:
+            raise ConfigurationError(f"The activation for all accounts cannot be stored: {error}.") from error
+
+    def is_shared(self, permit: Permit) -> bool:
+        """Return whether all accounts have a permit of this activation."""
+        return any(held.permit.claims.act == permit.claims.act for held in self._shared(permit))
+
+    def _shared(self, of_license: Optional[Permit] = None) -> Iterator[HeldPermit]:
+        system = self._system
+        if system is None:
+            return
+        for name in _names(system._directory):
+            held = system._read_as(_VALID, name) if is_of_administrator(system._path(_VALID, name)) else None
+            if held is not None and (of_license is None or held.permit.claims.lic == of_license.claims.lic):
+                yield replace(held, mark=replace(held.mark, jump=None), is_shared=True)
+
+    def _prepare(self, permit: Permit) -> str:
+        """Create the directory, and return the name of the permit's files."""
+        if self._directory is None:
+            return _usual_name(permit)
+        with contextlib.suppress(OSError, ValueError):
+            make_directory(self._directory)
+        known = next((held.name for held in self._own() if held.permit.claims.lic == permit.claims.lic), None)
+        if known is None and _is_forbidden(self._path(_VALID, _usual_name(permit))):
+            # Accounts that share the directory must not replace each other's files.
+            return os.urandom(16).hex()
+        return known or _usual_name(permit)
 
     def update(self, held: HeldPermit, change: Callable[[HeldPermit], HeldPermit]) -> HeldPermit:
         """Apply `change` to the file's content, or to `held` if the file is damaged. A missing file stays missing."""
@@ -126,6 +182,7 @@ class PermitFiles:
         """Delete a permit, so that it cannot be imported again. Raise `ConfigurationError` if that fails."""
         if self._directory is None:
             return
+        held = self.adopt(held)
         with self._locked(held.name):
             permit = (self._read(held.name) or held).permit
             try:
@@ -134,6 +191,10 @@ class PermitFiles:
                 self._erase(held.name, _VALID, _STOPPED, _JUMP)
             except OSError as error:
                 raise ConfigurationError(f"The activation in {self._directory} cannot be deleted: {error}.") from error
+        for shared in self._shared(permit):
+            # Otherwise each account learns of the end at its next check.
+            with contextlib.suppress(OSError):
+                (self._system or self)._erase(shared.name, _VALID)
 
     def was_given_up(self, permit: Permit) -> bool:
         """Return whether this machine has returned this permit, or a later one of its license."""
@@ -174,16 +235,19 @@ class PermitFiles:
             with contextlib.suppress(FileNotFoundError):
                 erase(self._path(kind, name))
 
-    def _names(self) -> List[str]:
-        try:
-            files = [] if self._directory is None else os.listdir(self._directory)  # noqa: PTH208 - it is faster
-        except (OSError, ValueError):
-            return []
-        split = (file[:-5].partition("-") for file in files if file.endswith(".json"))
-        return sorted({name for kind, _, name in split if kind in (_VALID, _STOPPED)})
+    def _own(self) -> Iterator[HeldPermit]:
+        return (held for held in map(self._read, _names(self._directory)) if held and not self.has_ended(held.permit))
 
     def _all(self) -> List[HeldPermit]:
-        found = (held for held in map(self._read, self._names()) if held and not self.has_ended(held.permit))
+        found = list(self._own())
+        for shared in self._shared():
+            own = next((held for held in found if held.permit.claims.lic == shared.permit.claims.lic), None)
+            if self.has_ended(shared.permit) or (own and own.permit.claims.iat >= shared.permit.claims.iat):
+                continue
+            if own is None:
+                found.append(shared)
+            else:
+                found[found.index(own)] = replace(shared, key=own.key, return_codes=own.return_codes)
         return sorted(found, key=lambda held: (held.stopped is not None, -held.permit.claims.iat))
 
     def _read(self, name: str) -> Optional[HeldPermit]:
@@ -201,7 +265,7 @@ class PermitFiles:
             return None
 
     def _is_for_this_machine(self, said: Mapping[str, Any]) -> bool:
-        return is_same_machine(said["hw"], self._verifier.parts.bound_to(said["lic"]))
+        return self._verifier.parts.has_permit(said["lic"], said["hw"])
 
     def _jump(self, name: str, issue: Issue) -> Optional[Jump]:
         with contextlib.suppress(*BROKEN):
@@ -228,20 +292,12 @@ class PermitFiles:
             None if body["waited"] is None else float(body["waited"]),
             tuple(map(str, body["return_codes"])),
             body.get("stopped"),
+            None if body.get("tried") is None else float(body["tried"]),
         )
 
     def _write(self, held: HeldPermit) -> None:
         permit = held.permit
-        body = {
-            "permit": permit.token,
-            "chain": list(permit.chain),
-            "display": {**permit.display.to_json(), "renewal_url": permit.renewal_url},
-            "mark": _mark_to_json(held.mark),
-            "key": held.key,
-            "prefix": held.prefix,
-            "waited": held.waited,
-            "return_codes": list(held.return_codes),
-        }
+        body = _body_of(held)
         if self._directory is None:
             return
         jump = held.mark.jump
@@ -282,6 +338,50 @@ class PermitFiles:
             if not self._has_warned:
                 log.warning("The activation cannot be saved (%s): a start without a network may not work", error)
             self._has_warned = True
+
+
+def stored_permits(directory: Optional[Path]) -> Iterator[Tuple[Dict[str, Any], Dict[str, Any]]]:
+    """Yield the body and the claims of each permit's file. Nothing is verified."""
+    for name in _names(directory):
+        for kind in (_VALID, _STOPPED):
+            with contextlib.suppress(*BROKEN, IndexError):
+                body = _decoded((directory or Path()) / f"{kind}-{name}.json", StateName(kind, "", "", ""))
+                yield body, {**_unverified(body["permit"])}
+
+
+def _names(directory: Optional[Path]) -> List[str]:
+    try:
+        files = [] if directory is None else os.listdir(directory)  # noqa: PTH208 - it is faster
+    except (OSError, ValueError):
+        return []
+    split = (file[:-5].partition("-") for file in files if file.endswith(".json"))
+    return sorted({name for kind, _, name in split if kind in (_VALID, _STOPPED)})
+
+
+def _usual_name(permit: Permit) -> str:
+    return StateName("permit", permit.claims.lic, permit.claims.act, "").stem
+
+
+def _body_of(held: HeldPermit) -> Dict[str, Any]:
+    return {
+        "permit": held.permit.token,
+        "chain": list(held.permit.chain),
+        "display": {**held.permit.display.to_json(), "renewal_url": held.permit.renewal_url},
+        "mark": _mark_to_json(held.mark),
+        "key": held.key,
+        "prefix": held.prefix,
+        "waited": held.waited,
+        "return_codes": list(held.return_codes),
+        **({} if held.tried is None else {"tried": held.tried}),
+    }
+
+
+def _is_forbidden(path: Path) -> bool:
+    try:
+        read_private(path)
+    except (OSError, ValueError) as error:
+        return isinstance(error, PermissionError)
+    return False
 
 
 def _unverified(token: str) -> Any:

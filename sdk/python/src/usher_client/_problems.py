@@ -6,7 +6,7 @@ import re
 from typing import Any, Dict, Mapping, Optional, Type
 
 from ._activated import read_machines
-from ._dates import parse_time
+from ._dates import parse_day, parse_time
 from ._errors import (
     ActivationEnded,
     ConnectionFailed,
@@ -41,7 +41,9 @@ from ._errors import (
     UserRequired,
     UseTooLarge,
     UsherError,
+    WrongProduct,
     is_frozen,
+    mistyped_key,
 )
 
 # Words of a server's answer that are meant for its operator.
@@ -84,6 +86,7 @@ _BY_CODE: Mapping[str, Type[UsherError]] = {
     "USER_REQUIRED": UserRequired,
     "USE_REQUIRED": UseRequired,
     "USE_TOO_LARGE": UseTooLarge,
+    "WRONG_PRODUCT": WrongProduct,
     # End of the generated part.
 }
 
@@ -141,6 +144,12 @@ def from_problem(status: int, problem: Mapping[str, object], retry_after: Option
 
 
 def _add_details(error: UsherError, problem: Mapping[str, object]) -> None:
+    error.date = parse_day(_text(problem.get("date")))
+    faults = problem.get("errors")
+    if isinstance(faults, list) and any(isinstance(one, dict) and one.get("field") == "license_key" for one in faults):
+        mistyped_key(error)
+    if isinstance(error, ActivationEnded):
+        error._why = _text(problem.get("reason"))
     if isinstance(error, Refused):
         error._resource = _text(problem.get("resource"))
     if isinstance(error, Explained):

@@ -89,7 +89,7 @@ def proxy_for(server: Server) -> Optional[Proxy]:
     if proxy is not None:
         return proxy
     # The address itself is not shown: it may contain a password.
-    source = f"{name.upper()}_PROXY" if urllib.request.getproxies_environment() else "the system's settings"
+    source = f"{name.upper()}_PROXY" if _has_variable() else "the system's settings"
     is_socks = _pasted.name(settings[name]).lower().startswith("socks")
     what = "is a SOCKS proxy" if is_socks else "has an address that cannot be used"
     raise ConfigurationError(f"The proxy in {source} {what}. {_remedy(server)}")
@@ -117,10 +117,23 @@ def _settings_for(server: Server) -> Optional[Dict[str, str]]:
     if server.is_loopback:
         return None
     variables = urllib.request.getproxies_environment()
-    if variables:
-        entries = re.split(r"[\s,;]+", _pasted.name(variables.get("no", "")).lower())
-        return None if any(_exempts(entry, server) for entry in entries if entry) else variables
-    return None if urllib.request.proxy_bypass(f"{server.host}:{server.port}") else urllib.request.getproxies()
+    entries = re.split(r"[\s,;]+", _pasted.name(variables.get("no", "")).lower())
+    if any(_exempts(entry, server) for entry in entries if entry):
+        return None
+    return variables if _has_variable() else _of_system(f"{server.host}:{server.port}")
+
+
+def _has_variable() -> bool:
+    """Return whether a variable names a proxy. NO_PROXY alone leaves the system's settings in force."""
+    return bool(urllib.request.getproxies_environment().keys() - {"no"})
+
+
+def _of_system(target: str) -> Optional[Dict[str, str]]:
+    for system in ("registry", "macosx_sysconf"):
+        if hasattr(urllib.request, f"getproxies_{system}"):
+            is_exempt = getattr(urllib.request, f"proxy_bypass_{system}")(target)
+            return None if is_exempt else dict(getattr(urllib.request, f"getproxies_{system}")())
+    return {}
 
 
 def _exempts(entry: str, server: Server) -> bool:

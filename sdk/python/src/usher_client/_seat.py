@@ -3,23 +3,20 @@
 from __future__ import annotations
 
 import contextlib
-import math
+import copy
 import os
 import threading
-from dataclasses import dataclass, replace
-from datetime import datetime
-from types import MappingProxyType, TracebackType
-from typing import Iterator, List, Mapping, Optional, Type
+from dataclasses import replace
+from types import TracebackType
+from typing import Iterator, List, Optional, Type
 
-from . import _exit
+from . import _exit, _pasted
 from ._activated import ActivatedMachine
 from ._announcer import Announcer, Callback, Callbacks, PositionCallback
 from ._checks import Checks
-from ._claims import Entitlement
 from ._clock import Clock, SystemClock
-from ._dates import parse_time, utc
 from ._engine import Engine, chance, new_request_id
-from ._errors import SeatLost, UsherError
+from ._errors import UsherError
 from ._exchange import Exchange, Identity
 from ._http import Transport
 from ._loan_files import LoanFiles
@@ -28,30 +25,18 @@ from ._messages import Ending, Kept
 from ._permit_calls import PermitCalls
 from ._protocol import PASS_OVER_SECONDS, Pace, Protocol
 from ._reactivation import Reactivation
-from ._settings import Day, Settings, new_instance, read_day
+from ._settings import Settings, new_instance
 from ._slots import own_slot
-from ._state import Phase, Standing, State
+from ._state import Phase, Standing
 from ._store import Store
-from ._use import NOTHING
+from ._system_files import require_administrator, system_directory
+from ._terms import Terms
 
 RELEASE_SECONDS = 5.0
-_NO_ENTITLEMENTS: Mapping[str, Entitlement] = MappingProxyType({})
 
 
-@dataclass(frozen=True)
-class LicenseInfo:
-    """The seat's license. `plan_name` and `expires_at` are for display: the server does not sign them."""
-
-    id: str
-    customer: str
-    product: str
-    plan: str
-    plan_name: Optional[str]
-    expires_at: Optional[datetime]
-
-
-class _Seat:
-    """What both classes share. The properties never block and may be read from any thread."""
+class _Seat(Terms):
+    """What both classes share."""
 
     def __init__(
         self,
@@ -67,115 +52,12 @@ class _Seat:
         self._engine: Optional[Engine] = None
         self._claimed_by: Optional[int] = None
         self._guard = threading.RLock()
+        self._warnings = list(settings.warnings)
 
     @property
-    def state(self) -> State:
-        """The state now."""
-        return self._standing.state(self._clock.now())
-
-    @property
-    def reason(self) -> Optional[UsherError]:
-        """Why the seat is not ACTIVE. In GRACE, a `Refused` means that the server answers and has no seat for it."""
-        return None if self.state is State.ACTIVE else self._standing.reason
-
-    @property
-    def entitlements(self) -> Mapping[str, Entitlement]:
-        """The license's features and limits; empty while no seat is held."""
-        claims = self._standing.claims
-        return claims.ent if claims is not None and self.state.entitled else _NO_ENTITLEMENTS
-
-    def entitlement(self, name: str, default: Optional[Entitlement] = None) -> Optional[Entitlement]:
-        """Return one feature or limit: `True`, a number or a text; `default` if the license does not have it."""
-        return self.entitlements.get(name, default)
-
-    @property
-    def units(self) -> Mapping[str, int]:
-        """The units that the seat holds, with counted features at their cost; empty while no seat is held."""
-        allowance = self._standing.allowance
-        if allowance is None or not self.state.entitled:
-            return NOTHING
-        return MappingProxyType(dict(allowance.display.units or allowance.claims.use))
-
-    @property
-    def position(self) -> Optional[int]:
-        """The position in the queue, from 1; None unless the acquire waits there."""
-        return self._standing.position
-
-    @property
-    def expires_at(self) -> Optional[datetime]:
-        """When the current token ends, on the cluster's clock. Every heartbeat or check extends it."""
-        claims = self._standing.claims
-        return None if claims is None or claims.exp is None else utc(claims.exp)
-
-    @property
-    def offline_until(self) -> Optional[datetime]:
-        """Until when this seat may be used without a connection, on the cluster's clock; None if there is no end."""
-        allowance = self._standing.allowance
-        return self.expires_at if allowance is None else utc(allowance.claims.gex)
-
-    @property
-    def last_contact(self) -> Optional[datetime]:
-        """When the server last answered, on this machine's clock; None if it has not answered since `acquire()`."""
-        seconds = self._standing.answered_at
-        return None if seconds is None else utc(seconds)
-
-    @property
-    def license(self) -> Optional[LicenseInfo]:
-        """The seat's license; None before the first acquire."""
-        standing = self._standing
-        granted = standing.permit or standing.allowance
-        if granted is None:
-            return None
-        claims, display = granted.claims, granted.display
-        return LicenseInfo(
-            claims.lic, claims.cus, claims.aud, claims.plan, display.plan_name, parse_time(display.license_expires_at)
-        )
-
-    @property
-    def session(self) -> Optional[str]:
-        """The session's public name, which the operator sees too. An activated machine has no session."""
-        allowance = self._standing.allowance
-        return None if allowance is None else allowance.claims.sid
-
-    @property
-    def activation(self) -> Optional[str]:
-        """This machine's `id` among the license's machines; None unless it is activated."""
-        permit = self._standing.permit
-        return None if permit is None else permit.claims.act
-
-    @property
-    def trial(self) -> bool:
-        """Whether the seat is a trial."""
-        permit = self._standing.permit
-        return permit is not None and permit.claims.trial
-
-    @property
-    def days_left(self) -> Optional[int]:
-        """The days until the trial or the license ends, rounded up; None if the server has signed no end."""
-        left = self._standing.term_left(self._clock.now())
-        return None if left is None else math.ceil(max(left, 0) / 86_400)
-
-    @property
-    def overdue(self) -> bool:
-        """Whether the license has ended. The seat is held until its late period ends too."""
-        return self.days_left == 0 and not self.trial
-
-    @property
-    def renewal_url(self) -> Optional[str]:
-        """The page where the user of an activated machine can buy or renew, if the product has one."""
-        permit = self._standing.permit
-        return None if permit is None else permit.renewal_url
-
-    @property
-    def updates_until(self) -> Optional[datetime]:
-        """The latest release date that the license covers; None if it covers all."""
-        claims = self._standing.claims
-        return None if claims is None or claims.upd is None else utc(claims.upd)
-
-    def covers(self, released: Day) -> bool:
-        """Return whether the license covers a build of this date. An updater asks this before it installs one."""
-        day, claims = read_day("released", released), self._standing.claims
-        return claims is not None and claims.covers(day)
+    def warnings(self) -> List[str]:
+        """What has gone wrong since the last `acquire()` without costing the seat, such as an unsaved activation."""
+        return list(map(self._settings.scope.renamed, self._warnings))
 
     def forget_key(self) -> None:
         """Delete the key that `keep_key` has stored. The machine stays activated."""
@@ -185,14 +67,6 @@ class _Seat:
     def hardware_id(self) -> str:
         """The machine's fingerprint, by which seats are counted."""
         return self._settings.fingerprint.value
-
-    def check(self) -> None:
-        """Raise `SeatLost` unless this process may run."""
-        state = self.state
-        if not state.entitled:
-            why = self._standing.reason
-            told = f" {why._advice()}" if why is not None else ""
-            raise SeatLost(f"No seat is held ({state.value}).{told}", code=why.code if why else None) from why
 
     @property
     def _standing(self) -> Standing:
@@ -204,23 +78,41 @@ class _Seat:
             f"<{type(self).__name__} {self.state.value} {self.session or '-'} {redacted(self._settings.license.key)}>"
         )
 
+    def _refresh(self) -> None:
+        engine = self._engine
+        error = None if engine is None else engine.refresh()
+        error = error or (None if self.state.entitled else self.reason)
+        with self._settings.scope.renaming():
+            if error is not None:
+                raise copy.copy(error)
+            self.check()
+
     # Activations.
 
     def _machines(self) -> List[ActivatedMachine]:
-        key = self._settings.with_kept_key().keys.entered
-        if key is None:
-            raise self._settings.no_key()
-        return self._permit_calls().machines(key)
+        with self._settings.scope.renaming():
+            key = self._settings.with_kept_key().keys.entered
+            if key is None:
+                raise self._settings.no_key()
+            return self._permit_calls().machines(key)[0]
 
     def _deactivate(self) -> bool:
-        choice = self._settings.with_kept_key().choose()
-        held = choice.permit or next(iter(choice.others), None)
-        if held is None:
+        settings = replace(self._settings.with_kept_key(), is_for_all_accounts=False)
+        keys, files, choice = settings.keys, settings.permit_files(), settings.choose(self._clock.now())
+        paid = [held for held in files.of_application(settings.license.key) if not held.permit.claims.trial]
+        # The permit that a start uses comes first. Only a key that is not kept stands for one license.
+        paid.sort(key=lambda held: choice.permit is None or held.permit.token != choice.permit.permit.token)
+        if keys.is_given and not keys.is_kept:
+            del paid[1:]
+        if not paid and not (keys.is_kept and keys.kept.read()):
             return False
-        self._permit_calls().deactivate(held.permit)
-        self._settings.permit_files().give_up(held)
-        self._stop(RELEASE_SECONDS)
-        self.forget_key()
+        with settings.scope.renaming():
+            for held in paid:
+                self._permit_calls().deactivate(held.permit, keys.entered)
+                files.give_up(held)
+                self._stop(RELEASE_SECONDS)
+            self._stop(RELEASE_SECONDS)
+            self.forget_key()
         return True
 
     def _permit_calls(self) -> PermitCalls:
@@ -250,7 +142,9 @@ class _Seat:
                 self._claimed_by = None
 
     def _start(self) -> Engine:
-        engine = self._new_engine()
+        self._warnings = list(self._settings.warnings)
+        with log.collecting(self._warnings), self._settings.explaining():
+            engine = self._new_engine()
         with self._guard:
             self._engine = engine
             _exit.remember(self)
@@ -287,19 +181,25 @@ class _Seat:
 
     def _engine_with(self, store: Store) -> Engine:
         settings, hardware_id = self._settings, self._settings.fingerprint.value
-        verifier, choice, now = settings.verifier, settings.choose(), self._clock.now()
+        verifier, choice, now = settings.verifier, settings.choose(self._clock.now()), self._clock.now()
         if choice.key is None and choice.permit is None:
             raise settings.no_key()
+        if choice.is_for_all_accounts:
+            require_administrator(system_directory(settings.scope.env))
+        why = "" if choice.permit and not choice.permit.permit.claims.trial else settings.why_not_activated()
+        if why:
+            log.warning("%s", why)
         owner = store.own()
         record = store.load(verifier, self._clock)
         # After a crash, the next process uses the instance name of the crashed one, so that it gets the same seat.
         instance = settings.instance or (record.instance if owner and record else new_instance())
         facts = settings.client_facts(instance)
-        identity = Identity(
-            settings.license.key, hardware_id, settings.user_token, facts, settings.headers, settings.use
-        )
+        is_for_all = choice.is_for_all_accounts or (choice.permit is not None and choice.permit.permit.claims.all)
+        headers = {**settings.headers, **({"Usher-All-Accounts": "true"} if is_for_all else {})}
+        identity = Identity(settings.license.key, hardware_id, settings.user_token, facts, headers, settings.use)
         pace = Pace(len(settings.servers), settings.timeout, settings.acquire_timeout, settings.wait)
-        if any(held.can_start(now, settings.released) for held in choice.others):
+        has_spare = any(held.can_start(now, settings.released) for held in choice.others)
+        if has_spare or choice.fallback or _pasted.is_mistyped_key(settings.license.key):
             pace = replace(pace, acquire_timeout=min(pace.acquire_timeout, PASS_OVER_SECONDS))
         loans = LoanFiles.find(settings.state_dir, settings.license, hardware_id) if settings.state_dir else None
         loan = loans.latest(verifier, self._clock, settings.use) if loans else None
@@ -343,6 +243,7 @@ class _Seat:
             ),
             settings.keys,
             settings.use,
+            self._warnings,
         )
 
     def _announcer(self) -> Announcer:
@@ -403,7 +304,8 @@ class Seat(_Seat):
             self._stop(RELEASE_SECONDS)
             engine = self._start()
         try:
-            engine.started.result()
+            with self._settings.explaining():
+                engine.started.result()
         except BaseException as error:
             self._give_up(engine, error)
             raise
@@ -413,12 +315,16 @@ class Seat(_Seat):
         """Release the seat. It may be called twice, and network errors are not raised."""
         self._stop(timeout)
 
+    def refresh(self) -> None:
+        """Ask the server for the present terms, as after a purchase. Raise its error; the seat is not lost by that."""
+        self._refresh()
+
     def machines(self) -> List[ActivatedMachine]:
         """Ask the server for the license's activated machines. The seat need not be acquired."""
         return self._machines()
 
     def deactivate(self) -> bool:
-        """Free this machine's seat, and delete its permit and the kept key. Return False if it is not activated."""
+        """Free this machine's seat, and delete its permits and the kept key. Return False if it has neither."""
         return self._deactivate()
 
     def __enter__(self) -> Seat:

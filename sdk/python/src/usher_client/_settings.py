@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
 import os
 import re
 import socket
@@ -13,30 +12,34 @@ import unicodedata
 from dataclasses import dataclass
 from datetime import date, datetime
 from pathlib import Path
-from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple, Union
+from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, Union
 from urllib.parse import quote
 
 from . import _pasted
 from ._activated import is_activation
 from ._address import Server
 from ._allowance import Verifier
-from ._errors import ConfigurationError, KeyRequired, SignatureInvalid
+from ._arguments import check_arguments
+from ._clock import Reading, SystemClock
+from ._errors import ConfigurationError, KeyRequired, UsherError
 from ._fingerprint import Fingerprint
 from ._keys import Choice, KeptKey, Keys
 from ._loan_files import product_prefix
 from ._log import log
 from ._machine import License, Machine, identify
 from ._permit_files import PermitFiles
+from ._product_file import Scope, read_scope
+from ._root_file import read_roots
 from ._store import default_directory
+from ._system_files import system_directory
 from ._tls import Authorities
-from ._trust import Roots, parse_roots
+from ._trust import Roots
 from ._use import Use, read_use, system_user
-from ._user_token import UserToken, UserTokenArgument
+from ._user_token import UserToken
 from ._variables import (
     INSTANCE_VARIABLES,
     KEY_VARIABLES,
     PROJECT_VARIABLES,
-    ROOT_VARIABLES,
     URL_VARIABLES,
     Given,
     argument,
@@ -48,10 +51,7 @@ from ._variables import (
 from ._version import __version__
 
 FACT_CHARACTERS_MAX = 128
-SECONDS_MAX = 86_400
-WAIT_SECONDS_MAX = 30 * 86_400
 
-Root = Union[str, "os.PathLike[str]", Mapping[str, Any]]
 Urls = Union[str, Sequence[str]]
 Day = Union[str, date]
 
@@ -78,6 +78,11 @@ class Settings:
     use: Use
     wait: float
     project: str
+    scope: Scope
+    is_for_all_accounts: bool
+    is_from_variables: bool
+    """Whether a variable names the machine or the instance."""
+    warnings: Tuple[str, ...] = ()
 
     @property
     def fingerprint(self) -> Fingerprint:
@@ -93,7 +98,9 @@ class Settings:
     def headers(self) -> Dict[str, str]:
         """What an acquire says in headers, which earlier servers ignore."""
         stated = {
-            "Usher-Hardware": self.machine.parts.header,
+            **self.machine.parts.headers,
+            "Usher-Product": quote(shown(self.license.product or ""), safe=""),
+            "Usher-From-Variables": "true" if self.is_from_variables else "false",
             "Usher-Released": self.released and self.released.isoformat(),
             "Usher-Replace": self.replace,
             "Usher-User": quote(shown(system_user(os.environ) or ""), safe=""),
@@ -103,7 +110,7 @@ class Settings:
 
     def permit_files(self) -> PermitFiles:
         """Return the files of this machine's permits."""
-        return PermitFiles(self.state_dir, self.verifier)
+        return PermitFiles(self.state_dir, self.verifier, system_directory(self.scope.env))
 
     def with_kept_key(self) -> Settings:
         """Read the kept key again, because it may have been deleted or replaced."""
@@ -114,13 +121,36 @@ class Settings:
         license_ = license_of(keys, None, self.license.product, self.license.instance, {})
         return dataclasses.replace(self, keys=keys, license=license_)
 
-    def choose(self) -> Choice:
+    def choose(self, now: Reading) -> Choice:
         """Return the key and the permit that a start would use now."""
-        return self.keys.choose(self.permit_files().of_application(self.license.key))
+        files = self.permit_files()
+        choice = self.keys.choose(files.of_application(self.license.key), self.released, now)
+        is_shared = choice.permit is not None and files.is_shared(choice.permit.permit)
+        if self.is_for_all_accounts and self.keys.is_given and not is_shared:
+            return Choice(choice.key, is_for_all_accounts=True)
+        return choice
+
+    def why_not_activated(self) -> str:
+        """Explain why an earlier activation of this computer is not used, or return nothing."""
+        files = self.permit_files()
+        is_activated = any(not held.permit.claims.trial for held in files.of_application(self.license.key))
+        return "" if is_activated else files.why_none(self.license.key)
+
+    @contextlib.contextmanager
+    def explaining(self) -> Iterator[None]:
+        """Add to the error of a start what only the files show."""
+        with self.scope.renaming():
+            try:
+                yield
+            except UsherError as error:
+                why = self.why_not_activated()
+                if why:
+                    error._for_user(f"{why} {error.user_message}").message = f"{why} {error.message}"
+                raise
 
     def no_key(self) -> ConfigurationError:
         """Return the error for a call that needs a key."""
-        return KeyRequired("No license key was entered.") if self.keys.is_kept else no_key(os.environ)
+        return KeyRequired("No license key was entered.") if self.keys.is_kept else no_key(self.scope.env)
 
     def client_facts(self, instance: str) -> Dict[str, str]:
         """Return what an acquire says about this process, for the operator's list of sessions."""
@@ -160,122 +190,60 @@ def _is_unfit(character: str) -> bool:
     return unicodedata.category(character) in ("Cc", "Cs")
 
 
-def resolve(
-    license_key: Optional[str],
-    *,
-    url: Optional[Urls],
-    root: Optional[Root],
-    product: Optional[str],
-    hardware_id: Optional[str],
-    instance: Optional[str],
-    jwt_token: UserTokenArgument,
-    state_dir: Optional[Union[str, os.PathLike[str]]],
-    ca_file: Optional[Union[str, os.PathLike[str]]],
-    timeout: float,
-    acquire_timeout: float,
-    app: Optional[str],
-    app_version: Optional[str],
-    released: Optional[Day],
-    trial_key: Optional[str],
-    keep_key: bool,
-    replace: Optional[str],
-    use: Optional[Mapping[str, int]],
-    wait: float,
-    project: Optional[str],
-) -> Settings:
-    """Read missing values from the environment and check everything; `ConfigurationError` names the first mistake."""
-    check_arguments(locals())
-    env = os.environ
+def resolve(arguments: Mapping[str, Any]) -> Settings:
+    """Complete and check the arguments of `seat`; `ConfigurationError` names the first mistake."""
+    given = {name: value for name, value in arguments.items() if name != "clock" and not name.startswith("on_")}
+    check_arguments(given)
+    warnings: List[str] = []
+    with log.collecting(warnings):
+        scope = read_scope(given["product_file"], os.environ, given["product"], given["root"], given["trial_key"])
+        with scope.renaming():
+            settings = _read(given, scope)
+    keys = settings.keys
+    if not (keys.entered or keys.trial or keys.is_kept or settings.choose(SystemClock().now()).permit):
+        with settings.explaining():
+            raise no_key(scope.env)
+    return dataclasses.replace(settings, warnings=tuple(warnings))
+
+
+def _read(given: Mapping[str, Any], scope: Scope) -> Settings:
+    env, keep_key, replace = scope.env, given["keep_key"], given["replace"]
     for wrong, right in misspelled(env):
-        log.warning("The variable %s is not read: did you mean %s?", wrong, right)
-    given = find_key(license_key, env)
-    check_keys(given, product, trial_key, env, keep_key=keep_key)
-    servers = read_servers(url, env)
-    directory = read_state_dir(state_dir, env)
-    roots = read_roots(root, env)
-    keys = read_keys(given, product, trial_key, directory, roots, keep_key=keep_key)
-    license_ = license_of(keys, given, product, instance, env)
+        log.warning("The variable %s is not read: did you mean %s?", scope.renamed(wrong), scope.renamed(right))
+    key = find_key(given["license_key"], env)
+    check_keys(key, scope.product, scope.trial_key, env, keep_key=keep_key)
+    servers = read_servers(given["url"], env)
+    directory = read_state_dir(given["state_dir"], env)
+    roots = read_roots(scope.root, env)
+    keys = read_keys(key, scope.product, scope.trial_key, directory, roots, keep_key=keep_key)
+    license_ = license_of(keys, key, scope.product, given["instance"], env)
     if replace and not is_activation(replace):
         raise ConfigurationError("replace is not the id of a machine. Take it from machines(); it begins with act_.")
-    settings = Settings(
+    machine = identify(license_, override=argument("hardware_id", given["hardware_id"]), env=env, directory=directory)
+    has_instance_variable = bool(license_.instance) and not argument("instance", given["instance"])
+    return Settings(
         license=license_,
         servers=servers,
         roots=roots,
-        machine=identify(license_, override=argument("hardware_id", hardware_id), env=env, directory=directory),
+        machine=machine,
         instance=license_.instance or None,
-        user_token=UserToken.find(jwt_token, env, [directory, default_directory(env)], servers),
+        user_token=UserToken.find(given["jwt_token"], env, [directory, default_directory(env)], servers),
         state_dir=directory,
-        authorities=Authorities(ca_file, env),
-        timeout=timeout,
-        acquire_timeout=acquire_timeout,
-        app=app,
-        app_version=app_version,
+        authorities=Authorities(given["ca_file"], env, scope.ca),
+        timeout=given["timeout"],
+        acquire_timeout=given["acquire_timeout"],
+        app=given["app"],
+        app_version=given["app_version"],
         keys=keys,
-        released=read_day("released", released) if released else None,
+        released=read_day("released", given["released"]) if given["released"] else None,
         replace=replace,
-        use=read_use(use),
-        wait=wait,
-        project=_plain_name(argument("project", project) or find(env, PROJECT_VARIABLES), "project"),
+        use=read_use(given["use"]),
+        wait=given["wait"],
+        project=_plain_name(argument("project", given["project"]) or find(env, PROJECT_VARIABLES), "project"),
+        scope=scope,
+        is_for_all_accounts=given["all_accounts"],
+        is_from_variables=machine.is_from_variables or has_instance_variable,
     )
-    if not (keys.entered or keys.trial or keep_key or settings.choose().permit):
-        raise no_key(env)
-    return settings
-
-
-def check_arguments(arguments: Mapping[str, object]) -> None:
-    """Name an argument of a wrong type or range here, because the code that uses it does not know its name."""
-    for name, value in arguments.items():
-        expected, fits = _KINDS.get(name, _TEXT)
-        if not fits(value):
-            raise ConfigurationError(f"{name} is of the type {type(value).__name__}; give {expected}.")
-        if not isinstance(value, (int, float)) or not _is_number(value):
-            continue
-        if name == "wait" and not 0 <= value <= WAIT_SECONDS_MAX:
-            raise ConfigurationError(f"wait is {value}; it must be a number of seconds from 0 to {WAIT_SECONDS_MAX}.")
-        if name != "wait" and not 0 < value <= SECONDS_MAX:
-            raise ConfigurationError(
-                f"{name} is {value}; it must be a positive number of seconds, at most {SECONDS_MAX}."
-            )
-
-
-def _is_text(value: object) -> bool:
-    return value is None or isinstance(value, str)
-
-
-def _is_path(value: object) -> bool:
-    return _is_text(value) or (isinstance(value, os.PathLike) and isinstance(os.fspath(value), str))
-
-
-def _is_root(value: object) -> bool:
-    return _is_path(value) or isinstance(value, Mapping)
-
-
-def _are_urls(value: object) -> bool:
-    is_list = isinstance(value, Sequence) and not isinstance(value, (bytes, bytearray))
-    return _is_text(value) or (is_list and all(isinstance(one, str) for one in value))  # type: ignore[attr-defined]
-
-
-def _is_number(value: object) -> bool:
-    return isinstance(value, (int, float)) and not isinstance(value, bool)
-
-
-_TEXT: Tuple[str, Callable[[object], bool]] = ("a text (str)", _is_text)
-_KINDS: Mapping[str, Tuple[str, Callable[[object], bool]]] = {
-    "url": ("an address as text (str), or a list of them", _are_urls),
-    "root": ("the vendor root's path, its text (str) or the parsed object (dict)", _is_root),
-    "jwt_token": (
-        "the token (str), or a function that returns it",
-        lambda value: _is_text(value) or callable(value),
-    ),
-    "state_dir": ("a path (str or pathlib.Path)", _is_path),
-    "ca_file": ("a path (str or pathlib.Path)", _is_path),
-    "released": ("a date, or its text as YYYY-MM-DD", lambda value: _is_text(value) or isinstance(value, date)),
-    "keep_key": ("True or False", lambda value: isinstance(value, bool)),
-    "timeout": ("a number of seconds", _is_number),
-    "acquire_timeout": ("a number of seconds", _is_number),
-    "wait": ("a number of seconds", _is_number),
-    "use": ('names and counts, such as {"cores": 16}', lambda value: value is None or isinstance(value, Mapping)),
-}
 
 
 def new_instance() -> str:
@@ -303,7 +271,7 @@ def no_key(env: Mapping[str, str]) -> ConfigurationError:
     return ConfigurationError(
         "There is no license key. Pass it as the first argument of seat(), or set USHER_LICENSE_KEY, or "
         f"USHER_LICENSE_KEY_FILE to the file that contains it.{missing(env, KEY_VARIABLES)}"
-    )
+    )._for_user(KeyRequired.default_remedy, "enter_key")
 
 
 def check_keys(
@@ -385,49 +353,6 @@ def read_state_dir(state_dir: Optional[Union[str, os.PathLike[str]]], env: Mappi
     """Return the directory of the state files."""
     text = os.fspath(state_dir) if state_dir else ""
     return _pasted.path(text) if text else default_directory(env)
-
-
-def read_roots(root: Optional[Root], env: Mapping[str, str]) -> Roots:
-    """Read the pinned roots from a path, a text or a parsed object."""
-    source, given = "The vendor root", root
-    if not root:
-        found = find(env, ROOT_VARIABLES)
-        if found is None:
-            raise ConfigurationError(
-                "There is no vendor root, so no answer could be verified. Pass root= with the vendor-root.json that "
-                "the application's vendor published (its path, its text or the parsed object), or set USHER_ROOT. It "
-                f"comes with the application and is never fetched from a server: ask the vendor for it."
-                f"{missing(env, ROOT_VARIABLES)}"
-            )
-        source, given = f"The vendor root ({found.source})", found.text
-    text = _root_text(given, source)
-    try:
-        return parse_roots(text)
-    except SignatureInvalid as error:
-        raise ConfigurationError(f"{source} cannot be used. {_mistaken_for(text) or error.message}") from error
-
-
-def _root_text(root: Optional[Root], source: str) -> str:
-    if isinstance(root, Mapping):
-        try:
-            return json.dumps(root)
-        except (TypeError, ValueError, RecursionError) as error:
-            raise ConfigurationError(f"{source} was passed as an object that is not JSON: {error}.") from error
-    text = os.fspath(root or "")
-    document = _pasted.document(text)
-    return document if document.startswith("{") else _pasted.document(_pasted.read_file(_pasted.path(text), source))
-
-
-def _mistaken_for(text: str) -> str:
-    """Describe this file, if it is a known file that people confuse with the vendor root."""
-    kinds: List[Tuple[str, str]] = [
-        ("<", "It is a web page: download the file itself."),
-        ("-----BEGIN", "It is a PEM file: the vendor root is a JSON file that begins with {."),
-        ("eyJ", "It is a token or certificate: the vendor root is a JSON file that begins with {."),
-    ]
-    if not text:
-        return "The file is empty: copy it again."
-    return next((what for begins, what in kinds if text.startswith(begins)), "")
 
 
 def _plain_name(given: Optional[Given], option: str) -> str:

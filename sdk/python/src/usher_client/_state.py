@@ -49,6 +49,7 @@ class StateChange:
     """A change of the state, with the error that caused it, if there was one.
 
     In GRACE, a change of the cause is reported too: the server begins to refuse a seat, or stops answering.
+    Other terms, such as a new plan, are reported as a change from a state to the same state.
     """
 
     previous: State
@@ -81,6 +82,14 @@ class Standing:
         """The claims of the token or the permit."""
         granted = self.permit or self.allowance
         return None if granted is None else granted.claims
+
+    @property
+    def terms(self) -> object:
+        """What the license includes. The application gets an event when it changes."""
+        claims, granted = self.claims, self.permit or self.allowance
+        if claims is None or granted is None:
+            return None
+        return claims.plan, dict(claims.ent), claims.end, claims.upd, granted.display.license_expires_at
 
     @property
     def is_refused(self) -> bool:

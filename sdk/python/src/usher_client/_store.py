@@ -33,7 +33,16 @@ from typing import Any, Dict, Iterator, Mapping, Optional, Sequence, Set
 from . import _pasted
 from ._allowance import Allowance, Verifier
 from ._clock import Clock, Reading
-from ._files import AT_ONCE, BROKEN, erase, is_open_elsewhere, read_private, rename, replace_private
+from ._files import (
+    BROKEN,
+    erase,
+    is_open_elsewhere,
+    make_directory,
+    open_lock,
+    read_private,
+    rename,
+    replace_private,
+)
 from ._log import log
 from ._mark import Mark
 from ._messages import Deleted
@@ -122,7 +131,7 @@ class Store:
             return False
         if self._lock is None:
             with self._quietly():
-                self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                make_directory(self._path.parent)
                 self._lock = _FileLock.take(self._path.with_suffix(".lock"))
                 self.is_shared = self._lock is None
         return self._lock is not None
@@ -258,6 +267,11 @@ class Store:
             yield
             self.close()
 
+    def reopen(self) -> None:
+        """Allow saving again after `close`."""
+        with self._guard:
+            self._closed = self._is_closed = self._is_forgotten = False
+
     def close(self) -> None:
         """Give up ownership; nothing is written or deleted after this."""
         with self._guard:
@@ -355,7 +369,7 @@ class _FileLock:
     @classmethod
     def take(cls, path: Path) -> Optional[_FileLock]:
         """Take the lock without waiting; None if another process has it. Some file systems have no locks."""
-        descriptor = os.open(path, os.O_RDWR | os.O_CREAT | AT_ONCE, 0o600)
+        descriptor = open_lock(path)
         try:
             if sys.platform == "win32":
                 import msvcrt

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import os
 import re
 import ssl
 import sys
 from pathlib import Path
-from typing import List, Mapping, Optional, Tuple, Union
+from typing import Any, List, Mapping, Optional, Tuple, Union
 
 from . import _pasted
 from ._errors import ConfigurationError, ConnectionFailed, is_frozen
@@ -16,6 +17,13 @@ from ._log import log
 
 # These are set for other programs, often to a company's CA alone. So they add to the system's CAs.
 _SHARED_VARIABLES = ("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")
+# A frozen application looks for the CAs where the system of its build had them. The last one is that of macOS.
+_BUNDLES = (
+    "/etc/ssl/certs/ca-certificates.crt",
+    "/etc/pki/tls/certs/ca-bundle.crt",
+    "/etc/ssl/ca-bundle.pem",
+    "/etc/ssl/cert.pem",
+)
 _NAME_IT = "If your organisation has its own CA, name its file in USHER_CACERT."
 _CERTIFICATE = re.compile(r"-----BEGIN (?:X509 )?CERTIFICATE-----\s.+?-----END (?:X509 )?CERTIFICATE-----", re.DOTALL)
 _MISTAKEN = (
@@ -29,8 +37,11 @@ _MISTAKEN = (
 class Authorities:
     """The trusted CAs. Their files are read at the first call that needs them, so that a loan starts without them."""
 
-    def __init__(self, ca_file: Union[str, os.PathLike[str], None], env: Mapping[str, str]) -> None:
-        """Trust `ca_file` or USHER_CACERT alone; else the system's CAs and those of other programs' variables."""
+    def __init__(
+        self, ca_file: Union[str, os.PathLike[str], None], env: Mapping[str, str], pem: Optional[str] = None
+    ) -> None:
+        """Trust `ca_file` or USHER_CACERT alone; else the system's CAs, `pem`, and those of others' variables."""
+        self._pem = pem
         given = None if ca_file is None else os.fspath(ca_file)
         self._only = _named([("ca_file", given), ("USHER_CACERT", env.get("USHER_CACERT"))])[:1]
         self._added = _named([(name, env.get(name)) for name in _SHARED_VARIABLES])
@@ -54,8 +65,21 @@ class Authorities:
         return context
 
     def _trusting_system(self) -> ssl.SSLContext:
-        context = ssl.create_default_context()
-        self._used = ["the system's"] if _complete_system(context) else []
+        context = _asking_system()
+        self._used = ["the system's"]
+        if context is None:
+            context = ssl.create_default_context()
+            # The CAs of companies that inspect TLS often lack extensions which the strict mode of 3.13 requires.
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+            self._used = self._used if _complete_system(context) else []
+        if self._pem:
+            try:
+                # The product file has it on one line, which OpenSSL does not read.
+                bodies = re.findall(r"BEGIN CERTIFICATE-----([^-]*)", self._pem)
+                context.load_verify_locations(cadata=b"".join(map(base64.b64decode, bodies)))
+                self._used.append("that of the product file")
+            except (OSError, ValueError, TypeError) as error:
+                log.warning("The CA of product_file is ignored: %s", error)
         for name, path in self._added:
             try:
                 _load(context, path, name)
@@ -122,10 +146,29 @@ def _load(context: ssl.SSLContext, path: Path, name: str) -> None:
     )
 
 
+def _asking_system() -> Optional[ssl.SSLContext]:
+    """Return a context with the verifier of Windows or macOS, which knows the keychain and fetches missing roots."""
+    if sys.platform not in ("win32", "darwin"):
+        return None
+    try:
+        context: ssl.SSLContext = _truststore().SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    except (ImportError, OSError):
+        return None
+    return context
+
+
+def _truststore() -> Any:
+    # An import statement, so that tools such as PyInstaller find the package.
+    import truststore
+
+    return truststore
+
+
 def _complete_system(context: ssl.SSLContext) -> bool:
     """Add the system's CAs that Python has not loaded, and return whether there are any.
 
-    Where Python finds none, those of macOS are used, else those of the package certifi.
+    Where Python finds none, the usual bundles are used, else that of the package certifi. Windows lists only the
+    CAs that it has needed so far, so there certifi is always added.
     """
     paths = ssl.get_default_verify_paths()
     if os.environ.get("SSL_CERT_FILE") and sys.platform != "win32":
@@ -133,10 +176,12 @@ def _complete_system(context: ssl.SSLContext) -> bool:
         has_file = _load_bundle(context, Path(paths.openssl_cafile))
     else:
         has_file = context.cert_store_stats()["x509_ca"] > 0
+    if sys.platform == "win32":
+        has_file = _load_bundle(context, _certifi()) or has_file
     # The CAs of a directory are read when they are needed.
     if has_file or (paths.capath is not None and any(Path(paths.capath).glob("*.[0-9]"))):
         return True
-    return _load_bundle(context, _macos_bundle()) or _load_bundle(context, _certifi())
+    return any(_load_bundle(context, Path(path)) for path in _BUNDLES) or _load_bundle(context, _certifi())
 
 
 def _load_bundle(context: ssl.SSLContext, path: Optional[Path]) -> bool:
@@ -147,10 +192,6 @@ def _load_bundle(context: ssl.SSLContext, path: Optional[Path]) -> bool:
     except OSError:
         return False
     return True
-
-
-def _macos_bundle() -> Optional[Path]:
-    return Path("/etc/ssl/cert.pem") if sys.platform == "darwin" else None
 
 
 def _certifi() -> Optional[Path]:

@@ -14,7 +14,7 @@ from typing import Dict, FrozenSet, List, Optional, Sequence, Union
 from ._claims import Certificate, EndlessCertificate, PermitClaims, SessionClaims, key_id, read_key
 from ._ed25519 import PublicKey, encode
 from ._jws import ENDLESS_TYP, ISSUER_TYP, PERMIT_TYP, SESSION_2_TYP, SESSION_TYP, Unverified, has_typ
-from ._parts import Parts, is_same_machine
+from ._parts import Parts
 from ._strict_json import Members, one_of, refuse
 
 # How far a certificate's `iat` may be after the token's, because clocks differ.
@@ -113,7 +113,7 @@ def verify_permit(
         claims = _expiring_permit(_read_chain(chain, roots), permit, now)
     if product is not None and claims.aud != product:
         refuse("wrong_product", f"the permit is for the product {claims.aud!r} (aud), not {product!r}")
-    if parts is not None and not is_same_machine(claims.hw, parts.bound_to(claims.lic)):
+    if parts is not None and not parts.has_permit(claims.lic, claims.hw):
         refuse("wrong_hardware", "the permit is for another computer (hw)")
     return claims
 

@@ -118,6 +118,11 @@ class Protocol(Answers):
             actions += self._save(now)
         return actions
 
+    def hurry(self, now: Reading) -> None:
+        """The application wants the present terms, so the next call is due now."""
+        if self.standing.phase is Phase.HOLDING and self._due is not None:
+            self._due = now.boot
+
     def _ended_early(self, now: Reading) -> bool:
         """Return whether the token ended before its heartbeat was due, because the wall clock was set forward."""
         seat = self.standing

@@ -14,6 +14,10 @@ from ._ledger import Ledger, Plan, Problem
 from ._node import Request
 from ._vendor import Vendor, new_id
 
+# A machine that was silent for this long after its permit has freed its seat.
+_FREE_SECONDS = 60 * 86_400
+OWNER = {"licensee": "Example Customer"}
+
 
 @dataclass
 class Activation:
@@ -28,6 +32,7 @@ class Activation:
     is_trial: bool
     has_ended: bool = False
     is_lost: bool = False
+    is_for_all_accounts: bool = False
 
 
 class Activations:
@@ -59,22 +64,31 @@ class Activations:
     def serve(self, call: str, request: Request, *, is_trial: bool) -> Dict[str, Any]:
         """Answer `acquire`, `check`, `deactivate` or `list`. `is_trial` says whether the key is the trial's."""
         if call == "acquire":
-            return self._permit(self._activate(request, is_trial=is_trial), request)
+            made = self._activate(request, is_trial=is_trial)
+            made.is_for_all_accounts |= request.headers.get("usher-all-accounts") == "true"
+            return self._permit(made, request)
         if call == "list":
             if is_trial:
                 raise Problem("FORBIDDEN", 403, "A trial does not list its machines")
-            return {"machines": self._machines(), "seats": self._seats()}
+            return {"machines": self._machines(request), "seats": self._seats()}
         activation = self._by_permit.get(str(request.body.get("permit")))
         if activation is None:
             raise Problem("LICENSE_NOT_FOUND", 404, "This server has not issued the permit")
-        is_same = is_same_machine(activation.parts.hashes, self._parts(request).hashes)
+        is_same = self._is_same(activation, request)
         if call == "deactivate":
+            if activation.is_for_all_accounts and "license_key" not in request.body:
+                raise Problem("FORBIDDEN", 403, "An activation for all accounts ends only with the license key")
             return {"deactivated": is_same and not activation.is_lost and self._move(activation)}
         if activation.is_lost:
             title = "The server's keys were replaced, and it has no activation of this computer"
             raise Problem("NOT_FOUND", 404, title, resource="activation")
+        if not activation.is_trial and self._plan.seat != "activation":
+            raise Problem("ACTIVATION_ENDED", 410, "This license has floating seats now", reason="floating")
         if activation.has_ended or not is_same:
-            raise Problem("ACTIVATION_ENDED", 410, "This computer was deactivated")
+            offline_for = self._plan.offline_for_seconds
+            is_silent = offline_for is not None and self._now() >= activation.last_seen_at + offline_for + _FREE_SECONDS
+            reason = "hardware_changed" if not is_same else "freed" if is_silent else "deactivated"
+            raise Problem("ACTIVATION_ENDED", 410, "This computer was deactivated", reason=reason)
         return self._permit(activation, request)
 
     def _activate(self, request: Request, *, is_trial: bool) -> Activation:
@@ -83,17 +97,33 @@ class Activations:
             check_dates(self._plan, request)
             self._check_running(self._plan.license_expires_at, self._plan.late_seconds, "license")
         for known in self._all:
-            if known.is_trial == is_trial and not known.has_ended and is_same_machine(known.parts.hashes, parts.hashes):
+            if known.is_trial == is_trial and not known.has_ended and self._is_same(known, request):
                 return known
         if not is_trial and len(self.paid) >= self._plan.seats:
             replaced = next((one for one in self.paid if one.id == request.headers.get("usher-replace")), None)
             if replaced is None:
                 title = "This license is in use on all of its computers"
-                raise Problem("SEAT_LIMIT_REACHED", 409, title, machines=self._machines(), **self._seats())
+                raise Problem("SEAT_LIMIT_REACHED", 409, title, machines=self._machines(request), **self._seats())
             self._move(replaced)
         client, now = request.body.get("client") or {}, self._now()
         self._all.append(Activation(f"act_{secrets.token_hex(8)}", parts, client, now, now, is_trial))
         return self._all[-1]
+
+    def _is_same(self, activation: Activation, request: Request) -> bool:
+        """Return whether the request has two of the activation's parts, or its only one."""
+        return is_same_machine(activation.parts.hashes, self._parts_of(activation, request).hashes)
+
+    def _parts_of(self, activation: Activation, request: Request) -> Parts:
+        """Return the parts of the activation as far as the request has them, and else those of the request."""
+        parts, stored = self._parts(request), activation.parts.hashes
+        lists = request.headers.get("usher-hardware-candidates", ",,").split(",")
+        has_several = sum(map(bool, stored)) > 1
+        return Parts(
+            tuple(
+                known if known and known in (sent, *listed.split(".")) else sent if has_several else ""
+                for known, listed, sent in zip(stored, lists, parts.hashes)
+            )
+        )
 
     def _parts(self, request: Request) -> Parts:
         header = request.headers.get("usher-hardware", "")
@@ -118,7 +148,13 @@ class Activations:
 
     def _check_running(self, ends: Optional[float], late: int, what: str) -> None:
         if ends is not None and self._now() >= ends + late:
-            raise Problem("LICENSE_EXPIRED", 403, f"The {what} has ended", renewal_url=self._plan.renewal_url)
+            raise Problem(
+                "LICENSE_EXPIRED",
+                403,
+                f"The {what} has ended",
+                renewal_url=self._plan.renewal_url,
+                date=f"{utc(ends):%Y-%m-%d}",
+            )
 
     def _permit(self, activation: Activation, request: Request) -> Dict[str, Any]:
         plan, now, is_trial = self._plan, self._now(), activation.is_trial
@@ -140,10 +176,12 @@ class Activations:
             "since": int(activation.activated_at),
             **({"exp": int(min(*limits, self._vendor.certificate["exp"]))} if limits else {}),
             "chk": plan.check_every_seconds,
-            "hw": self._parts(request).bound_to(license_id),
+            "hw": self._parts_of(activation, request).bound_to(license_id),
             "mac": secrets.token_hex(16),
             **dates(ends, None if is_trial else plan.updates_until),
             **({"trial": True} if is_trial else {}),
+            **({"all": True} if activation.is_for_all_accounts else {}),
+            **({"non": request.headers["usher-nonce"]} if "usher-nonce" in request.headers else {}),
             "ent": dict(plan.entitlements),
         }
         signed = self._vendor.permit(claims)
@@ -152,7 +190,7 @@ class Activations:
             **signed,
             "activation": activation.id,
             "plan": {"code": plan.code, "name": plan.name},
-            "license": {"id": license_id, "expires_at": ends and rfc3339(ends)},
+            "license": {"id": license_id, "expires_at": ends and rfc3339(ends), **({} if is_trial else OWNER)},
             "seats": None if is_trial else self._seats(),
             "renewal_url": plan.renewal_url,
             "server_time": rfc3339(now),
@@ -161,7 +199,8 @@ class Activations:
     def _seats(self) -> Dict[str, Any]:
         return {"limit": self._plan.seats, "in_use": len(self.paid)}
 
-    def _machines(self) -> List[Dict[str, Any]]:
+    def _machines(self, request: Request) -> List[Dict[str, Any]]:
+        asking = request.headers.get("usher-hardware", "") + request.headers.get("usher-hardware-candidates", "")
         return [
             {
                 "id": one.id,
@@ -169,6 +208,7 @@ class Activations:
                 "os": one.client.get("os"),
                 "activated_at": rfc3339(one.activated_at),
                 "last_seen_at": rfc3339(one.last_seen_at),
+                "probably_this": any(part and part in asking for part in one.parts.hashes),
             }
             for one in self.paid
         ]
@@ -184,4 +224,11 @@ def check_dates(plan: Plan, request: Request) -> None:
     until = plan.updates_until
     if until is not None and request.headers.get("usher-released", "") > f"{utc(until):%Y-%m-%d}":
         title = f"This license covers the versions released until {utc(until):%Y-%m-%d}"
-        raise Problem("UPDATES_ENDED", 403, title, updates_until=rfc3339(until), renewal_url=plan.renewal_url)
+        raise Problem(
+            "UPDATES_ENDED",
+            403,
+            title,
+            updates_until=rfc3339(until),
+            date=f"{utc(until):%Y-%m-%d}",
+            renewal_url=plan.renewal_url,
+        )

@@ -45,6 +45,7 @@ STATUS = {
     "USER_REQUIRED": 401,
     "USE_REQUIRED": 403,
     "USE_TOO_LARGE": 403,
+    "WRONG_PRODUCT": 403,
     # End of the generated part.
 }
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import TracebackType
 from typing import Any, Deque, Dict, Iterator, List, Mapping, Optional, Tuple, Type, Union
+from urllib.parse import unquote
 
 from .._allowance import STRICT
 from .._api import aseat, seat
@@ -24,7 +25,7 @@ from .._jws import SESSION_2_TYP, SESSION_TYP
 from .._pasted import license_key
 from .._seat import Seat
 from .._trust import fingerprint_hash
-from ._activations import Activation, Activations, check_dates, dates
+from ._activations import OWNER, Activation, Activations, check_dates, dates
 from ._answers import STATUS, misunderstood, problem_answer, rfc3339
 from ._clock import ManualClock
 from ._ledger import Ledger, Plan, Problem, Session, Ticket, Wanted
@@ -40,10 +41,11 @@ OLD_TOKEN_ENTITLEMENT_BYTES = 256
 # A poll that is held notices a moved clock or a changed plan within this time.
 _LOOK_UP_SECONDS = 0.05
 _FACTS = {"instance", "hostname", "app", "version", "os", "sdk"}
+_HEADERS_OF_0_4 = {"usher-product", "usher-nonce", "usher-hardware-candidates", "usher-all-accounts"}
 _METHODS = {"licenses/heartbeat": ("PUT",), "licenses/release": ("POST", "DELETE")}
 _FIELDS = {
     "activations/check": {"permit", "hardware_id", "client"},
-    "activations/deactivate": {"permit", "hardware_id"},
+    "activations/deactivate": {"permit", "hardware_id", "license_key"},
     "activations/list": {"license_key"},
     "licenses/acquire": {"license_key", "hardware_id", "jwt_token", "request_id", "replaces", "client", "use"},
     "licenses/check": {"license_key"},
@@ -108,6 +110,7 @@ class FakeUsher:
         self._needs_user = users
         self._guard = threading.Condition()
         self._is_closed = False
+        self._is_0_3 = False
         self._refusals: Deque[_Refusal] = deque()
         self._lost_answers = 0
         self._foreign: Dict[int, Answer] = {}
@@ -142,6 +145,13 @@ class FakeUsher:
         return str(path) if path.exists() else None
 
     @property
+    def product_file(self) -> str:
+        """The text for `seat(product_file=…)`. Its variables have the prefix `FAKE`."""
+        file = {"product": self.plan.product, "urls": self.urls, "variable_prefix": "FAKE", "root": self.root}
+        ca = Path(self.ca_file).read_text(encoding="ascii").replace("\n", "") if self.ca_file else None
+        return json.dumps({**file, "ca": ca, "trial_key": self.trial_key if self.plan.seat == "activation" else None})
+
+    @property
     def state_dir(self) -> Path:
         """A directory for state files, which is deleted with the server."""
         return Path(self._directory.name) / "state"
@@ -159,19 +169,22 @@ class FakeUsher:
 
     def seat(self, license_key: Optional[str] = None, **overrides: Any) -> Seat:
         """Prepare a seat of this server; `overrides` are arguments of `usher_client.seat`. The key `""` is no key."""
-        return seat(self.license_key if license_key is None else license_key, **{**self._defaults(), **overrides})
+        return seat(self.license_key if license_key is None else license_key, **self._arguments(overrides))
 
     def aseat(self, license_key: Optional[str] = None, **overrides: Any) -> AsyncSeat:
         """Prepare a seat for asyncio."""
-        return aseat(self.license_key if license_key is None else license_key, **{**self._defaults(), **overrides})
+        return aseat(self.license_key if license_key is None else license_key, **self._arguments(overrides))
 
-    def _defaults(self) -> Dict[str, Any]:
+    def _arguments(self, overrides: Mapping[str, Any]) -> Dict[str, Any]:
         return {
             "url": self.urls,
             "root": self.root,
             "ca_file": self.ca_file,
             "state_dir": self.state_dir,
             "clock": self.clock,
+            **overrides,
+            # An application's own settings can be passed as they are.
+            **({"product_file": self.product_file} if overrides.get("product_file") else {}),
         }
 
     def now(self) -> float:
@@ -255,6 +268,11 @@ class FakeUsher:
         with self._guard:
             self._replay = Answer(0)
 
+    def answer_like_0_3(self) -> None:
+        """Act as a server of release 0.3, which a customer may still run: it reads neither product nor nonce."""
+        with self._guard:
+            self._is_0_3 = True
+
     def revoke_sessions(self) -> None:
         """End every session, as an operator does. The seats are lost at their next heartbeat."""
         with self._guard:
@@ -315,6 +333,9 @@ class FakeUsher:
         if self.latency_seconds:
             time.sleep(self.latency_seconds)
         with self._guard:
+            if self._is_0_3:
+                known = {name: value for name, value in request.headers.items() if name not in _HEADERS_OF_0_4}
+                request = replace(request, headers=known)
             if request.node in self._foreign:
                 return self._foreign[request.node]
             try:
@@ -354,8 +375,11 @@ class FakeUsher:
             raise Problem("INVALID_REQUEST", 400, "The request is not understood", errors=errors)
         self._refuse_if_planned(call)
         key = _normal(request.body.get("license_key"))
-        if "license_key" in _FIELDS[route] and key not in (self.license_key, self.trial_key):
+        needs_key = "license_key" in (request.body if call == "deactivate" else _FIELDS[route])
+        if needs_key and key not in (self.license_key, self.trial_key):
             raise Problem("LICENSE_NOT_FOUND", 404, "No license has this key")
+        if unquote(request.headers.get("usher-product", self.plan.product)) != self.plan.product:
+            raise Problem("WRONG_PRODUCT", 403, f"This license key is for {self.plan.product}")
         is_trial = key == self.trial_key
         if route.startswith("activations/") or (call == "acquire" and (is_trial or self.plan.seat == "activation")):
             return self._activations.serve(call, request, is_trial=is_trial)
@@ -466,7 +490,7 @@ class FakeUsher:
             **({"units": dict(session.units)} if session.units else {}),
             "entitlements": dict(plan.entitlements),
             "plan": {"code": plan.code, "name": plan.name},
-            "license": {"id": self._ledger.license_id, "expires_at": None if ends is None else rfc3339(ends)},
+            "license": {"id": self._ledger.license_id, "expires_at": None if ends is None else rfc3339(ends), **OWNER},
             "server_time": rfc3339(self.now()),
         }
 

@@ -1,0 +1,119 @@
+"""The product file, which a vendor embeds. It replaces the variables that all vendors share with the product's own."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Dict, Iterator, Mapping, Optional
+
+from . import _pasted
+from ._errors import ConfigurationError, UsherError
+from ._log import log
+from ._permit_files import stored_permits
+from ._root_file import Root, read_roots
+from ._system_files import is_of_administrator, system_directory
+from ._variables import POD_VARIABLES, URL_VARIABLES, argument, find
+
+_SHARED_NAME = re.compile(r"\bUSHER_(?!NODE_|POD_|ERROR)")
+_MAKE_IT = "Pass the text that `usher product file CODE` prints."
+
+
+@dataclass(frozen=True)
+class Scope:
+    """The variables and the fixed settings of an application."""
+
+    env: Mapping[str, str] = field(repr=False)
+    product: Optional[str] = None
+    root: Optional[Root] = None
+    trial_key: Optional[str] = None
+    ca: Optional[str] = None
+    prefix: str = ""
+    """It precedes the name of each variable, and is empty without a product file."""
+
+    def renamed(self, text: str) -> str:
+        """Return a message with the names of the variables that this application reads."""
+        return _SHARED_NAME.sub(f"{self.prefix}USHER_", text)
+
+    @contextlib.contextmanager
+    def renaming(self) -> Iterator[None]:
+        """Do the same for an error inside the block."""
+        try:
+            yield
+        except UsherError as error:
+            error.message, error.remedy = self.renamed(error.message), self.renamed(error.remedy)
+            raise
+
+
+def read_scope(
+    product_file: Optional[str],
+    env: Mapping[str, str],
+    product: Optional[str] = None,
+    root: Optional[Root] = None,
+    trial_key: Optional[str] = None,
+) -> Scope:
+    """Combine the product file, if there is one, with the arguments that it has too."""
+    if product_file is None:
+        return Scope(env, product, root, trial_key)
+    file = _parse(product_file)
+    code, prefix = file["product"], file["variable_prefix"]
+    if argument("product", product) and _pasted.name(product or "") != code:
+        raise ConfigurationError(f"product differs from that of product_file, which is {code}. Leave it out.")
+    if root and sorted(read_roots(root, {})) != sorted(read_roots(file["root"], {})):
+        raise ConfigurationError("root differs from that of product_file. Leave it out.")
+    own = _own(env, prefix)
+    own = {**_of_system(system_directory(own) / f"{prefix}.conf", prefix), **own}
+    if find(own, URL_VARIABLES) is None:
+        own["USHER_URL"] = ",".join(file["urls"])
+    shared = env.get("USHER_STATE_DIR")
+    if shared and any(said.get("aud") == code for _, said in stored_permits(_pasted.path(shared))):
+        own.setdefault("USHER_STATE_DIR", shared)
+    return Scope(own, code, file["root"], trial_key or file.get("trial_key"), file.get("ca"), f"{prefix}_")
+
+
+def _parse(text: str) -> Dict[str, Any]:
+    try:
+        file = {**json.loads(_pasted.document(text))}
+    except (ValueError, TypeError, RecursionError):
+        raise ConfigurationError(f"product_file is not the text of a product file. {_MAKE_IT}") from None
+    prefix, urls = file.get("variable_prefix"), file.get("urls")
+    fits = {
+        "product": isinstance(file.get("product"), str) and bool(file["product"]),
+        "urls": isinstance(urls, list) and all(isinstance(url, str) for url in urls),
+        "variable_prefix": isinstance(prefix, str) and re.fullmatch(r"[A-Z0-9_]{1,32}", prefix) is not None,
+        "root": isinstance(file.get("root"), dict) and bool(file["root"]),
+        **{name: isinstance(file.get(name), (str, type(None))) for name in ("ca", "trial_key")},
+    }
+    for name, is_valid in fits.items():
+        if not is_valid:
+            raise ConfigurationError(f"The member {name} of product_file is missing or not valid. {_MAKE_IT}")
+    return file
+
+
+def _own(env: Mapping[str, str], prefix: str) -> Dict[str, str]:
+    """Return the variables with the product's own under the shared names. CODITECT's are those of that vendor."""
+    shared = ("USHER",) if prefix == "CODITECT" else ("USHER", "CODITECT")
+    own = {name: text for name, text in env.items() if name in POD_VARIABLES or not name.upper().startswith(shared)}
+    for name, text in env.items():
+        if name.startswith(f"{prefix}_USHER_") and _pasted.name(text):
+            own.pop(name, None)
+            own[name[len(prefix) + 1 :]] = text
+    return own
+
+
+def _of_system(path: Path, prefix: str) -> Dict[str, str]:
+    """Return the variables that an administrator has set for all accounts."""
+    if not is_of_administrator(path):
+        with contextlib.suppress(OSError, ValueError):
+            path.stat()
+            log.warning("%s is ignored: an administrator must own it, and no other account may write it", path)
+        return {}
+    try:
+        lines = _pasted.read_file(path, "The settings for all accounts").splitlines()
+    except ConfigurationError as error:
+        log.warning("%s", error.message)
+        return {}
+    pairs = (line.strip().removeprefix(f"{prefix}_").partition("=") for line in lines)
+    return {name.strip(): text.strip() for name, _, text in pairs if name.startswith("USHER_")}

@@ -1,0 +1,100 @@
+"""Several accounts on one computer."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+
+import pytest
+from usher_client.testing import FakeUsher
+
+from .machine import DAY, Machine, bodies
+from .program import Program, Sdk
+from .test_product_file import as_administrator
+from .vendor import Vendor
+
+pytestmark = as_administrator
+NOBODY = 65_534
+
+
+def account(machine: Machine, sdk: Sdk, name: str) -> Program:
+    """An account that does not have the key."""
+    return machine.run_offline(sdk, state_dir=machine.folder / name, license_key="")
+
+
+@pytest.mark.bindings
+def test_one_activation_serves_all_accounts(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
+    sold = vendor.sell_activations(machine)
+    machine.options["product"] = "conformance"
+    installer = machine.run(sdk, all_accounts="true").acquire()
+    (file,) = (machine.folder / "system").iterdir()
+    assert (file.stat().st_mode & 0o777, json.loads(file.read_bytes())["body"]["key"]) == (0o644, "")
+
+    ann = account(machine, sdk, "ann").set(url=f"http://{closed}").acquire()
+    assert [ann.seat["activation"]] == vendor.activations(sold)
+    ann.set(url=machine.options["url"]).acquire().do("refresh")
+    assert ann.error("deactivate")["code"] == "FORBIDDEN"
+    assert installer.do("deactivate")["deactivated"]
+    assert (ann.error("refresh")["code"], file.exists()) == ("ACTIVATION_ENDED", False)
+
+
+def test_each_account_keeps_its_own_time(first: Sdk, second: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    machine.options["product"] = "coditect"
+    machine.run(first, all_accounts="true").acquire()
+    machine.reboot(31 * DAY)
+    with activating.cut_off():
+        assert account(machine, second, "ann").refusal() == "PERMIT_EXPIRED"
+    account(machine, second, "ann").acquire()
+    with activating.cut_off():
+        account(machine, first, "ann").acquire()
+        assert account(machine, first, "bob").refusal() == "PERMIT_EXPIRED"
+    activating.end_activations()
+    assert [account(machine, second, "bob").refusal() for _ in "12"] == ["ACTIVATION_ENDED", "CONFIGURATION"]
+    assert len(bodies(activating, "acquire")) == 1
+
+
+def test_only_a_file_of_an_administrator_counts(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    machine.options["product"] = "coditect"
+    machine.run(sdk, all_accounts="true").acquire()
+    (file,) = (machine.folder / "system").iterdir()
+    os.chown(file, NOBODY, NOBODY)
+    assert account(machine, sdk, "ann").error("acquire")["action"] == "enter_key"
+
+    shutil.rmtree(file.parent)
+    file.parent.touch()
+    activating.requests.clear()
+    error = machine.run(sdk, all_accounts="true").error("acquire")
+    assert (error["user_message"].startswith("Only an administrator"), activating.requests) == (True, [])
+
+
+def test_a_file_activates_all_accounts(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
+    sold = vendor.sell_activations(machine)
+    machine.options |= {"product": "conformance", "url": f"http://{closed}"}
+    installer, file = machine.run(sdk, all_accounts="true"), machine.folder / "mail"
+    request = {"request": installer.do("borrow-request")["request"]}
+    text = vendor.cluster.must("POST", f"/licenses/{sold['id']}/activate", request)["file"]
+    quoted = (f"> {line[at : at + 70]}\n" for line in text.splitlines() for at in range(0, len(line), 70))
+    file.write_text(f"Hello,\n\n{''.join(quoted)}\nRegards")
+    activation = installer.do("borrow-import", file)["session"]
+    assert account(machine, sdk, "ann").acquire().seat["activation"] == activation
+
+
+def test_a_start_as_root_leaves_the_files_to_their_user(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    (home := machine.folder / "home").mkdir()
+    os.chown(home, NOBODY, NOBODY)
+    machine.run(sdk, state_dir=home / "state/usher", product="coditect", keep_key="true").acquire().release()
+    assert {path.stat().st_uid for path in home.rglob("*")} == {NOBODY}
+    assert list(home.rglob("permit-*.json"))
+
+
+def test_the_permit_of_another_account_is_named_and_kept(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    machine.run(sdk).acquire()
+    machine.crash()
+    (file,) = (machine.folder / "state").glob("permit-*.json")
+    os.chown(file, NOBODY, NOBODY)
+    other = Sdk(sdk.name, f"setpriv --bounding-set -dac_override,-dac_read_search {sdk.command}")
+    with activating.cut_off():
+        assert "belongs to another account" in machine.run_offline(other).error("acquire")["user_message"]
+    machine.run(other).acquire()
+    assert (file.stat().st_uid, len(list(file.parent.glob("permit-*.json")))) == (NOBODY, 2)

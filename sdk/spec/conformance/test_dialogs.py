@@ -1,0 +1,182 @@
+"""What a desktop application shows and offers: purchases, keys, versions and other computers."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+from usher_client.testing import FakeUsher
+from usher_kit import until
+
+from .conftest import Serve
+from .machine import CHECK, DAY, HARDWARE, Machine, bodies
+from .program import Sdk
+from .test_clocks import start
+from .test_permit_stops import keep_key
+from .vendor import Vendor
+
+
+@pytest.mark.bindings
+@pytest.mark.parametrize("kind", ["floating", "activation"])
+def test_a_purchase_arrives_with_refresh(sdk: Sdk, machine: Machine, vendor: Vendor, kind: str) -> None:
+    sold = vendor.sell(machine) if kind == "floating" else vendor.sell_activations(machine)
+    program = machine.run(sdk).acquire()
+    program.do("refresh")
+    assert (program.events(1), program.do("event", 0)) == (["active"], {})
+    vendor.cluster.command("license", "update", sold["id"], "--entitlement", "gpu", "--updates-until", "2040-12-31")
+    program.do("refresh")
+    assert program.seat["entitlements"] == {"gpu": True}
+    assert program.event() == {"previous": "active", "state": "active", "reason": None}
+    shown = [program.seat["license"][name] for name in ("licensee", "seats", "seats_in_use", "updates_until")]
+    assert shown == ["Conformance", 1, 1, "2040-12-31"]
+    assert sold["license_key"].endswith(program.seat["license"]["key_hint"])
+
+
+@pytest.mark.parametrize("kind", ["floating", "activation"])
+def test_a_failed_refresh_says_why(sdk: Sdk, machine: Machine, serve: Serve, kind: str) -> None:
+    server = serve(seat=kind)
+    program = machine.run(sdk).acquire()
+    with server.cut_off():
+        assert program.error("refresh")["action"] == "retry"
+    program.do("refresh")
+    assert program.state() == "active"
+    server.refuse("LICENSE_REVOKED")
+    assert [program.error("refresh")["action"] for _ in "12"] == ["enter_key"] * 2
+
+
+def test_a_start_checks_unless_one_has_just_tried(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    def checks(**options: object) -> bool:
+        activating.requests.clear()
+        program = machine.run(sdk).set(**options).acquire()
+        program.events(1)
+        # No further event comes. The wait gives a check the time to arrive.
+        program.do("event", 0.3)
+        machine.crash()
+        return bool(bodies(activating, "check"))
+
+    activating.refuse("INTERNAL", "check")
+    assert [checks(), checks()] == [False, False]
+    machine.advance(601)
+    assert [checks(), checks(), checks(product="coditect", keep_key="true")] == [True, False, True]
+
+
+def test_a_replayed_answer_does_not_restart_the_offline_time(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    activating.replay_answers()
+    assert start(machine, sdk) == "active"
+    shutil.rmtree(machine.folder / "state")
+    machine.reboot(29 * DAY)
+    assert start(machine, sdk) == "SIGNATURE_INVALID"
+
+
+def test_added_parts_make_no_new_computer(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
+    sold = vendor.sell_activations(machine)
+    assert start(machine, sdk) == "active"
+    machine.hardware = ("system", "board,a-disk", "adapter,a-radio")
+    assert start(machine, sdk, url=f"http://{closed}") == "active"
+    machine.run(sdk).acquire().do("refresh")
+    machine.crash()
+    # The system is installed again, which also deletes the permit.
+    machine.hardware = ("system-2", *machine.hardware[1:])
+    shutil.rmtree(machine.folder / "state")
+    machine.run(sdk).acquire().do("refresh")
+    assert len(vendor.activations(sold)) == 1
+
+
+@pytest.mark.bindings
+def test_too_many_replaced_parts_are_named(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
+    vendor.sell_activations(machine)
+    assert start(machine, sdk) == "active"
+    machine.hardware = (HARDWARE[0], "board-2", "adapter-2")
+    assert "hardware has changed" in machine.run_offline(sdk, url=f"http://{closed}").error("acquire")["user_message"]
+    program = machine.run(sdk)
+    findings = {one["check"]: one["detail"] for one in program.do("doctor")["findings"]}
+    assert "hardware has changed" in findings["permit"] and "probably this computer" in findings["activation"]
+    error = program.error("acquire")
+    assert (error["action"], error["machines"][0]["probably_this"]) == ("choose_computer", True)
+    assert error["user_message"].endswith("Choose the one that this computer replaces.")
+    program.set(replace=error["machines"][0]["id"]).acquire()
+
+
+def test_the_doctor_explains_a_computer_that_was_replaced(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    assert start(machine, sdk) == "active"
+    activating.end_activations()
+    before, report = machine.permit, machine.run(sdk).do("doctor")
+    failed = [one["detail"] for one in report["findings"] if one["verdict"] == "fail"]
+    assert (["deactivated" in detail for detail in failed], machine.permit) == ([True], before)
+
+
+@pytest.mark.bindings
+def test_a_mistyped_key_is_recognised_without_a_network(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    key, program = activating.license_key, machine.run_offline(sdk)
+    with activating.cut_off():
+        for typed in (key[:-1] + "0", key[:-1], key[:-1] + "\u0416"):
+            error = program.set(license_key=typed).error("acquire")
+            assert (error["action"], "typing error" in error["user_message"]) == ("enter_key", True), typed
+    assert program.set(license_key=key).acquire().seat["warnings"] == []
+    with activating.cut_off():
+        assert "typing error" in program.set(license_key=key[:-1] + "0").acquire().seat["warnings"][0]
+
+
+def test_an_activation_that_cannot_be_saved_is_a_warning(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    (machine.folder / "state").touch()
+    assert any("without a network" in warning for warning in machine.run(sdk).acquire().seat["warnings"])
+
+
+def test_two_versions_each_use_the_permit_that_covers_them(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    old = vendor.sell_activations(machine, updates_until="2026-06-30")
+    new = vendor.sell_activations(machine)
+    machine.options |= {"product": "conformance", "keep_key": "true", "released": "2026-07-01"}
+    assert start(machine, sdk) == start(machine, sdk, license_key=old["license_key"], released="2026-01-01") == "active"
+    program = machine.run(sdk, license_key="").acquire()
+    assert program.seat["license"]["id"] == new["id"]
+    assert program.do("deactivate")["deactivated"]
+    assert (vendor.activations(old), vendor.activations(new), program.refusal()) == ([], [], "KEY_REQUIRED")
+
+
+@pytest.mark.bindings
+def test_the_owner_of_an_old_version_can_try_the_new_one(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    activating.plan.updates_until = 1_800_057_600  # 2027-01-16 00:00 UTC
+    assert start(machine, sdk) == "active"
+    machine.options |= {"license_key": "", "trial_key": activating.trial_key, "released": "2027-02-01"}
+    machine.options["product"] = "coditect"
+    with activating.cut_off():
+        error = machine.run_offline(sdk).error("acquire")
+    assert (error["code"], error["action"], error["date"]) == ("UPDATES_ENDED", "renew", "2027-01-16")
+    program = machine.run(sdk).acquire()
+    assert program.seat["trial"]
+    machine.reboot(15 * DAY)
+    activating.plan.updates_until = None
+    assert not machine.run(sdk).acquire().seat["trial"]
+
+
+def test_deactivate_ends_no_trial_and_forgets_a_floating_key(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+    trial = machine.run(sdk, license_key="", trial_key=server.trial_key).acquire()
+    assert (trial.do("deactivate")["deactivated"], trial.state()) == (False, "active")
+    keep_key(machine, sdk)
+    program = machine.run(sdk).acquire()
+    assert (program.do("deactivate")["deactivated"], server.seats_in_use) == (True, 0)
+    assert program.refusal() == "KEY_REQUIRED"
+
+
+def test_a_deactivation_is_not_undone_after_a_long_time(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    keep_key(machine, sdk)
+    activating.end_activations()
+    machine.reboot(31 * DAY)
+    assert [start(machine, sdk), start(machine, sdk)] == ["ACTIVATION_ENDED", "KEY_REQUIRED"]
+
+
+@pytest.mark.parametrize("seats", [1, 0])
+def test_a_running_program_moves_to_a_floating_seat(
+    sdk: Sdk, machine: Machine, activating: FakeUsher, seats: int
+) -> None:
+    program = machine.run(sdk).acquire()
+    activating.plan.seat, activating.plan.seats = "floating", seats
+    machine.advance(CHECK)
+    change = [program.event(), program.event()][1]
+    if seats == 0:
+        assert (change["state"], change["reason"]["code"], program.state()) == ("lost", "SEAT_LIMIT_REACHED", "lost")
+        return
+    assert (change["previous"], change["state"]) == ("active", "active")
+    assert until(lambda: program.seat["session"], "the session") == activating.sessions[0].name
+    program.release()
+    assert activating.sessions == []
